@@ -27,7 +27,7 @@ test('without a leader a load is checked against what n, w and r promise, also w
 
   await own.ok('isolate', 'n3');
   const text = await own.ok('load', ...words, '--ops', '30', '--settle', '0s');
-  expect(text).toMatch(/in the end n\d has other versions than n\d/);
+  expect(text).toMatch(/in the end n\d and n\d have different versions/);
   expect(text).not.toMatch(/leader|follower/);
   expect(await own.ok('check', 'l2')).toMatch(/valid +lost-writes/);
 

@@ -2,9 +2,8 @@ import { messageClasses } from '../message-class.ts';
 import type { NodeId } from '../node-id.ts';
 import type { Boot, Effect, TraceName } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
-import { versionPartitions } from '../versions-core.ts';
 import type { Asker, LeaderlessMessage, OperationId, ReplicaLife } from './message.ts';
-import { homesOf, partitionOf } from './ring.ts';
+import { partitionOf, tabulateHomes, type HomeTable } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 
 /**
@@ -22,8 +21,7 @@ export class LeaderlessCore {
   readonly settings: LeaderlessSettings;
   readonly store: Boot['store'];
   readonly rng: Boot['rng'];
-  /** The homes of each partition. */
-  readonly homes: readonly (readonly NodeId[])[];
+  readonly homes: HomeTable;
   now = 0;
   wall = 0;
   /** When this replica started, by its own clock. A process may create its replica several times. */
@@ -40,9 +38,7 @@ export class LeaderlessCore {
     this.settings = leaderlessSettings(options, members);
     this.store = store;
     this.rng = boot.rng;
-    this.homes = Array.from({ length: versionPartitions }, (_, partition) =>
-      homesOf(partition, members, this.settings.n),
-    );
+    this.homes = tabulateHomes(members, this.settings.n);
     const { disk, boot: count } = store.local.get();
     this.#process = `${disk}.${count}`;
   }

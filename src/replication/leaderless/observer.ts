@@ -11,8 +11,7 @@ import type {
   SeenNode,
   ShardReport,
 } from '../observer.ts';
-import { versionPartitions } from '../versions-core.ts';
-import { homesOf } from './ring.ts';
+import { tabulateHomes, type HomeTable } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
 
@@ -32,6 +31,7 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
   #isMoving = false;
+  #homes: HomeTable | null = null;
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -53,11 +53,10 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   }
 
   report(nodes: readonly SeenNode<LeaderlessStatus>[]): ClusterReport {
-    const settings = leaderlessSettings(
-      this.#cluster.options,
-      nodes.map(({ id }) => id),
-    );
-    const shard = reportShard(nodes, settings);
+    const members = nodes.map(({ id }) => id);
+    const settings = leaderlessSettings(this.#cluster.options, members);
+    this.#homes ??= tabulateHomes(members, settings.n);
+    const shard = reportShard(nodes, settings, this.#homes);
     return {
       cluster: {},
       options: this.#cluster.options,
@@ -69,36 +68,26 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   }
 }
 
-const agreements: Readonly<Record<Agreement, string>> = {
-  equal: 'all of them agree',
-  behind: 'some nodes lack versions',
-  forked: 'some nodes lack versions',
-  diverged: 'some nodes lack versions',
-  unknown: 'not all of them answer',
-};
-
 function reportShard(
   nodes: readonly SeenNode<LeaderlessStatus>[],
   settings: LeaderlessSettings,
+  homes: HomeTable,
 ): ShardReport {
   const answered = nodes.flatMap(({ id, replicas }): readonly AnsweredReplica[] =>
     replicas === null ? [] : [{ id, status: replicas[0]! }],
   );
   const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
   const differing = new Map(answered.map((one) => [one.id, differencesOf(one, answered)]));
-  const first = [...differing].find(([, others]) => others.length > 0);
-  const contents: Agreement =
-    answered.length < nodes.length ? 'unknown' : first === undefined ? 'equal' : 'behind';
+  const { contents, difference, clause } = compareContents(nodes, differing);
   const working = answered.filter(({ status }) => status.stopped === null).map(({ id }) => id);
   const minority = Math.floor((ids.length - 1) / 2);
   const { n, w, r } = settings;
   return {
-    summary: `each key is on ${n} of ${nodes.length} nodes (w ${w}, r ${r}), and ${agreements[contents]}`,
-    findings: findingsOf(answered, ids, settings),
+    summary: `each key is on ${n} of ${nodes.length} nodes (w ${w}, r ${r}), and ${clause}`,
+    findings: findingsOf(answered, ids, settings, homes),
     missing: missingIn(nodes, answered),
     contents,
-    difference:
-      first === undefined ? '' : `${first[0]} has other versions than ${first[1][0]} of keys that both keep`,
+    difference,
     fingerprint: fingerprintOf(answered),
     writers: working,
     lastWriter: null,
@@ -120,6 +109,27 @@ function reportShard(
   };
 }
 
+/** `clause` is for the summary. */
+function compareContents(
+  nodes: readonly SeenNode[],
+  differing: ReadonlyMap<NodeId, readonly NodeId[]>,
+): { readonly contents: Agreement; readonly difference: string; readonly clause: string } {
+  // Before this check, a digest only says what the data should be.
+  const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
+  if (unaudited !== undefined) {
+    const clause = `${unaudited.id} has yet to check its data`;
+    return { contents: 'unknown', difference: clause, clause };
+  }
+  const first = [...differing].find(([, others]) => others.length > 0);
+  const difference =
+    first === undefined ? '' : `${first[0]} and ${first[1][0]} have different versions of some keys`;
+  if (differing.size < nodes.length)
+    return { contents: 'unknown', difference, clause: 'not all of them answer' };
+  return first === undefined
+    ? { contents: 'equal', difference, clause: 'all of them agree' }
+    : { contents: 'behind', difference, clause: 'some nodes lack versions' };
+}
+
 /** Two nodes have the same versions of the keys that both keep if they report the same digest for each other. */
 function differencesOf({ id, status }: AnsweredReplica, all: readonly AnsweredReplica[]): readonly NodeId[] {
   return all.flatMap((other) =>
@@ -136,17 +146,11 @@ function findingsOf(
   answered: readonly AnsweredReplica[],
   ids: readonly NodeId[],
   settings: LeaderlessSettings,
+  homes: HomeTable,
 ): readonly HealthFinding[] {
   const found: HealthFinding[] = [];
   const { n, w, r } = settings;
-  const reach = answered.map(({ id, status }) => ({
-    id,
-    fewest: fewestHomes(
-      ids,
-      ids.filter((one) => !status.suspects.includes(one)),
-      n,
-    ),
-  }));
+  const reach = answered.map(({ id, status }) => ({ id, fewest: fewestHomes(homes, status.suspects) }));
   const needs =
     w === r
       ? [{ what: 'reads and writes', need: w, why: `w and r are ${w}` }]
@@ -174,15 +178,9 @@ function findingsOf(
   return found;
 }
 
-/** For the key that has the fewest replicas among `reached`: the number of these replicas. */
-function fewestHomes(members: readonly NodeId[], reached: readonly NodeId[], n: number): number {
-  if (n === members.length) return reached.length;
-  let fewest = n;
-  for (let partition = 0; partition < versionPartitions; partition += 1) {
-    const homes = homesOf(partition, members, n);
-    fewest = Math.min(fewest, homes.filter((home) => reached.includes(home)).length);
-  }
-  return fewest;
+/** The number of homes that are not suspected, for the key that has the fewest. */
+function fewestHomes(homes: HomeTable, suspects: readonly NodeId[]): number {
+  return Math.min(...homes.map((ofKey) => ofKey.filter((home) => !suspects.includes(home)).length));
 }
 
 /**

@@ -1,5 +1,6 @@
 import { hash48 } from '../../lib/hash.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
+import { versionPartitions } from '../versions-core.ts';
 
 /** From 0 to 255: the top 8 bits of the key's hash. */
 export function partitionOf(key: string): number {
@@ -16,4 +17,11 @@ export function homesOf(partition: number, members: readonly NodeId[], n: number
     .toSorted((a, b) => b.draw - a.draw || compareNodes(a.node, b.node))
     .slice(0, n)
     .map(({ node }) => node);
+}
+
+/** The homes of each partition. */
+export type HomeTable = readonly (readonly NodeId[])[];
+
+export function tabulateHomes(members: readonly NodeId[], n: number): HomeTable {
+  return Array.from({ length: versionPartitions }, (_, partition) => homesOf(partition, members, n));
 }

@@ -4,14 +4,19 @@ import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { Pump } from './pump.ts';
 
 /** The judgement of an observer about the nodes that answer. */
-function look(pump: Pump, options: Readonly<Record<string, string>> = {}, silent: readonly NodeId[] = []) {
+function look(
+  pump: Pump,
+  options: Readonly<Record<string, string>> = {},
+  silent: readonly NodeId[] = [],
+  unaudited: readonly NodeId[] = [],
+) {
   const observer = leaderless.observe({ shards: 1, options, replaced: [] });
   const nodes = pump.members.map((id) => ({
     id,
     disk: diskOf(id),
     state: 'running' as const,
     replicas: silent.includes(id) ? null : [pump.status(id)],
-    isAudited: true,
+    isAudited: !unaudited.includes(id),
   }));
   const { shards } = observer.report(nodes, 0);
   return { ...shards[0]!, texts: shards[0]!.findings.map(({ level, text }) => `${level}: ${text}`) };
@@ -48,11 +53,21 @@ test('says that contents are equal only if all nodes answer', () => {
   pump.pass(200);
   expect(look(pump)).toMatchObject({
     contents: 'behind',
-    difference: expect.stringMatching(/^n\d has other versions than n\d of keys that both keep$/),
+    difference: expect.stringMatching(/^n\d and n\d have different versions of some keys$/),
     summary: expect.stringContaining('some nodes lack versions'),
   });
   expect(look(pump, {}, ['n3'])).toMatchObject({
     contents: 'unknown',
     summary: expect.stringContaining('not all of them answer'),
+  });
+});
+
+test('does not trust the digests of a node that has not checked its store', () => {
+  const pump = new Pump(3);
+  pump.pass(10);
+  expect(look(pump, {}, [], ['n2'])).toMatchObject({
+    contents: 'unknown',
+    difference: 'n2 has yet to check its data',
+    summary: expect.stringContaining('n2 has yet to check its data'),
   });
 });
