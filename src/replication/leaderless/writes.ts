@@ -1,7 +1,7 @@
 import { exceedsJsonBytes } from '../../lib/text.ts';
 import { maxEntryBytes } from '../limits.ts';
 import { nodeList, type NodeId } from '../node-id.ts';
-import { formatPosition } from '../position.ts';
+import { formatPosition, zeroPosition } from '../position.ts';
 import type { Outcome, Result } from '../request.ts';
 import { formatContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
@@ -13,7 +13,6 @@ import {
   covers,
   includesClock,
   joinClocks,
-  newestPosition,
   positionOfDot,
   valuesOf,
   writeVersion,
@@ -36,6 +35,8 @@ interface Write {
   readonly dot: Dot;
   /** The key at this node after the write. */
   readonly written: KeyVersions;
+  /** False for a deletion that found the key deleted, and copies the tombstones of earlier deletions. */
+  readonly isChange: boolean;
   readonly holders: Set<NodeId>;
 }
 
@@ -87,15 +88,9 @@ export class Writes {
     const old = this.#keys.get(key);
     const repeated = old.siblings.find((one) => isOf(one, request.client, request.seq));
     if (repeated !== undefined) this.#replicate(task, repeated, old);
-    else if (seen !== null && task.op.kind === 'del' && !isThere(seen, task.context)) {
-      this.#core.answer(task.asker, {
-        type: 'ok',
-        at: newestPosition(seen),
-        copies: this.#core.settings.r,
-        result: { kind: 'count', count: 0 },
-        context: formatContext(key, seen.clock),
-      });
-    } else this.#write(task, old, task.context ?? contextOf(seen, old));
+    else if (seen !== null && task.op.kind === 'del' && !isThere(seen, task.context))
+      this.#keepDeleted(task, seen);
+    else this.#write(task, old, task.context ?? contextOf(seen, old));
   }
 
   onStored(from: NodeId, { id }: MessageOf<'stored'>): void {
@@ -123,6 +118,29 @@ export class Writes {
     }
   }
 
+  /**
+   * Ends a deletion that found no value. The tombstones that hide a value may be on a single home, for example if the
+   * client repeats a deletion whose outcome was unknown. So they have to reach as many homes as a new one would.
+   */
+  #keepDeleted(task: Task, seen: KeyVersions): void {
+    const tombstone = seen.siblings.at(-1);
+    if (tombstone === undefined) {
+      this.#core.answer(task.asker, {
+        type: 'ok',
+        at: zeroPosition,
+        copies: this.#core.settings.r,
+        result: { kind: 'count', count: 0 },
+        context: formatContext(task.key, seen.clock),
+      });
+    } else if (this.#keys.join(task.key, seen)) this.#replicate(task, tombstone, seen, false);
+    else this.#refuseAsFull(task);
+  }
+
+  #refuseAsFull({ asker }: Task): void {
+    const detail = `the disk of ${this.#core.self} is full`;
+    this.#core.answer(asker, { type: 'refused', code: 'unavailable', detail });
+  }
+
   #write(task: Task, old: KeyVersions, context: VersionVector): void {
     const { store, wall, settings } = this.#core;
     const { op, key, request } = task;
@@ -132,8 +150,7 @@ export class Writes {
       return;
     }
     if (store.local.isFull()) {
-      const detail = `the disk of ${this.#core.self} is full`;
-      this.#core.answer(task.asker, { type: 'refused', code: 'unavailable', detail });
+      this.#refuseAsFull(task);
       return;
     }
     const { disk } = store.local.get();
@@ -153,10 +170,10 @@ export class Writes {
     this.#replicate(task, version, written);
   }
 
-  #replicate(task: Task, dot: Dot, written: KeyVersions): void {
+  #replicate(task: Task, dot: Dot, written: KeyVersions, isChange = true): void {
     const { self } = this.#core;
     const { id } = this.#core.newOperation();
-    const write = { id, task, untilMs: task.untilMs, dot, written, holders: new Set([self]) };
+    const write = { id, task, untilMs: task.untilMs, dot, written, isChange, holders: new Set([self]) };
     this.#store(write);
     if (task.need === 1) this.#acknowledge(write);
     else this.#waiting.add(id, write);
@@ -181,11 +198,15 @@ export class Writes {
    * has both their values and the context, or neither. Otherwise the client's next write would replace values that the
    * client has never seen.
    */
-  #contents({ task, written }: Write): Pick<Extract<Outcome, { type: 'ok' }>, 'result' | 'context'> {
+  #contents({
+    task,
+    written,
+    isChange,
+  }: Write): Pick<Extract<Outcome, { type: 'ok' }>, 'result' | 'context'> {
     const values = valuesOf(written);
     const context = formatContext(task.key, written.clock);
     if (task.op.kind === 'put') return { result: { kind: 'siblings', values }, context };
-    const result: Result = { kind: 'count', count: 1 };
+    const result: Result = { kind: 'count', count: isChange ? 1 : 0 };
     return values.length === 0 ? { result, context } : { result };
   }
 }
@@ -214,10 +235,12 @@ function contextOf(seen: KeyVersions | null, old: KeyVersions): VersionVector {
  * time than the version, so that it wins.
  */
 const tieMs = 10;
+/** Less than a write takes. With a larger step, the times of a busy key would run more than `tieMs` ahead of the clock. */
+const tieStepMs = 1 / 1024;
 
 function timeAfter({ siblings }: KeyVersions, wall: number): number {
   const newest = siblings.at(-1)?.wall ?? -Infinity;
-  return newest >= wall && newest - wall < tieMs ? newest + 1 : wall;
+  return newest >= wall && newest - wall < tieMs ? newest + tieStepMs : wall;
 }
 
 /** True if the write would leave too many versions, or versions that are too large for one message. */

@@ -57,6 +57,12 @@ describe('concurrent writes', () => {
     expect(pump.run('n3', { ...get('x'), level: 'all' })).toMatchObject(siblings('second'));
   });
 
+  test('that follow each other under lww leave the last one, however many come in a millisecond', () => {
+    const pump = new Pump(3, { versions: 'lww', w: '1' });
+    for (let i = 0; i < 100; i += 1) pump.run('n1', put('x', String(i)));
+    expect(pump.run('n3', { ...get('x'), level: 'all' })).toMatchObject(siblings('99'));
+  });
+
   test('keep the value with the newest time under lww, and lose one of a slow clock', () => {
     const pump = new Pump(3, { versions: 'lww' });
     pump.ahead.set('n2', 60_000);

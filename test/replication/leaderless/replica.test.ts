@@ -195,6 +195,17 @@ test('a deletion stays, also where a replica still had the value', () => {
   expect(pump.members.map((node) => pump.status(node).keys)).toEqual([0, 0, 0]);
 });
 
+test('a deletion that finds only a tombstone is acknowledged when w homes have this tombstone', () => {
+  const pump = new Pump(3);
+  pump.run('n1', put('x', '1'));
+  pump.pass(10);
+  pump.copies = ({ message }) => (message.class === 'store' ? 0 : 1);
+  expect(pump.run('n1', del('x'))).toMatchObject({ type: 'unknown', holders: ['n1'] });
+  pump.copies = () => 1;
+  expect(pump.run('n1', del('x'))).toMatchObject({ type: 'ok', result: { count: 0 } });
+  expect(pump.run('n2', { ...get('x'), replicas: ['n2', 'n3'] })).toMatchObject(siblings());
+});
+
 test.for([
   ['off', '1'],
   ['sync', '2'],

@@ -13,6 +13,8 @@ import { nameOfVersion, writtenBy } from './tries.ts';
 
 type Answered = Extract<Outcome, { type: 'ok' | 'unknown' }>;
 
+const enoughHomes = 'a write is acknowledged when as many homes have it as its client waits for';
+
 /** A request on one key, with the clocks that the disks had when its node took it. */
 interface Asked {
   readonly node: NodeId;
@@ -88,6 +90,9 @@ export class AnswerRules {
     if (at === undefined) return;
     if (result?.kind === 'count' && result.count === 0) {
       tries.didNothing(request);
+      const found = parseContext(key, outcome.context!)!;
+      const isHeld = found.length === 0 || this.#facts.disks.holdersOf(key, found).length >= need;
+      must(outcome.type !== 'ok' || isHeld, enoughHomes, () => ({ key, outcome: JSON.stringify(outcome) }));
       return;
     }
     const dot = { disk: at.epoch.disk, counter: at.index };
@@ -111,11 +116,7 @@ export class AnswerRules {
       'an answer counts and names only homes that have the write',
       facts,
     );
-    must(
-      outcome.type !== 'ok' || copies >= need,
-      'a write is acknowledged when as many homes have it as its client waits for',
-      facts,
-    );
+    must(outcome.type !== 'ok' || copies >= need, enoughHomes, facts);
     if (request.op.kind === 'put' && request.client === undefined && request.context === undefined)
       this.#replacesAll(asked, outcome);
   }

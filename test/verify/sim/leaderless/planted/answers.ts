@@ -40,12 +40,17 @@ export const answers: readonly Planted[] = [
     caughtBy: [enough],
   },
   {
+    bug: 'a deletion that finds only tombstones copies none of them',
+    edits: [[writes, 'if (tombstone === undefined) {', 'if (tombstone === undefined || task.need > 0) {']],
+    caughtBy: [enough],
+  },
+  {
     bug: 'an answer names the newest version, not the one that the write made',
     edits: [
       [
         writes,
         "{ type: 'ok', at, copies: holders.size,",
-        "{ type: 'ok', at: newestPosition(write.written), copies: holders.size,",
+        "{ type: 'ok', at: positionOfDot(write.written.siblings.at(-1)!), copies: holders.size,",
       ],
     ],
     caughtBy: ['an answer names the version that the write made'],
