@@ -81,7 +81,7 @@ export async function withUser<T>(
       dir,
       nodes: spec.nodes,
       life: cluster.life(),
-      hasSiblings: modeRules(spec).hasSiblings,
+      rules: modeRules(spec),
       as,
       process: takeProcess(held),
     });

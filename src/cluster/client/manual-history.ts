@@ -19,6 +19,7 @@ import { makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import type { Header } from '../../verify/history/operation.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { ModeRules } from './mode-rules.ts';
 
 /** An operation in the form that histories use. */
 export interface RecordedOp {
@@ -42,8 +43,7 @@ export interface RecordOptions {
   readonly nodes: readonly NodeId[];
   /** Identifies the cluster's present data: `reset` begins another life. */
   readonly life: string;
-  /** A key can have several values at the same time. */
-  readonly hasSiblings: boolean;
+  readonly rules: Pick<ModeRules, 'hasSiblings' | 'dropsWrites'>;
   /** The name of the user; null: the command has no user, so it is a process of its own. */
   readonly as: string | null;
   /** The process number from an earlier operation of the same user; null if there is none. */
@@ -66,12 +66,18 @@ export class ManualHistory {
   readonly #since: number;
   readonly #failure: unknown;
 
-  constructor({ dir, nodes, life, hasSiblings, as, process }: RecordOptions) {
+  constructor({ dir, nodes, life, rules, as, process }: RecordOptions) {
     this.#path = paths.history(dir, manualHistory);
     this.#as = as;
     try {
       makePrivateDir(paths.histories(dir));
-      begin(this.#path, { life, nodes, initial: null, ...(hasSiblings ? { siblings: true } : {}) });
+      begin(this.#path, {
+        life,
+        nodes,
+        initial: null,
+        ...(rules.hasSiblings ? { siblings: true } : {}),
+        ...(rules.dropsWrites ? { dropsWrites: true } : {}),
+      });
       this.process = process ?? nextProcess(paths.manualProcesses(dir));
       this.#since = statSync(this.#path).birthtimeMs;
       this.#failure = null;

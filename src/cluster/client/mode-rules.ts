@@ -12,6 +12,8 @@ export interface ModeRules extends ClientRules {
   readonly replicas: number;
   /** A key can have several values at the same time. */
   readonly hasSiblings: boolean;
+  /** Several nodes take writes of a key, and only one of concurrent writes stays. */
+  readonly dropsWrites: boolean;
   /** The role in which a node answers reads. */
   readRole(takesWrites: boolean): string;
 }
@@ -24,6 +26,7 @@ export function modeRules({ mode: name, options, nodes }: ClusterSpec): ModeRule
     hasContexts: accepted.parts.includes('context'),
     replicas: replicasOfKey(options, nodes),
     hasSiblings: hasSiblings(options),
+    dropsWrites: rules.writer === null && !hasSiblings(options),
     readRole(takesWrites) {
       const roles = Object.keys(readRoles);
       return (takesWrites ? roles[0] : roles.at(-1)) ?? 'replica';

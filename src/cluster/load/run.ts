@@ -51,6 +51,7 @@ export async function runLoad(
     model,
     claims: claimsOf(workload, model),
     setup: setupOf(opening, cluster.spec.shards, plan),
+    ...(modeRules(cluster.spec).dropsWrites ? { dropsWrites: true } : {}),
     appended: true,
   };
   const beganAt = performance.now();

@@ -31,6 +31,8 @@ export function judgeHistory(checker: Checker, subject: Subject, outOfTime: OutO
   if (finding.verdict === 'violated') {
     return { ...finding, witness: smallestWitness(checker, subject, finding.witness, outOfTime) };
   }
+  const doubt = finding.verdict === 'valid' ? doubtSiblings(checker, subject, outOfTime) : null;
+  if (doubt !== null) return doubt;
   const { count } = checker.minimum;
   if (finding.verdict !== 'valid' || finding.seen >= count) return finding;
   const { of = checker.minimum.of } = finding;
@@ -41,4 +43,17 @@ export function judgeHistory(checker: Checker, subject: Subject, outOfTime: OutO
     ),
     ...figures,
   };
+}
+
+/**
+ * Outside a load, a missing sibling proves no violation, because any write may have replaced it. But a claim is not known
+ * to hold if this is the only explanation. Null: it holds without that.
+ */
+function doubtSiblings(checker: Checker, subject: Subject, outOfTime: OutOfTime): Finding | null {
+  if (subject.kind !== 'multi-value-register' || subject.blindWrites !== 'all') return null;
+  const strict = checker.check({ ...subject, blindWrites: 'unnamed' }, outOfTime);
+  if (strict.verdict !== 'violated') return strict.verdict === 'valid' ? null : strict;
+  return unknown(
+    `${strict.witness.why.join('; ')}. This is a violation unless a user replaced a value that they knew from outside this history, such as from a token`,
+  );
 }

@@ -45,6 +45,11 @@ export const lostWrites: Checker = {
     if (figures.undecided > 0) {
       return { ...unknown(undecidedText(figures, places!)), figures };
     }
+    const unread = subject.dropsWrites && !collections ? countUnread(subject) : 0;
+    if (unread > 0) {
+      const reason = `no read shows ${unread} of ${figures.acknowledged} acknowledged writes, and the cluster keeps only one of several concurrent writes: they may have been overwritten, or dropped`;
+      return { ...unknown(reason), figures: { ...figures, neverRead: unread } };
+    }
     const seen = tallies.reduce((total, { judged }) => total + judged, 0);
     const of = subject.kind === 'multi-value-register' ? { of: 'write that had to stay' } : {};
     return { verdict: 'valid', seen, ...of, figures };
@@ -67,6 +72,17 @@ const zero = {
   neverRead: 0,
   undecided: 0,
 };
+
+/** Counts the acknowledged writes of registers whose values no read shows. */
+function countUnread(subject: Subject): number {
+  return [...byKey(subject).values()].flatMap((taken) => {
+    const done = taken.filter(({ operation }) => operation.outcome === 'ok');
+    const shown = new Set(
+      done.flatMap(({ step }) => (step.kind === 'read' ? [formatValue(step.value)] : [])),
+    );
+    return done.filter(({ step }) => !shown.has(formatValue(step.value)));
+  }).length;
+}
 
 function undecidedText({ undecided, acknowledged }: TallyCounts, { silent }: LogPlaces): string {
   const where =

@@ -1,5 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
+import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
@@ -11,7 +12,7 @@ import { keyIs, describeOperation } from './words.ts';
 export const monotonicReads: Checker = {
   name: 'monotonic-reads',
   claim:
-    'A session never reads an older version of a key than it has read before, that is, one whose write had ended before the write of the other began, nor a version that it has seen replaced (sets and lists: a version without elements that it has seen).',
+    'A session never reads an older version of a key than it has read before, that is, one whose write had ended before the write of the other began, nor a version that it has seen replaced (siblings: values that did not replace one that it has seen; sets and lists: a version without elements that it has seen).',
   source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
   takes: ['register', 'cas-register', 'multi-value-register', 'set', 'list'],
   transactions: true,
@@ -19,10 +20,11 @@ export const monotonicReads: Checker = {
   check(subject) {
     const versions = new ValueVersions(subject);
     const deletions = new Deletions(subject);
+    const ancestry = new Ancestry(subject, versions);
     let seen = 0;
     const found: Finding[] = [];
     for (const session of sessionsOf(subject.operations)) {
-      const rule = ruleFor(subject, versions, deletions);
+      const rule = ruleFor(subject, versions, deletions, ancestry);
       sweep(session, rule.read, (operation) => {
         seen += rule.expected(operation);
         const one = rule.wentBack(operation);
@@ -44,10 +46,10 @@ interface Rule {
   wentBack(operation: Operation): Finding | null;
 }
 
-function ruleFor(subject: Subject, versions: ValueVersions, deletions: Deletions): Rule {
+function ruleFor(subject: Subject, versions: ValueVersions, deletions: Deletions, ancestry: Ancestry): Rule {
   if (isCollection(subject.kind)) return collectionRule(subject);
   return subject.kind === 'multi-value-register'
-    ? siblingsRule(subject, versions, deletions)
+    ? siblingsRule(subject, versions, deletions, ancestry)
     : registerRule(subject, versions);
 }
 
@@ -132,6 +134,17 @@ function describeOlderRead(before: Read, read: Read): Finding {
   );
 }
 
+function describeMissingSibling(before: Read, read: Read): Finding {
+  const { key, value } = read.version;
+  return violated(
+    null,
+    [
+      `${describeOperation(read.operation)} saw ${keyIs(key, value)}, which did not replace ${keyIs(key, before.version.value)}, and ${describeOperation(before.operation)} of the same session had seen that before`,
+    ],
+    [before.operation, read.operation, ...before.version.writers, ...read.version.writers],
+  );
+}
+
 function describeReturn(first: Read, replaced: Read, read: Read): Finding {
   const { key, value, writers } = read.version;
   return violated(
@@ -154,7 +167,12 @@ interface KnownSiblings {
 }
 
 /** A value that a read shows and a later read does not show was replaced, and must not return. */
-function siblingsRule({ steps }: Subject, versions: ValueVersions, deletions: Deletions): Rule {
+function siblingsRule(
+  { steps }: Subject,
+  versions: ValueVersions,
+  deletions: Deletions,
+  ancestry: Ancestry,
+): Rule {
   const known = new Map<string, KnownSiblings>();
   const reads = (operation: Operation): readonly Read[] =>
     steps[operation.id]!.flatMap(({ kind, key, value }) =>
@@ -164,6 +182,13 @@ function siblingsRule({ steps }: Subject, versions: ValueVersions, deletions: De
     deletions.mayHide(key, from, operation.end);
   const isBehind = (read: Read, version: ValueVersion): boolean =>
     isOlder(read.version, version) && !mayBeDeleted(read, version);
+  /** The values that the session was shown, and that this read neither shows nor can have seen replaced. */
+  const findMissing = (read: Read, { shown }: KnownSiblings): readonly Read[] => {
+    const lacks = ancestry.lackedBy(read.version.key, read.version.value);
+    return [...shown.values()].filter(
+      ({ version }) => version.from >= 0 && version.writers.every(lacks) && !mayBeDeleted(read, version),
+    );
+  };
   const eachIn = ({ operation, version: { key, value } }: Read): readonly Read[] =>
     valuesIn(value).map((one) => ({ operation, version: versions.of(key, one) }));
   return {
@@ -177,10 +202,10 @@ function siblingsRule({ steps }: Subject, versions: ValueVersions, deletions: De
         }));
         if (from > before.newest.version.from) before.newest = read;
         const own = new Map(eachIn(read).map((one) => [formatValue(one.version.value), one]));
+        const missing = new Set(findMissing(read, before));
         for (const [text, first] of before.shown) {
           // After a step back to older values, which is reported, the newer ones may return.
-          if (own.has(text) || isBehind(read, first.version) || first.operation.end > operation.start)
-            continue;
+          if (own.has(text) || missing.has(first) || first.operation.end > operation.start) continue;
           before.shown.delete(text);
           before.replaced.set(text, { first, missing: read });
         }
@@ -198,6 +223,8 @@ function siblingsRule({ steps }: Subject, versions: ValueVersions, deletions: De
         const before = known.get(read.version.key);
         if (before === undefined) continue;
         if (isBehind(read, before.newest.version)) return describeOlderRead(before.newest, read);
+        const [missing] = findMissing(read, before);
+        if (missing !== undefined) return describeMissingSibling(missing, read);
         for (const one of eachIn(read)) {
           const gone = before.replaced.get(formatValue(one.version.value));
           if (gone !== undefined && hasOnePlace(one.version))

@@ -1,5 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
+import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
@@ -11,7 +12,7 @@ import { keyIs, describeOperation } from './words.ts';
 export const readYourWrites: Checker = {
   name: 'read-your-writes',
   claim:
-    'After an acknowledged write, the session that made it never reads an older version of this key (sets and lists: a version without the element that it added).',
+    'After an acknowledged write, the session that made it never reads an older version of this key (siblings: values that did not replace its own; sets and lists: a version without the element that it added).',
   source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
   takes: ['register', 'cas-register', 'multi-value-register', 'set', 'list'],
   transactions: true,
@@ -19,12 +20,13 @@ export const readYourWrites: Checker = {
   check(subject) {
     const versions = new ValueVersions(subject);
     const deletions = new Deletions(subject);
+    const ancestry = new Ancestry(subject, versions);
     let seen = 0;
     const found: Finding[] = [];
     for (const session of sessionsOf(subject.operations)) {
       const rule = isCollection(subject.kind)
         ? collectionRule(subject)
-        : registerRule(subject, versions, deletions);
+        : registerRule(subject, versions, deletions, ancestry);
       sweep(session, rule.wrote, (operation) => {
         seen += rule.expected(operation);
         const one = rule.missed(operation);
@@ -46,7 +48,12 @@ interface Rule {
   missed(operation: Operation): Finding | null;
 }
 
-function registerRule({ steps }: Subject, versions: ValueVersions, deletions: Deletions): Rule {
+function registerRule(
+  { steps }: Subject,
+  versions: ValueVersions,
+  deletions: Deletions,
+  ancestry: Ancestry,
+): Rule {
   /** By key: the write that began last, of those that have ended. */
   const latest = new Map<string, Operation>();
   /** Its reads of keys that the session had written before. `isBehind`: null if such a read cannot tell. */
@@ -56,7 +63,12 @@ function registerRule({ steps }: Subject, versions: ValueVersions, deletions: De
       const own = latest.get(step.key);
       if (shown === undefined || own === undefined) return [];
       const version = versions.of(step.key, shown);
-      return [{ version, own, isBehind: deletions.isBehind(version, operation, own) }];
+      const isOld = deletions.isBehind(version, operation, own);
+      const isBeside =
+        isOld === false &&
+        !deletions.mayHide(step.key, own.start, operation.end) &&
+        ancestry.lackedBy(step.key, shown)(own);
+      return [{ version, own, isBeside, isBehind: isBeside || isOld }];
     });
   return {
     wrote(operation) {
@@ -70,11 +82,11 @@ function registerRule({ steps }: Subject, versions: ValueVersions, deletions: De
     missed(operation) {
       const found = readsOfOwn(operation).find(({ isBehind }) => isBehind === true);
       if (found === undefined) return null;
-      const { version, own } = found;
+      const { version, own, isBeside } = found;
       return violated(
         null,
         [
-          `${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which is older than ${describeOperation(own)}, the session's own write before it`,
+          `${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which ${isBeside ? 'did not replace' : 'is older than'} ${describeOperation(own)}, the session's own write before it`,
         ],
         [own, operation, ...version.writers],
       );

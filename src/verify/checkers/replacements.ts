@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue, isSiblings, valuesIn } from '../history/value.ts';
 import { countBefore } from './sorted.ts';
-import { byKey, type Subject, type TakenStep } from './subject.ts';
+import { byKey, isBlindWrite, type Subject, type TakenStep } from './subject.ts';
 import { entry } from './sweep.ts';
 
 /**
@@ -13,7 +13,7 @@ export class Replacements {
   readonly #from = new Map<Operation, number>();
 
   constructor(subject: Subject) {
-    for (const taken of byKey(subject).values()) this.#addKey(taken, subject.isLoad);
+    for (const taken of byKey(subject).values()) this.#addKey(taken, subject);
   }
 
   /** The earliest moment at which another write may have replaced what this one wrote. Infinity: none may have. */
@@ -21,11 +21,15 @@ export class Replacements {
     return this.#from.get(write) ?? -Infinity;
   }
 
-  #addKey(taken: readonly TakenStep[], isLoad: boolean): void {
+  #addKey(taken: readonly TakenStep[], subject: Subject): void {
     const sessions = [...Map.groupBy(taken, ({ operation }) => operation.session).values()];
-    const blind = new WritesByEnd(
-      isLoad ? sessions.flatMap(blindDeletions) : taken.filter(isWrite).map(({ operation }) => operation),
-    );
+    const all = taken.filter(isWrite).map(({ operation }) => operation);
+    const blind = new WritesByEnd([
+      ...new Set([
+        ...sessions.flatMap(blindDeletions),
+        ...all.filter((write) => isBlindWrite(subject, write)),
+      ]),
+    ]);
     const seen = new Map<string, { readonly end: number; readonly writes: WritesByEnd }[]>();
     for (const own of sessions) {
       const writes = new WritesByEnd(own.filter(isWrite).map(({ operation }) => operation));

@@ -65,7 +65,8 @@ class HistoryParts {
 
   constructor(checker: Checker, subject: Subject, outOfTime: OutOfTime) {
     this.#checker = checker;
-    this.#subject = subject;
+    // A part of a history does not show all that its sessions have seen.
+    this.#subject = { ...subject, blindWrites: 'all' };
     this.readsShowWrites = subject.kind.endsWith('register') || isCollection(subject.kind);
     this.isOver = () => {
       if (!this.readsShowWrites) this.#work += stepWork;

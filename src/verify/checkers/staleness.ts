@@ -1,5 +1,6 @@
 import type { Operation } from '../history/operation.ts';
-import { formatValue, valuesIn, type Value } from '../history/value.ts';
+import { formatValue, valuesIn } from '../history/value.ts';
+import { Ancestry } from './ancestry.ts';
 import { type Checker, type Figures, type OutOfTime, timeIsUp, unknown, violated } from './checker.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
@@ -59,37 +60,42 @@ function judgedRead(read: Operation, missed: number, first: Operation | null): J
 
 /**
  * Checks registers key by key, in real time. The counts are lower bounds, because concurrent writes never count. Only a
- * multi-value register has to show these too, until a write may have replaced them.
+ * multi-value register has to show these too, or values that may have replaced them.
  */
 function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
   const versions = new ValueVersions(subject);
   const replacements = subject.kind === 'multi-value-register' ? new Replacements(subject) : null;
+  const ancestry = new Ancestry(subject, versions);
   const deletions = new Deletions(subject);
   const looks: JudgedRead[] = [];
   for (const [key, reads] of readsByKey(subject)) {
     const byEnd = versions.acknowledged(key).toSorted((a, b) => a.end - b.end);
-    // A write that began after the `until` of a version is newer than the version.
-    const ended = new Tree(byEnd.map(({ start }) => start));
-    const standing = replacements === null ? null : new StandingWrites(byEnd, replacements);
+    const chains = Map.groupBy(byEnd, (write) => ancestry.chainOf(key, write));
+    const ended = new Map(
+      [...chains].map(([chain, own]) => [chain, new Tree(own.map(({ start }) => start))]),
+    );
     let next = 0;
     for (const { operation, value } of reads.toSorted((a, b) => a.operation.start - b.operation.start)) {
       if (outOfTime()) return null;
       for (; next < byEnd.length && byEnd[next]!.end < operation.start; next += 1) {
-        ended.add(byEnd[next]!.start, next);
+        ended.get(ancestry.chainOf(key, byEnd[next]!))!.add(byEnd[next]!.start, next);
       }
       if (next === 0) continue;
-      const version = versions.of(key, value);
       if (deletions.has(key)) {
+        const version = versions.of(key, value);
         const due = byEnd.slice(0, next);
         const look = judgeAfterDeletions({ operation, version }, due, deletions, replacements!);
         if (look !== null) looks.push(look);
         continue;
       }
-      const { until } = version;
-      const { count, least } = ended.after(until);
-      const beside = standing?.missedBy(operation, value).filter(({ start }) => start <= until) ?? [];
-      const first = [...beside, ...(count === 0 ? [] : [byEnd[least]!])].toSorted((a, b) => a.end - b.end)[0];
-      looks.push(judgedRead(operation, count + beside.length, first ?? null));
+      const horizons = ancestry.horizonsOf(key, value);
+      let [missed, first] = [0, Infinity];
+      for (const [chain, tree] of ended) {
+        const { count, least } = tree.after(horizons[chain]!);
+        missed += count;
+        first = Math.min(first, least);
+      }
+      looks.push(judgedRead(operation, missed, missed === 0 ? null : byEnd[first]!));
     }
   }
   return looks;
@@ -115,34 +121,6 @@ function judgeAfterDeletions(
   if (judged.length === 0) return null;
   const missing = judged.filter(({ isMissing }) => isMissing);
   return judgedRead(operation, missing.length, missing[0]?.write ?? null);
-}
-
-/** The acknowledged writes of a multi-value register that no other write can have replaced yet. */
-class StandingWrites {
-  readonly #byEnd: readonly Operation[];
-  readonly #replacements: Replacements;
-  #next = 0;
-  #standing: readonly Operation[] = [];
-
-  constructor(byEnd: readonly Operation[], replacements: Replacements) {
-    this.#byEnd = byEnd;
-    this.#replacements = replacements;
-  }
-
-  /** Has to be called in the order in which reads begin. */
-  missedBy(read: Operation, value: Value): readonly Operation[] {
-    const ended: Operation[] = [];
-    for (; this.#next < this.#byEnd.length && this.#byEnd[this.#next]!.end < read.start; this.#next += 1) {
-      ended.push(this.#byEnd[this.#next]!);
-    }
-    this.#standing = [...this.#standing, ...ended].filter(
-      (write) => this.#replacements.from(write) > read.start,
-    );
-    const shown = new Set(valuesIn(value).map(formatValue));
-    return this.#standing.filter(
-      (write) => this.#replacements.from(write) > read.end && !shown.has(formatValue(write.input)),
-    );
-  }
 }
 
 function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {

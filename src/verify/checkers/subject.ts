@@ -37,10 +37,17 @@ export interface Subject {
    */
   readonly marksFinal: boolean;
   /**
-   * Whether a load recorded the history. Then it shows all that sessions have seen of a key. People can also pass on
-   * what they have seen (`--token`), and clients of Redis write without a name: these replace all values of a key.
+   * The writes of a multi-value register that may replace values which the history does not show their session to have
+   * seen. A load has none. Elsewhere people can pass on what they have seen (`--token`), and clients without a name replace
+   * all values.
    */
-  readonly isLoad: boolean;
+  readonly blindWrites: 'none' | 'unnamed' | 'all';
+  /** See `Header.dropsWrites`. */
+  readonly dropsWrites: boolean;
+}
+
+export function isBlindWrite({ blindWrites }: Subject, { session, process }: Operation): boolean {
+  return blindWrites === 'all' || (blindWrites === 'unnamed' && session === String(process));
 }
 
 export interface SubjectOptions {
@@ -97,7 +104,8 @@ export function subjectOf(history: History, options: SubjectOptions = {}): Subje
     nodes: header.nodes ?? [...new Set(answered)].toSorted(),
     logs: history.logs ?? [],
     marksFinal: header.setup !== undefined || operations.some(({ final }) => final),
-    isLoad: header.setup !== undefined,
+    blindWrites: header.setup === undefined ? 'all' : 'none',
+    dropsWrites: header.dropsWrites === true,
   };
 }
 

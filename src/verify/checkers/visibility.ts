@@ -1,3 +1,5 @@
+import type { Operation } from '../history/operation.ts';
+import { Ancestry } from './ancestry.ts';
 import { countBefore } from './sorted.ts';
 import { judgeReads } from './staleness.ts';
 import type { OutOfTime } from './checker.ts';
@@ -14,6 +16,7 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
   const looks = judgeReads(subject, outOfTime);
   if (looks === null) return null;
   const versions = new ValueVersions(subject);
+  const ancestry = new Ancestry(subject, versions);
   const byKey = Map.groupBy(
     looks.flatMap(({ read, missed }) =>
       subject.steps[read.id]!.flatMap((step) => {
@@ -30,23 +33,35 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
       .acknowledged(key)
       .filter(({ end }) => end < lastRead)
       .toSorted((a, b) => a.start - b.start);
-    const missed = new Map<number, number>();
-    // The latest read that missed a write gives the time, so each write is visited only once.
-    const left = new Skips(writes.length);
-    for (const { read, value } of seen
-      .filter((one) => one.missed > 0)
-      .toSorted((a, b) => b.read.start - a.read.start)) {
+    const stale = seen
+      .filter(({ missed }) => missed > 0)
+      .map(({ read, value }) => ({ read, horizons: ancestry.horizonsOf(key, value) }))
+      .toSorted((a, b) => b.read.start - a.read.start);
+    for (const [chain, own] of Map.groupBy(writes, (write) => ancestry.chainOf(key, write))) {
       if (outOfTime()) return null;
-      const { until } = versions.of(key, value);
-      const newer = countBefore(writes.length, (i) => writes[i]!.start > until);
-      for (let i = left.from(newer); i < writes.length; i = left.from(i + 1)) {
-        const write = writes[i]!;
-        left.skip(i);
-        // If the write had not ended before this read, no earlier read could miss it either.
-        if (write.end < read.start) missed.set(i, Math.max(0, read.startMs! - write.endMs!));
-      }
+      for (const ms of timeChain(own, chain, stale)) times.push(ms);
     }
-    writes.forEach((_, i) => times.push(missed.get(i) ?? 0));
+  }
+  return times;
+}
+
+/** `writes`: those of one chain, in the order in which they began. `stale`: the latest read first. */
+function timeChain(
+  writes: readonly Operation[],
+  chain: number,
+  stale: readonly { readonly read: Operation; readonly horizons: ArrayLike<number> }[],
+): readonly number[] {
+  const times = writes.map(() => 0);
+  // The latest read that missed a write gives the time, so each write is visited only once.
+  const left = new Skips(writes.length);
+  for (const { read, horizons } of stale) {
+    const newer = countBefore(writes.length, (i) => writes[i]!.start > horizons[chain]!);
+    for (let i = left.from(newer); i < writes.length; i = left.from(i + 1)) {
+      const write = writes[i]!;
+      left.skip(i);
+      // If the write had not ended before this read, no earlier read could miss it either.
+      if (write.end < read.start) times[i] = Math.max(0, read.startMs! - write.endMs!);
+    }
   }
   return times;
 }

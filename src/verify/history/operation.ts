@@ -82,6 +82,8 @@ export interface Header {
   readonly setup?: ClusterSetup;
   /** Registers can have several values at the same time, even if no answer shows that. */
   readonly siblings?: boolean;
+  /** The cluster keeps one of several concurrent writes, so it can acknowledge a write that never takes effect. */
+  readonly dropsWrites?: boolean;
   /** The history was written while it happened, so its last line may be torn. */
   readonly appended?: boolean;
 }

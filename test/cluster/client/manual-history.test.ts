@@ -13,7 +13,14 @@ const read = { f: 'read', key: 'x', value: null } as const;
 
 const recorded = (dir: string) => readHistory(readFileSync(join(dir, 'history', 'manual.ndjson'), 'utf8'));
 const open = (dir: string, as: string | null = null, process: number | null = null): ManualHistory =>
-  new ManualHistory({ dir, nodes, life: 'one', hasSiblings: false, as, process });
+  new ManualHistory({
+    dir,
+    nodes,
+    life: 'one',
+    rules: { hasSiblings: false, dropsWrites: false },
+    as,
+    process,
+  });
 
 describe('the history of what is done by hand', () => {
   test('an operation between its two lines: ok, fail, info', async () => {
