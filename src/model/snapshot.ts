@@ -107,7 +107,7 @@ export interface LinkView {
   readonly delayMs: number;
   readonly roundTripMs: number;
   readonly faults: readonly string[];
-  /** The bytes that faults hold or delay now, in each direction. */
+  /** The bytes that faults hold or delay now, in each direction. Delayed heartbeats and acknowledgements do not count. */
   readonly held: { readonly forward: number; readonly back: number };
   readonly connections: number;
   readonly bytes: number;

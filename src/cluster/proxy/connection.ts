@@ -65,7 +65,7 @@ export class ProxyConnection implements Guest {
   }
 
   get waiting(): { readonly forward: number; readonly back: number } {
-    return { forward: this.#forward.waitingBytes, back: this.#back.waitingBytes };
+    return { forward: this.#forward.heldBytes, back: this.#back.heldBytes };
   }
 
   /** The faults on this link have changed. */

@@ -92,7 +92,12 @@ export class Pipe implements Timed, ShapedStreamHost {
     };
   }
 
-  get waitingBytes(): number {
+  /** A slow link always has heartbeats in flight. They do not count, or it would never look quiet. */
+  get heldBytes(): number {
+    return this.#shaped?.isControl === true ? this.#queue.bytes : this.#waitingBytes;
+  }
+
+  get #waitingBytes(): number {
     return this.#queue.bytes + (this.#shaped?.bytes ?? 0);
   }
 
@@ -287,7 +292,7 @@ export class Pipe implements Timed, ShapedStreamHost {
     const room = this.#link.room();
     if (!passing || shaped === null) return this.#queue.bytes + unsent + readBytes <= room.waiting;
     if (this.#sink !== null && isBlocked(this.#sink))
-      return this.waitingBytes + unsent + readBytes <= room.waiting;
+      return this.#waitingBytes + unsent + readBytes <= room.waiting;
     return this.#queue.bytes + readBytes <= room.waiting && shaped.bytes < room.inFlight;
   }
 }

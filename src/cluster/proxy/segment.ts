@@ -1,3 +1,4 @@
+import { messageClasses } from '../../replication/message-class.ts';
 import type { Hit } from './hit.ts';
 import { isFrame, type Passed, type TrafficClass, type TrafficCount } from './traffic.ts';
 
@@ -22,6 +23,13 @@ export class Segment implements TrafficCount {
 
   get frames(): number {
     return this.#counts.reduce((sum, [trafficClass, count]) => sum + (isFrame(trafficClass) ? count : 0), 0);
+  }
+
+  /** True if it has frames of the control lane, such as heartbeats. Each lane has its own connection. */
+  get isControl(): boolean {
+    return this.#counts.some(
+      ([one]) => isFrame(one) && one !== 'hello' && messageClasses[one].lane === 'ctl',
+    );
   }
 
   get hasPassed(): boolean {

@@ -49,6 +49,12 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
     return [...this.#segments].reduce((sum, segment) => sum + segment.frames, this.#partialHasStart ? 1 : 0);
   }
 
+  /** True while the oldest bytes in flight belong to the control lane. */
+  get isControl(): boolean {
+    const [oldest] = this.#segments;
+    return oldest?.isControl === true;
+  }
+
   get empty(): boolean {
     return this.#bytes === 0 && this.#shaper.empty && !this.#shaper.needsFrames;
   }
