@@ -59,7 +59,10 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     },
     async node(params, { item }) {
       await whileUp();
-      return await actOn(cluster, params, (progress) => item({ progress }));
+      const done = await actOn(cluster, params, (progress) => item({ progress }));
+      // Clients choose nodes by the latest round, so it has to show the nodes that are back.
+      if (['start', 'restart', 'resume'].includes(params.action)) await cluster.sampler.fresh();
+      return done;
     },
     async disk({ action, node: id, name }) {
       await whileUp();
