@@ -6,7 +6,7 @@ import { replicationModes } from '../src/replication/modes.ts';
 import { parts } from './bench/parts.ts';
 import { folderBreaches, folders, importBreaches, tableBreaches } from './house/folders.ts';
 import { freshReadmes } from './house/generated.ts';
-import { leaderWordsIn } from './house/leader-words.ts';
+import { leaderWordsIn, modeFolder } from './house/leader-words.ts';
 import { foldersIn, read, sourcesIn } from './house/sources.ts';
 import { root } from './support/root.ts';
 
@@ -247,7 +247,7 @@ describe('what a leader is', () => {
   ];
 
   test('few files know it outside the folders of the modes and the tables', () => {
-    const general = [...source].filter(([path]) => !/\/(?:single-leader|leaderless)\//.test(path));
+    const general = [...source].filter(([path]) => !modeFolder.test(path));
     const knowing = general.filter(([, text]) => leaderWordsIn(text).length > 0).map(([path]) => path);
     expect(general.length).toBeGreaterThan(300);
     expect(knowing).toEqual(expect.arrayContaining(tables));

@@ -1,4 +1,7 @@
-const modeFolder = /\/(?:single-leader|leaderless)\//;
+import { replicationModes } from '../../src/replication/modes.ts';
+
+const modeNames: readonly string[] = replicationModes.map(({ name }) => name);
+export const modeFolder = new RegExp(`/(?:${modeNames.join('|')})/`);
 
 /**
  * Names, types and one-word strings of a file that are about leaders, such as the code of an error, and its imports from the
@@ -18,7 +21,7 @@ export function leaderWordsIn(text: string): string[] {
   const names = code
     .replaceAll(imports, '')
     .replaceAll(/(['"])((?:(?!\1)[^\\\n]|\\.)*)\1/g, (_, _quote, words: string) =>
-      words.includes(' ') || /^(?:single-leader|leaderless)$/.test(words) ? '' : ` ${words} `,
+      words.includes(' ') || modeNames.includes(words) ? '' : ` ${words} `,
     );
   return [...ofModes, ...(names.match(/(?<![a-z])(?:leader|follower)\w*|\w*(?:Leader|Follower)\w*/g) ?? [])];
 }

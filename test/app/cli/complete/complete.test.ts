@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { replicationModes } from '../../../../src/replication/modes.ts';
 import { complete } from '../../../../src/app/cli/complete/complete.ts';
 import { commandNames } from '../../../../src/app/commands/commands.ts';
 import type { Known } from '../../../../src/app/commands/completes.ts';
@@ -112,10 +113,7 @@ describe('words', () => {
       ['n1', 'n2', 'n3', 'supervisor'],
     ],
     [['wait', 'ca'], ['caught-up']],
-    [
-      ['up', '--mode', ''],
-      ['single-leader', 'leaderless'],
-    ],
+    [['up', '--mode', ''], replicationModes.map(({ name }) => name)],
     [
       ['up', '--sync', ''],
       ['none', 'all', 'majority'],
