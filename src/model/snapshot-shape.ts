@@ -1,3 +1,4 @@
+import { assert } from '../lib/assert.ts';
 import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
 import { replicationModes } from '../replication/modes.ts';
 import type { HealthFinding } from '../replication/observer.ts';
@@ -128,6 +129,13 @@ export function snapshotShape(mode: string): ValueShape & { readonly kind: 'obje
   );
   const replicaFields = { ...replica, ...Object.fromEntries(ofReplicas) };
   const ofCluster = Object.fromEntries(modes.flatMap(({ fields }) => Object.entries(fields.cluster)));
+  const taken = [
+    ...ofReplicas
+      .map(([name]) => name)
+      .filter((name) => name in node || name === 'shard' || name === 'replicas'),
+    ...Object.keys(ofCluster).filter((name) => name in own || name === 'nodes'),
+  ];
+  assert(taken.length === 0, 'no field of a mode has the name of a common one', { taken: taken.join() });
   const replicas = objectShape({ ...replicaFields, shard: number });
   return {
     kind: 'object',

@@ -3,7 +3,7 @@ import type { NodeId } from './node-id.ts';
 import type { ModeOptions } from './protocol.ts';
 
 /** Why options are not valid for a mode. */
-export type OptionsFault =
+export type OptionsMistake =
   | { readonly kind: 'unknown' | 'fixed'; readonly name: string }
   | { readonly kind: 'value'; readonly name: string; readonly value: string; readonly expected: string }
   /** Each option is valid, but they are not valid together. `detail` says why, in a sentence. */
@@ -18,7 +18,7 @@ export function checkOptions(
   given: ModeOptions,
   members: readonly NodeId[],
   inForce: Readonly<Record<string, string | null>> | null = null,
-): OptionsFault | null {
+): OptionsMistake | null {
   for (const [name, value] of Object.entries(given)) {
     const option = mode.options.find((one) => one.name === name);
     if (option === undefined) return { kind: 'unknown', name };
@@ -28,7 +28,7 @@ export function checkOptions(
     if (!option.live && now !== value) return { kind: 'fixed', name };
   }
   const known = Object.entries(inForce ?? {}).filter((one): one is [string, string] => one[1] !== null);
-  const detail = mode.optionsFault({ ...Object.fromEntries(known), ...given }, members);
+  const detail = mode.findOptionsMistake({ ...Object.fromEntries(known), ...given }, members);
   return detail === null ? null : { kind: 'together', detail };
 }
 

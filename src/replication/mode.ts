@@ -45,12 +45,12 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   readonly roles: Readonly<Record<string, string>>;
   /**
    * The roles in which replicas answer reads, with words for reports: 3 reads `at the leader`. Empty: all replicas are
-   * alike. The last role is also for replicas that have none of the others.
+   * alike. The first role is that of the writer. The last one is also for replicas that have none of the others.
    */
   readonly readRoles: Readonly<Record<string, string>>;
   readonly fields: ModeFields;
   /** Why the options do not fit together, in a sentence; null if they do. Each of them is valid by itself. */
-  optionsFault(options: ModeOptions, members: readonly NodeId[]): string | null;
+  findOptionsMistake(options: ModeOptions, members: readonly NodeId[]): string | null;
   create(boot: Boot): Replica<S>;
   /** The number of nodes that keep each key. */
   replicasOfKey(options: ModeOptions, members: readonly NodeId[]): number;
@@ -65,5 +65,5 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
    * The replica with which the others are compared. A supervisor asks it first, because a replica that answers later
    * may have more data by then. Null: there is none.
    */
-  standardOf(answered: readonly { readonly id: NodeId; readonly status: S }[]): NodeId | null;
+  chooseReference(answered: readonly { readonly id: NodeId; readonly status: S }[]): NodeId | null;
 }

@@ -128,6 +128,8 @@ export type RefusedCode =
   | 'unavailable'
   /** The key has too many versions that no write has merged. */
   | 'too-many-siblings'
+  /** The level or the replicas in the request do not fit the replicas of the key. */
+  | 'bad-quorum'
   /** From the host: its clients use all the connections, or all the memory, that it has for them. */
   | 'overloaded';
 

@@ -31,7 +31,7 @@ describe('a cluster without a leader', () => {
     expect(await say('get -c t2 x --r 1 --replicas n3')).toMatchObject({
       exit: 0,
       stdout: '',
-      stderr: 'x does not exist according to n3; n3 answered\n',
+      stderr: 'x does not exist according to n3\n',
     });
     expect(await ok('get -c t2 x --r 3')).toBe('1\n');
     expect((await say('get -c t2 x --replicas n1,n2,n3')).stderr).toBe('n1 read from n1, n2 and n3\n');
@@ -55,7 +55,7 @@ describe('a cluster without a leader', () => {
       stdout: 'milk\neggs\n',
       stderr: expect.stringMatching(/^2 values, written without knowledge of each other; n1 read from /),
     });
-    expect(await got('cart')).toMatchObject({ found: true, value: null, values: ['milk', 'eggs'] });
+    expect(await got('cart')).toMatchObject({ found: true, value: 'eggs', values: ['milk', 'eggs'] });
     expect(await ok('token show ann')).toMatch(/^seen {4}cart: versions up to n1\S*:2\n/);
     await ok('token import carl as:ann');
     await ok('put cart "milk, eggs" --as ann');
@@ -113,6 +113,24 @@ describe('a cluster without a leader', () => {
     await ok('put y 1 --at n1');
     await ok('heal');
     expect((await say('wait converged --timeout 1s')).stderr).toContain('`get KEY --r all`');
+  });
+
+  test('nodes serve clients as soon as `start` has returned', async () => {
+    const { ok } = await typing();
+    for (const line of ['put x 1', 'get x']) {
+      await ok('kill all');
+      await ok('status');
+      await ok('start all');
+      expect(await ok(line)).not.toBe('');
+    }
+  });
+
+  test('the heartbeats on a slow link do not keep a cluster from converging', async () => {
+    const { ok, got } = await typing();
+    await ok('link n1:n2 --both --delay 400ms');
+    await ok('put x 1 --at n1');
+    await ok('wait converged --timeout 10s');
+    expect(await got('x --replicas n2')).toMatchObject({ value: '1' });
   });
 
   test('what needs a leader is refused, with the reason', async () => {

@@ -72,6 +72,10 @@ export function meantByExtra({ args, options }: Command, given: readonly string[
   if (isOne && Object.hasOwn(options, 'offset') && parseDuration(extra) !== null) return `--offset ${extra}`;
   if (last === 'VALUE') return quoteWord(given.slice(takes.length - 1).join(' '));
   if (!isOne || takes.length > 0) return null;
+  const named = Object.entries(options).find(
+    ([, { completes }]) => completes?.kind === 'words' && completes.fixed?.includes(extra) === true,
+  );
+  if (named !== undefined) return `--${named[0]} ${extra}`;
   if (/^\d+$/.test(extra)) return Object.hasOwn(options, 'nodes') ? `--nodes ${extra}` : null;
   return /^[a-z0-9][a-z0-9._-]*$/.test(extra) ? `-c ${extra}` : null;
 }

@@ -4,7 +4,8 @@ import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { defineCommand } from './command.ts';
 import { count } from '../../lib/text.ts';
-import { checkWord, lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
+import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
+import { checkWord } from './values.ts';
 import { flag, mayBeEmpty, required, several } from './params.ts';
 
 export const casCommand = defineCommand({

@@ -33,6 +33,8 @@ export type Completes =
       readonly separators: string;
       /** `before`: the words of the command that stand before this one. */
       words(known: Known, before: readonly string[]): readonly Candidate[];
+      /** All words, if they depend on nothing. */
+      readonly fixed?: readonly string[];
       /** These words are offered only if the word has no separator yet. */
       readonly alone?: readonly Candidate[];
     }
@@ -48,7 +50,7 @@ export function listOf(...words: readonly string[]): Completes {
 }
 
 export function fixed(...words: readonly string[]): Completes {
-  return { kind: 'words', separators: '', words: () => words.map((word) => ({ word })) };
+  return { kind: 'words', separators: '', words: () => words.map((word) => ({ word })), fixed: words };
 }
 
 /** The plain words in a placeholder: `normal` and `full` in `normal|full`, `none` and `all` in `none|K|all`. */

@@ -1,7 +1,8 @@
 import type { RecordedOp } from '../../cluster/client/manual-history.ts';
 import { resultAs } from '../../cluster/client/speech.ts';
 import { defineCommand } from './command.ts';
-import { checkWord, lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
+import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
+import { checkWord } from './values.ts';
 import { several } from './params.ts';
 import { writeLevel } from './replica-options.ts';
 
@@ -9,7 +10,7 @@ export const delCommand = defineCommand({
   name: 'del',
   summary: 'delete keys, and print how many of them existed',
   notes: [
-    'Without a leader, each key has its own replicas, so the command takes one key. With `--as`, it deletes the values that this user has read, if there are any.',
+    'Without a leader, each key has its own replicas, so the command takes one key. If the user of `--as` has read or written the key, it deletes only the values that this user has seen. Otherwise it reads the key, and deletes all values that it finds. `--w` also sets how many replicas it reads.',
     'In a cluster with several shards, all keys of one command must be in the same shard. Keys with the same tag in braces are, such as `cart:{alice}` and `name:{alice}`.',
   ],
   args: { keys: several('KEY', 'one or more keys', true) },

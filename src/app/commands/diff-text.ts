@@ -1,4 +1,4 @@
-import type { ClusterDiff, NodeResult } from '../../cluster/client/diff-cluster.ts';
+import type { ClusterDiff, KeyDiff, NodeResult } from '../../cluster/client/diff-cluster.ts';
 import { positionView } from '../../replication/position-view.ts';
 import { formatPosition } from '../../replication/position.ts';
 import { count } from '../../lib/text.ts';
@@ -70,16 +70,19 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
     reference === null
       ? 'no node answers'
       : `compared with ${reference.about}, ${count(reference.keys, 'key')}`;
+  const hasPositions = reference?.at !== null;
   const rows = nodes.map((node): TableCell[] => [
     { text: node.node, paint: 'bold' },
     { text: node.state, paint: paints[node.state] },
-    node.state === 'unknown' ? '?' : node.at === null ? '-' : formatPosition(node.at),
+    ...(hasPositions ? [node.state === 'unknown' || node.at === null ? '?' : formatPosition(node.at)] : []),
     node.state === 'unknown' ? '?' : String(node.size),
     node.state === 'unknown' ? node.reason : differenceText(node),
   ]);
   const parts = [
     `${style[paints[state]](state)}  ${style.dim(against)}`,
-    table(['NODE', 'STATE', 'AT', 'KEYS', 'DIFFERENCES'], rows, style, [3]),
+    table(['NODE', 'STATE', ...(hasPositions ? ['AT'] : []), 'KEYS', 'DIFFERENCES'], rows, style, [
+      hasPositions ? 3 : 2,
+    ]),
   ];
   const keys = nodes.flatMap((node) => (node.state === 'unknown' ? [] : keyRows(node, limit)));
   if (keys.length > 0)
@@ -91,7 +94,7 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
 
 function referenceTitle(reference: ClusterDiff['reference']): string {
   if (reference?.leads === true) return 'LEADER HAS';
-  return reference?.node == null ? 'ALL NODES HAVE' : `${reference.node} HAS`;
+  return reference?.node == null ? 'MERGED' : `${reference.node} HAS`;
 }
 
 function differenceText({ keys, forked, state }: Exclude<NodeResult, { state: 'unknown' }>): string {
@@ -118,6 +121,11 @@ function keyRows({ node, keys }: Exclude<NodeResult, { state: 'unknown' }>, limi
   return more > 0 ? [...rows, [node, { text: `and ${more} more`, paint: 'dim' }, '', '', '', '']] : rows;
 }
 
-function shown(value: string | null): string {
-  return value === null ? 'none' : quoted(value);
+function shown(value: KeyDiff['node']): string {
+  return value === null
+    ? 'none'
+    : [value]
+        .flat()
+        .map((one) => quoted(one))
+        .join(' ');
 }

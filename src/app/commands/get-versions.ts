@@ -24,6 +24,7 @@ export async function showVersions(
       value === null ? { text: 'deleted', paint: 'dim' } : quoted(value),
     ]);
   });
+  const silent = replicas.find(({ versions }) => versions === null);
   const json = {
     schema: 'replab.versions/1',
     key,
@@ -37,6 +38,7 @@ export async function showVersions(
     kind: 'document',
     json,
     text: (style) => table(['NODE', 'VERSION', 'VALUE'], rows, style),
-    note: () => `${answered.node} asked the replicas`,
+    note: () =>
+      `${answered.node} asked the replicas${silent === undefined ? '' : `; if a fault separates them, --at ${silent.node} asks from the other side`}`,
   };
 }

@@ -19,7 +19,8 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
 import { showVersions } from './get-versions.ts';
-import { checkWord, lostNote, regionOption, withUser } from './key-value.ts';
+import { lostNote, regionOption, withUser } from './key-value.ts';
+import { checkWord } from './values.ts';
 import { completesRead, nodeWords } from './completes.ts';
 import { completing, required, text } from './params.ts';
 import { refuseReplicaOptions, replicaOptions } from './replica-options.ts';
@@ -67,6 +68,11 @@ export const getCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const policy = policyIn(options);
+    if (options.all && options.r !== null)
+      throw new ReplabError('usage', {
+        command: 'get',
+        message: '--all asks every replica, so leave out --r.',
+      });
     if (policy !== null) checkUser(policy, options.as);
     return withUser(context, options, async ({ session, history, cluster }) => {
       refuseReplicaOptions({ r: options.r, replicas: options.replicas, all: options.all }, cluster);
@@ -156,14 +162,15 @@ function allValues(
       { session, cluster },
       {
         found: siblings.length > 0,
-        value: siblings.length === 1 ? siblings[0]! : null,
+        value: valueIn(read),
         values: siblings,
         copies,
         of,
       },
     ),
     text: () => siblings.join('\n'),
-    note: () => [...howMany, source, ...notes(read)].join('; '),
+    note: () =>
+      [...howMany, ...(siblings.length === 0 && from === node ? [] : [source]), ...notes(read)].join('; '),
   };
 }
 

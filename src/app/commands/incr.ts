@@ -1,7 +1,8 @@
 import { historyValue } from '../../cluster/client/manual-history.ts';
 import { resultAs } from '../../cluster/client/speech.ts';
 import { defineCommand, type Arg } from './command.ts';
-import { checkWord, lookAt, lostNote, writeKeys, writeOptions } from './key-value.ts';
+import { lookAt, lostNote, writeKeys, writeOptions } from './key-value.ts';
+import { checkWord } from './values.ts';
 import { required, UsageError } from './params.ts';
 
 const by: Arg<string> = {

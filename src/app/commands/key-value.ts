@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { openCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import {
   historyValues,
@@ -19,11 +18,10 @@ import { shardOfOp, siblingsIn } from '../../cluster/client/speech.ts';
 import { placeIn, shardFor, snapshotFor } from '../../cluster/client/cluster-view.ts';
 import { ReplabError, toReplabError } from '../../cluster/control/errors.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
-import { maxKeyBytes, maxValueBytes } from '../../replication/limits.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { formatPlace } from '../../replication/token.ts';
-import { count, exceedsJsonBytes } from '../../lib/text.ts';
+import { count } from '../../lib/text.ts';
 import type { Context } from './command.ts';
 import { opening } from './opening.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
@@ -226,10 +224,11 @@ export async function writeKeys(
       answered,
       json: { cluster: cluster.name, node, shard, at: position, copies, of, as: session.as, seq, lost },
       // Without a leader, the deletion of a key that no replica knows writes nothing.
-      place: samePosition(answered.at, zeroPosition)
-        ? 'nothing changed'
-        : `${position.text}, ${oneWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, oneWriter ? 'node' : 'replica')}${where}`,
-      // The context of an answer covers all values, so an answer that shows no values has it only if none are left.
+      place:
+        op.kind === 'del' && samePosition(answered.at, zeroPosition)
+          ? 'nothing changed'
+          : `${position.text}, ${oneWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, oneWriter ? 'node' : 'replica')}${where}`,
+      // The answer to a deletion has a context only if the key has no value left.
       hasOthers: hasContexts ? answered.context === undefined : null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
@@ -267,34 +266,4 @@ export function lookAt(key: string): string {
 
 export function writtenText(place: string, style: Style): string {
   return `${style.good('ok')} ${place}`;
-}
-
-/** Keys and values are text. Node.js shows invalid bytes of arguments as U+FFFD, so that is refused there. */
-export function checkWord(word: string, what: 'key' | 'value'): string {
-  if (word.includes('\uFFFD')) {
-    const way = what === 'value' ? ' To write the character U+FFFD itself, use --file.' : '';
-    throw new ReplabError('usage', { message: `The ${what} is not valid UTF-8.${way}` });
-  }
-  return checkSize(word, what);
-}
-
-/** Returns the value in a file or in standard input without changes: a newline at the end belongs to the value. */
-export function valueOfBytes(bytes: Buffer, source: string): string {
-  if (!isUtf8(bytes))
-    throw new ReplabError('usage', { message: `${source} is not valid UTF-8; values are text.` });
-  if (bytes.includes(0))
-    throw new ReplabError('usage', { message: `${source} contains a NUL byte, which a value cannot have.` });
-  return checkSize(bytes.toString('utf8'), 'value');
-}
-
-/** The limits apply to the size of the JSON text. */
-export const countedMore = 'quotes and line breaks count twice, other control characters six times';
-
-function checkSize(word: string, what: 'key' | 'value'): string {
-  const limit = what === 'key' ? maxKeyBytes : maxValueBytes;
-  if (exceedsJsonBytes(word, limit)) {
-    const most = limit < 1024 * 1024 ? `${limit / 1024} KiB` : `${limit / 1024 / 1024} MiB`;
-    throw new ReplabError('too-large', { detail: `A ${what} has at most ${most} (${countedMore})` });
-  }
-  return word;
 }

@@ -7,7 +7,7 @@ export const killCommand = nodeActionCommand({
   notes: [
     'The disk is kept, and `start` starts the node again with it. The answer says how many messages were lost in flight.',
     '`--process`: only the process ends (kill -9). Messages that it had sent still arrive, and the operating system keeps the data that it had written.',
-    '`--wipe`: the node also loses its disk. It starts again with an empty disk and a new disk id, and receives the log from the leader. Entries that only the old disk had are lost.',
+    '`--wipe`: the node also loses its disk. It starts again with an empty disk and a new disk id, and receives the log from the leader. Without a leader, it gets each key when a client reads or writes it. Writes that only the old disk had are lost.',
   ],
   options: {
     process: flag('kill only the process, not its machine'),

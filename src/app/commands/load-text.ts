@@ -43,8 +43,13 @@ function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side,
 }
 
 /** The cost of the guarantees: waits, changes to another replica, and losses. */
-function costLines({ plan, sessions: { waits, waitedMs, moves, losses } }: LoadReport): readonly string[] {
-  if (plan.guarantee === '') return [];
+function costLines({
+  plan,
+  mode,
+  sessions: { waits, waitedMs, moves, losses },
+}: LoadReport): readonly string[] {
+  // Without a log, a session asks more replicas instead. That shows in the latency of reads.
+  if (plan.guarantee === '' || !clientRules(mode).hasLog) return [];
   const lost = losses === 0 ? '' : `, ${count(losses, 'loss')} reported`;
   return [
     `  ${plan.guarantee}: ${count(waits, 'wait')} (${formatDuration(waitedMs)} in total), ${count(moves, 'change')} to another replica${lost}`,

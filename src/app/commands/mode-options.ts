@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { Mode, OptionSpec } from '../../replication/mode.ts';
 import { checkOptions, defaultOf } from '../../replication/check-options.ts';
@@ -21,6 +22,8 @@ export const modeOptions: readonly OptionSpec[] = [
  */
 function togetherAs(same: readonly { readonly mode: string; readonly option: OptionSpec }[]): OptionSpec {
   const { option } = same[0]!;
+  const forms = new Set(same.map(({ option: one }) => `${one.placeholder} ${one.fallback}`));
+  assert(forms.size === 1, 'options with one name have the same values and default', { name: option.name });
   const summaries = new Set(same.map((one) => one.option.summary));
   if (same.length === replicationModes.length && summaries.size === 1) return option;
   const texts =
@@ -30,14 +33,14 @@ function togetherAs(same: readonly { readonly mode: string; readonly option: Opt
   return { ...option, summary: texts.join('; ') };
 }
 
-/** The options as flags. Their values are checked later, because they depend on the mode and the nodes. */
-export function modeFlags(): Readonly<Record<string, Option<string | null>>> {
-  return Object.fromEntries(
-    modeOptions.map(({ name, placeholder, summary, fallback }) => [
-      name,
-      withCompletion({ placeholder, summary, fallback, parse: (given: string | undefined) => given ?? null }),
-    ]),
-  );
+/** Adds the options as flags. Their values are checked later, because they depend on the mode and the nodes. */
+export function withModeFlags<T extends object>(common: T): T {
+  const flags = modeOptions.map(({ name, placeholder, summary, fallback }) => {
+    assert(!Object.hasOwn(common, name), 'no option of a mode has the name of a common one', { name });
+    const parse = (given: string | undefined): string | null => given ?? null;
+    return [name, withCompletion({ placeholder, summary, fallback, parse })] as const;
+  });
+  return { ...common, ...Object.fromEntries(flags) };
 }
 
 function withCompletion<T>(option: Option<T>): Option<T> {
@@ -76,18 +79,24 @@ export interface OptionsFor {
 /** Checks the options of `up`. The errors name the flag. */
 export function checkGivenOptions({ cluster, mode, nodes, kept }: OptionsFor, given: ModeOptions): void {
   const usage = (message: string): ReplabError => new ReplabError('usage', { command: 'up', message });
-  const fault = checkOptions(mode, given, nodes, kept);
-  switch (fault?.kind) {
+  const mistake = checkOptions(mode, given, nodes, kept);
+  switch (mistake?.kind) {
     case undefined:
       return;
-    case 'unknown':
-      throw usage(`The mode ${mode.name} has no option --${fault.name}.`);
+    case 'unknown': {
+      const other = replicationModes.find(({ options }) =>
+        options.some(({ name }) => name === mistake.name),
+      )!;
+      throw usage(
+        `The mode ${mode.name} has no option --${mistake.name}. It belongs to --mode ${other.name}.`,
+      );
+    }
     case 'value':
-      throw usage(`--${fault.name} is ${JSON.stringify(fault.value)}; expected ${fault.expected}.`);
+      throw usage(`--${mistake.name} is ${JSON.stringify(mistake.value)}; expected ${mistake.expected}.`);
     case 'together':
-      throw usage(fault.detail);
+      throw usage(mistake.detail);
     case 'fixed': {
-      const { name: field } = fault;
+      const { name: field } = mistake;
       const option = mode.options.find(({ name }) => name === field)!;
       const before = kept?.[field] ?? defaultOf(option, nodes);
       throw new ReplabError('kept-differs', { cluster, field, kept: before, asked: given[field]! });

@@ -54,7 +54,7 @@ export function refuseReplicaOptions(
   if (option === undefined || findMode(spec.mode)?.accepted.parts.includes('level') === true) return;
   const instead =
     option === 'w'
-      ? 'the setting `sync` says how many nodes a write waits for'
+      ? 'the settings of the cluster say how many nodes a write waits for'
       : 'one node answers a read, and `--read` says which one';
   const detail = `The mode ${spec.mode} has no option \`--${option}\`: ${instead}`;
   throw new ReplabError('unsupported', { cluster, detail });

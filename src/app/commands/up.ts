@@ -1,4 +1,3 @@
-import { hasOneWriter } from '../../cluster/client/modes.ts';
 import { readRecord, type ClusterRecord } from '../../cluster/control/cluster-record.ts';
 import { summarizeClusters } from '../../cluster/control/attach.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
@@ -13,7 +12,7 @@ import { launchCluster, type Launched } from '../../cluster/supervisor/launch.ts
 import { defineCommand, type Context, type Option, type CommandResult, type StreamItem } from './command.ts';
 import { count } from '../../lib/text.ts';
 import { eventLine } from './event-text.ts';
-import { checkGivenOptions, modeFlags, modeOptions } from './mode-options.ts';
+import { checkGivenOptions, modeOptions, withModeFlags } from './mode-options.ts';
 import { fixed } from './completes.ts';
 import { completing, flag, notOneOf, parseInteger, text } from './params.ts';
 import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
@@ -65,10 +64,10 @@ export const upCommand = defineCommand({
     'With --shards 2, the keys are divided into two halves: n1 leads one and n2 the other, each with its own log. Every node has a replica of both. `put` prints the shard of a key. Keys with the same tag in braces, such as `cart:{alice}`, are in the same shard.',
     'With --regions, a message between two regions takes half a round trip. Without --latency, the regions us, eu, ap, au and sa are as far apart as these continents, and other regions 100 ms; within a region there is no distance. A file for --latency has one round trip per line, such as `eu:us=80ms` (or `eu:eu=1ms` within a region), or JSON: `{"eu:us": "80ms"}`.',
     presetsNote,
-    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again, and changes the settings that you give.',
+    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists.',
   ],
   args: {},
-  options: {
+  options: withModeFlags({
     nodes: orAsKept('N', 'the number of nodes', defaultNodes, (given) => parseInteger(given, 1, maxNodes)),
     mode: completing(
       fixed(...modeNames),
@@ -97,8 +96,7 @@ export const upCommand = defineCommand({
     foreground: flag(
       'do not return, but print events as they happen; the cluster ends together with this process (for CI)',
     ),
-    ...modeFlags(),
-  },
+  }),
   look: () => 'ls',
   examples: [
     { run: 'replab up', does: 'start three nodes with asynchronous replication' },
@@ -140,7 +138,7 @@ export const upCommand = defineCommand({
       text: (style) => upText(launched, snapshot, style),
       next: [
         `replab put -c ${name} x 1`,
-        `replab get -c ${name} x ${hasOneWriter(launched.spec.mode) ? `--read ${launched.spec.nodes.at(-1)}` : '--all'}`,
+        `replab get -c ${name} x ${findMode(launched.spec.mode)!.accepted.operations.includes('versions') ? '--all' : `--read ${launched.spec.nodes.at(-1)}`}`,
         `replab isolate -c ${name} ${launched.spec.nodes.at(-1)}`,
       ],
     };

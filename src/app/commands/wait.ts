@@ -8,6 +8,7 @@ import { clientRules } from '../../cluster/client/modes.ts';
 import { nodeMissing, waitFor } from '../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
+import { someOf } from '../../lib/text.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { defineCommand } from './command.ts';
@@ -88,10 +89,17 @@ export const waitCommand = defineCommand({
           event: snapshot.events,
         },
         text: (style) =>
-          `${args.condition}${passedOver(args.condition, nodes, snapshot)} ${style.dim(`after ${formatDuration(waitedMs)}`)}`,
+          `${args.condition === 'suspects' ? suspectsText(snapshot) : args.condition}${passedOver(args.condition, nodes, snapshot)} ${style.dim(`after ${formatDuration(waitedMs)}`)}`,
       };
     }),
 });
+
+function suspectsText({ nodes }: Snapshot): string {
+  const clauses = nodes.flatMap(({ id, suspects }) =>
+    suspects === null || suspects.length === 0 ? [] : [`${id} suspects ${suspects.join(',')}`],
+  );
+  return clauses.length === 0 ? 'no node is suspected' : someOf(clauses);
+}
 
 /** The command does not wait for nodes that are down, unless the user named them. */
 function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes }: Snapshot): string {
@@ -112,14 +120,15 @@ function wayOut(
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
-  if (name === 'converged' && needsReads(snapshot)) return { remedy: `replab diff -c ${asked.cluster}` };
+  if (name === 'converged' && needsReads(snapshot, missing))
+    return { remedy: `replab diff -c ${asked.cluster}` };
   const awaited = nodeMissing(missing, snapshot);
   return awaited === null ? {} : { awaited };
 }
 
-/** True if the cluster is healthy, but only reads make its nodes equal. */
-function needsReads({ mode, health }: Snapshot): boolean {
-  return health.level === 'good' && clientRules(mode).onlyReadsRepair;
+/** True if nodes that hear each other have different data, and only reads make them equal. */
+function needsReads({ mode, health }: Snapshot, missing: string): boolean {
+  return clientRules(mode).onlyReadsRepair && health.shards.some(({ difference }) => difference === missing);
 }
 
 function parseCondition(text: string): ConditionName {

@@ -50,7 +50,7 @@ interface Values {
 export interface PutDone extends WriteDone, Values {}
 
 export interface ReadDone extends Done, Values {
-  /** Null: there is no such key, or it has several values. */
+  /** Null: there is no such key. If the key has several values, this is the newest: merge `values` before you write. */
   readonly value: string | null;
   /** `leader` or `follower`; `replica` if the cluster has no leader. */
   readonly role: string;

@@ -5,7 +5,7 @@ import type { SessionRead, SessionWrite } from '../../cluster/client/session/con
 import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { positionView } from '../../replication/position-view.ts';
-import { checkWord } from '../commands/key-value.ts';
+import { checkWord } from '../commands/values.ts';
 import { refuseReplicaOptions } from '../commands/replica-options.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';
@@ -49,7 +49,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       };
       const answered = await inTurn(() => session.read(op, { withinMs, parts, ...policy }));
       const values = siblingsIn(answered) ?? [valueIn(answered)].filter((value) => value !== null);
-      return { ...readDoneOf(answered), value: values.length === 1 ? values[0]! : null, values };
+      return { ...readDoneOf(answered), value: valueIn(answered), values };
     },
     async put(key, value, how = {}) {
       const op = { kind: 'put', key: checkWord(key, 'key'), value: checkWord(value, 'value') } as const;

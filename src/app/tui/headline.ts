@@ -52,7 +52,7 @@ export function findingsOf(scene: Scene): readonly Said[] {
 function divergedText({ diff, ascii }: Scene): string | null {
   const found = diff.kind === 'read' ? firstDiverged(diff.diff) : null;
   if (found === null) return null;
-  const value = (text: string | null): string => (text === null ? 'nothing' : JSON.stringify(text));
+  const value = (text: unknown): string => (text === null ? 'nothing' : JSON.stringify(text));
   const { key, reference, node } = found.key;
   return `diverged: ${safe(JSON.stringify(key), ascii)} is ${safe(value(node), ascii)} on ${found.node}, ${safe(value(reference), ascii)} on ${found.against}${found.more}`;
 }

@@ -45,9 +45,9 @@ interface Reference {
 export interface KeyDiff {
   readonly key: string;
   readonly state: 'behind' | 'diverged';
-  /** Null: the key does not exist there. */
-  readonly reference: string | null;
-  readonly node: string | null;
+  /** Null: the key does not exist there. A list: it has siblings. */
+  readonly reference: string | readonly string[] | null;
+  readonly node: string | readonly string[] | null;
   /** The newest entry after the node's position that touches the key; null when none does. */
   readonly changedAt: string | null;
 }

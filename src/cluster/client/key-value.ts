@@ -127,7 +127,11 @@ class LinkedClient implements KeyValueClient {
       if (failure.code === 'not-seen-yet' && failure.facts['node'] === target.node) break;
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
-      failure = errorOfRead(exchange, { ...this.#factsOf(shard), node: target.node }, withinMs);
+      failure = errorOfRead(
+        exchange,
+        { ...this.#factsOf(shard), node: target.node, key: keysOf(op)[0] ?? null },
+        withinMs,
+      );
       // A silent leader still leads. Another node could answer with older data.
       if (failure.code === 'timeout') break;
     }

@@ -119,7 +119,7 @@ class ClusterSession implements Session {
       done = { ...answered, lost, seq };
     } catch (error) {
       if (error instanceof ReplabError && !error.definite) this.#doubt(op, error.facts['context']);
-      throw this.#keepAfter(error, op.kind === 'put');
+      throw this.#keepAfter(error);
     }
     this.#keep(true);
     return done;
@@ -283,13 +283,13 @@ class ClusterSession implements Session {
    * Keeps the state after an operation failed. If this fails too, the error of the operation is still the one to
    * report, because it says more.
    */
-  #keepAfter(error: unknown, isPut = false): unknown {
+  #keepAfter(error: unknown): unknown {
     try {
       this.#keep(true);
     } catch {
       // The caller gets `error` instead.
     }
-    return withSessionFacts(error, this.as, isPut);
+    return withSessionFacts(error, this.as);
   }
 
   #keep(done: boolean): void {

@@ -40,6 +40,7 @@ export const refusedCodes = {
   'write-lost': 'write-lost',
   'cross-shard': 'cross-shard',
   overloaded: 'overloaded',
+  'bad-quorum': 'bad-quorum',
   unavailable: 'unavailable',
   'too-many-siblings': 'too-many-siblings',
 } as const satisfies Record<RefusedCode, ErrorCode>;

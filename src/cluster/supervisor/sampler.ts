@@ -39,8 +39,8 @@ export class Sampler {
   readonly #shards: readonly number[];
   readonly #seenAt = new Map<NodeId, number>();
   #latest: Round = { seq: 0, reports: new Map() };
-  /** The standard of each shard: the replica that the others are compared with. */
-  #standards: readonly (NodeId | null)[];
+  /** The reference of each shard: the replica that the others are compared with. */
+  #references: readonly (NodeId | null)[];
   #beginnings = 0;
   #running: Promise<Round> | null = null;
   #next: Promise<Round> | null = null;
@@ -50,7 +50,7 @@ export class Sampler {
   constructor(options: SamplerOptions) {
     this.#options = options;
     this.#shards = shardsOf(options.shards);
-    this.#standards = this.#shards.map(() => null);
+    this.#references = this.#shards.map(() => null);
   }
 
   get latest(): Round {
@@ -116,26 +116,26 @@ export class Sampler {
   }
 
   /**
-   * Asks the standard of each shard first. A node that is the standard of only some shards is asked again for the
-   * others, and where another replica has become the standard since the last round, all others are asked again.
+   * Asks the reference replica of each shard first, and then the others, so that their lag is not too large. If a shard
+   * has a new reference since the last round, the others are asked again.
    */
   async #run(): Promise<Round> {
     const { nodes, observer } = this.#options;
     const beginnings = this.#beginnings;
-    const before = this.#standards;
-    const isStandard: Takes = (id, shard) => before[shard] === id;
+    const before = this.#references;
+    const isReference: Takes = (id, shard) => before[shard] === id;
     const answers: Answers = new Map();
     await this.#probe(
-      nodes.filter(({ id }) => this.#shards.some((shard) => isStandard(id, shard))),
+      nodes.filter(({ id }) => this.#shards.some((shard) => isReference(id, shard))),
       answers,
       () => true,
     );
     await this.#probe(
-      nodes.filter(({ id }) => !this.#shards.every((shard) => isStandard(id, shard))),
+      nodes.filter(({ id }) => !this.#shards.every((shard) => isReference(id, shard))),
       answers,
-      (id, shard) => !isStandard(id, shard),
+      (id, shard) => !isReference(id, shard),
     );
-    const now = this.#findStandards(answers);
+    const now = this.#findReferences(answers);
     const isLate: Takes = (id, shard) =>
       now[shard] !== null && now[shard] !== before[shard] && now[shard] !== id;
     await this.#probe(
@@ -143,16 +143,16 @@ export class Sampler {
       answers,
       isLate,
     );
-    this.#standards = this.#findStandards(answers);
+    this.#references = this.#findReferences(answers);
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
     this.#latest = { seq: this.#latest.seq + 1, reports };
     if (beginnings === this.#beginnings) observer.note([...answers].map(answerOf));
     return this.#latest;
   }
 
-  #findStandards(answers: Answers): readonly (NodeId | null)[] {
+  #findReferences(answers: Answers): readonly (NodeId | null)[] {
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
-    return this.#shards.map((shard) => this.#options.mode.standardOf(answersOf(reports, shard)));
+    return this.#shards.map((shard) => this.#options.mode.chooseReference(answersOf(reports, shard)));
   }
 
   /**

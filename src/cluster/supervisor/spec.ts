@@ -2,7 +2,7 @@ import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
 import { engines } from '../engines/engines.ts';
-import { checkOptions, defaultOf, type OptionsFault } from '../../replication/check-options.ts';
+import { checkOptions, defaultOf, type OptionsMistake } from '../../replication/check-options.ts';
 import type { Mode } from '../../replication/mode.ts';
 import { findMode } from '../../replication/modes.ts';
 import { isNodeId } from '../../replication/node-id.ts';
@@ -34,7 +34,7 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
   if (shards > 1 && !mode.hasShards) throw usage(`The mode ${mode.name} has no shards.`);
   const fallbacks = Object.fromEntries(mode.options.map((option) => [option.name, defaultOf(option, nodes)]));
   const options = { ...fallbacks, ...spec.options };
-  throwFault(checkOptions(mode, options, nodes), mode);
+  throwMistake(checkOptions(mode, options, nodes), mode);
   return { ...spec, options };
 }
 
@@ -44,26 +44,26 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
  */
 export function refuseSettings(spec: ClusterSpec, settings: ModeOptions, inForce: ModeOptions): void {
   const mode = findMode(spec.mode)!;
-  throwFault(checkOptions(mode, settings, spec.nodes, { ...spec.options, ...inForce }), mode, spec);
+  throwMistake(checkOptions(mode, settings, spec.nodes, { ...spec.options, ...inForce }), mode, spec);
 }
 
-function throwFault(fault: OptionsFault | null, { options }: Mode, running?: ClusterSpec): void {
-  if (fault === null) return;
+function throwMistake(mistake: OptionsMistake | null, { options }: Mode, running?: ClusterSpec): void {
+  if (mistake === null) return;
   const names = options.filter(({ live }) => live || running === undefined).map(({ name }) => name);
   const about =
     running === undefined ? {} : { cluster: running.name, mode: running.mode, nodes: running.nodes.length };
   const facts = { ...about, names: names.join(', ') };
-  switch (fault.kind) {
+  switch (mistake.kind) {
     case 'unknown':
-      throw new ReplabError('bad-setting', { ...facts, name: fault.name });
+      throw new ReplabError('bad-setting', { ...facts, name: mistake.name });
     case 'fixed':
-      throw new ReplabError('setting-fixed', { ...facts, name: fault.name });
+      throw new ReplabError('setting-fixed', { ...facts, name: mistake.name });
     case 'value': {
-      const { name, value, expected } = fault;
+      const { name, value, expected } = mistake;
       throw new ReplabError('bad-setting', { ...facts, name, value, detail: `Expected ${expected}` });
     }
     case 'together':
-      throw new ReplabError('unsupported', { ...about, detail: fault.detail });
+      throw new ReplabError('unsupported', { ...about, detail: mistake.detail });
   }
 }
 

@@ -61,6 +61,7 @@ const sentences = {
   'write-lost': "this node's log has other entries in place of those that the client has seen",
   'cross-shard': 'the keys are in different shards; a tag as in cart:{alice} keeps keys together',
   unavailable: 'too few replicas of the key can be reached',
+  'bad-quorum': 'the request asks for replicas that the key does not have',
   'too-many-siblings': 'the key has too many versions; read it, then write it with what was read',
   overloaded: 'the clients of this node have reached one of its limits',
 } as const satisfies Record<

@@ -26,6 +26,13 @@ export const leaderlessFields: ModeFields = {
         return differsFrom.length === 0 ? '-' : { text: differsFrom.join(' '), paint: 'caution' };
       },
     },
+    {
+      name: 'repairs',
+      shape: scalar('number'),
+      title: 'REPAIRS',
+      means: 'how often a read has brought this node versions that it lacked, since the node started',
+      cell: (replica) => String(reportOf(replica).repairs),
+    },
   ],
 };
 

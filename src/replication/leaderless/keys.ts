@@ -21,6 +21,7 @@ export class Keys {
   /** The same as an object for the status. It is kept, because the status is read far more often than keys change. */
   #shown: Readonly<Record<NodeId, Hash48>> | null = null;
   #size: number;
+  #repairs = 0;
 
   constructor(core: LeaderlessCore) {
     this.#core = core;
@@ -36,6 +37,10 @@ export class Keys {
   /** The number of keys that have a value. */
   get size(): number {
     return this.#size;
+  }
+
+  get repairs(): number {
+    return this.#repairs;
   }
 
   get(key: string): KeyVersions {
@@ -58,12 +63,13 @@ export class Keys {
    * Joins the versions of another node with those of this node. False: the disk is full, so this node still lacks some
    * of them.
    */
-  join(key: string, versions: KeyVersions): boolean {
+  join(key: string, versions: KeyVersions, isRepair = false): boolean {
     const own = this.get(key);
     const joined = joinVersions(own, versions, this.#core.settings.versions);
     if (sameVersions(joined, own)) return true;
     if (this.#core.store.local.isFull()) return false;
     this.set(key, own, joined);
+    if (isRepair) this.#repairs += 1;
     return true;
   }
 

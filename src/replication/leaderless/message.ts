@@ -24,12 +24,12 @@ export type LeaderlessMessage =
   /**
    * Asks a replica of the key to join these versions with its own. `for`: the life of the receiver that a write is
    * meant for. A node that starts later was down at the time of the write, so it must not get the write from a queue.
-   * Null: the versions are a repair, which every life accepts.
+   * Every life accepts a repair, and the write of a node that has not heard the receiver yet (null).
    */
   | {
       readonly class: 'store';
       readonly id: OperationId;
-      readonly for: ReplicaLife | null;
+      readonly for: ReplicaLife | 'repair' | null;
       readonly key: string;
       readonly versions: KeyVersions;
     }

@@ -2,7 +2,7 @@ import type { Mode } from '../mode.ts';
 import { leaderlessFields } from './fields.ts';
 import { LeaderlessObserver } from './observer.ts';
 import { LeaderlessReplica } from './replica.ts';
-import { leaderlessOptions, leaderlessSettings, optionsFault } from './settings.ts';
+import { leaderlessOptions, leaderlessSettings, findOptionsMistake } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
 
 const noOrder = 'no node orders the writes of a key: two clients could both change the same old value';
@@ -14,7 +14,11 @@ export const leaderless: Mode<LeaderlessStatus> = {
   accepted: {
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'versions', 'scan-versions', 'put', 'del'],
     parts: ['client', 'seq', 'level', 'replicas', 'context'],
-    without: { incr: noOrder, cas: noOrder },
+    without: {
+      incr: noOrder,
+      cas: noOrder,
+      copies: 'each write waits for w replicas itself: instead of WAIT, use RL.PUT key value W 3',
+    },
   },
   keepsOrder: false,
   hasShards: false,
@@ -26,7 +30,7 @@ export const leaderless: Mode<LeaderlessStatus> = {
   },
   readRoles: {},
   fields: leaderlessFields,
-  optionsFault,
+  findOptionsMistake,
   replicasOfKey: (options, members) => leaderlessSettings(options, members).n,
   hasSiblings: ({ versions }) => versions !== 'lww',
   create: (boot) => new LeaderlessReplica(boot),
@@ -39,5 +43,5 @@ export const leaderless: Mode<LeaderlessStatus> = {
   }),
   stoppedStatus: (last, reason) => ({ ...last, stopped: reason }),
   observe: (cluster) => new LeaderlessObserver(cluster),
-  standardOf: () => null,
+  chooseReference: () => null,
 };

@@ -19,6 +19,7 @@ import type { LeaderlessStatus } from './status.ts';
 export interface LeaderlessReplicaReport extends ReplicaReport {
   /** Nodes whose versions of the shared keys differ from those of this node. */
   readonly differsFrom: readonly NodeId[];
+  readonly repairs: number;
 }
 
 interface AnsweredReplica {
@@ -26,7 +27,7 @@ interface AnsweredReplica {
   readonly status: LeaderlessStatus;
 }
 
-/** Judges a cluster by comparing each two nodes on the keys that both keep. No node is the standard for the others. */
+/** Judges a cluster by comparing each two nodes on the keys that both keep. No node is the reference for the others. */
 export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
@@ -62,7 +63,10 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       options: this.#cluster.options,
       summary: shard.summary,
       facts: {},
-      notes: [],
+      notes:
+        settings.w + settings.r > settings.n
+          ? []
+          : ['w + r is not larger than n, so a read can miss an acknowledged write'],
       shards: [shard],
     };
   }
@@ -101,9 +105,12 @@ function reportShard(
     replicas: Object.fromEntries(
       answered.map(({ id, status }): [NodeId, LeaderlessReplicaReport] => {
         const differsFrom = differing.get(id)!;
-        const { keys, suspects, stopped, pending } = status;
+        const { keys, suspects, stopped, pending, repairs } = status;
         const behind = differsFrom.length === 0 ? 0 : null;
-        return [id, { role: 'replica', behind, troubles: [], keys, suspects, stopped, pending, differsFrom }];
+        return [
+          id,
+          { role: 'replica', behind, troubles: [], keys, suspects, stopped, pending, differsFrom, repairs },
+        ];
       }),
     ),
   };
@@ -161,12 +168,13 @@ function findingsOf(
   for (const { what, need, why } of needs) {
     const refusing = reach.filter(({ fewest }) => fewest < need).toSorted((a, b) => a.fewest - b.fewest);
     if (refusing.length === 0) continue;
+    const most = refusing.at(-1)!.fewest;
     const names = refusing.length === ids.length ? 'every node' : someOf(refusing.map(({ id }) => id));
     const verb = refusing.length > 1 && refusing.length < ids.length ? 'refuse' : 'refuses';
     found.push({
       level: refusing.length === answered.length ? 'bad' : 'caution',
       node: null,
-      text: `${names} ${verb} ${what}${n === ids.length ? '' : ' of some keys'}: ${refusing[0]!.fewest} of ${n} replicas can be reached, and ${why}`,
+      text: `${names} ${verb} ${what}${n === ids.length ? '' : ' of some keys'}: ${most === refusing[0]!.fewest ? '' : 'at most '}${most} of ${n} replicas can be reached, and ${why}`,
       next: null,
     });
   }

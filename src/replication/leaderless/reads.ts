@@ -61,9 +61,8 @@ export class Reads {
 
   /** The result is for writes only, and null until enough replicas have answered. */
   begin(task: Task): Prepared | null {
-    const { replicas, untilMs, op } = task;
+    const { replicas, untilMs, answers: need } = task;
     const asked = replicas.filter((node) => !this.#detector.isSuspected(node));
-    const need = isWrite(op) ? this.#core.settings.r : task.need;
     const read: Read = {
       id: this.#core.newOperation().id,
       task,
@@ -172,7 +171,7 @@ export class Reads {
       if (sameVersions(versions, joined)) continue;
       held.set(node, joined);
       if (node !== this.#core.self) this.#store(read, node);
-      else if (this.#keys.join(task.key, joined)) holders.add(node);
+      else if (this.#keys.join(task.key, joined, true)) holders.add(node);
     }
   }
 
@@ -184,7 +183,7 @@ export class Reads {
   }
 
   #store({ id, task, joined }: Read, node: NodeId): void {
-    this.#core.send(node, { class: 'store', id, for: null, key: task.key, versions: joined });
+    this.#core.send(node, { class: 'store', id, for: 'repair', key: task.key, versions: joined });
   }
 
   /**
@@ -211,7 +210,7 @@ export class Reads {
     const { task, need } = read;
     const count = Math.max(need, this.#holdersNeeded(read));
     const writes = task.op.kind === 'del' ? 'a deletion' : 'a write without a context';
-    const operation = isWrite(task.op) ? writes : 'the read';
+    const operation = isWrite(task.op) ? `${writes} reads the key first, and` : 'the read';
     const detail = `${operation} needs ${count} of the replicas ${nodeList(task.replicas)}, but ${why}`;
     this.#core.answer(task.asker, { type: 'refused', code: 'unavailable', detail });
   }

@@ -68,6 +68,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
       stopped: null,
       pending: this.#writes.size + this.#forwards.size,
       written: this.#writes.made,
+      repairs: this.#keys.repairs,
       heard: this.#detector.heard,
       shared: this.#keys.shared,
     };
@@ -81,9 +82,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
         this.#detector.onHeartbeat(input, message);
         return;
       case 'store':
-        if (message.for !== null && !this.#core.isSameProcess(message.for)) return;
-        if (!this.#keys.join(message.key, message.versions)) return;
-        this.#core.send(from, { class: 'stored', id: message.id });
+        if (this.#store(message)) this.#core.send(from, { class: 'stored', id: message.id });
         return;
       case 'stored':
         this.#writes.onStored(from, message);
@@ -104,6 +103,13 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
       default:
         unreachable(message);
     }
+  }
+
+  /** False: this node does not take the versions. */
+  #store({ for: life, key, versions }: MessageOf<'store'>): boolean {
+    if (life === 'repair') return this.#keys.join(key, versions, true);
+    if (life !== null && !this.#core.isSameProcess(life)) return false;
+    return this.#keys.join(key, versions);
   }
 
   #onForward({ from }: MessageInput, { id, request, withinMs }: MessageOf<'forward'>): void {

@@ -82,7 +82,7 @@ export const leaderlessOptions: readonly OptionSpec[] = [
 ];
 
 /** Why these options are not valid together, as a sentence; null if they are. Each of them is valid by itself. */
-export function optionsFault(options: ModeOptions, members: readonly NodeId[]): string | null {
+export function findOptionsMistake(options: ModeOptions, members: readonly NodeId[]): string | null {
   const { n, w, r } = leaderlessSettings(options, members);
   if (n > members.length) return `A key cannot have ${n} replicas on ${nodesText(members.length)}.`;
   if (w > n) return `A write cannot wait for ${w} replicas (--w), because each key has ${n} (--n).`;

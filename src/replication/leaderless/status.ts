@@ -5,6 +5,8 @@ import type { ReplicaStatus } from '../protocol.ts';
 export interface LeaderlessStatus extends ReplicaStatus {
   /** The number of versions that the node has made since its replica started. */
   readonly written: number;
+  /** How often a read has brought this node versions that it lacked, since its replica started. */
+  readonly repairs: number;
   /** The peers that the node has heard since its replica started. It cannot know yet whether the others live. */
   readonly heard: readonly NodeId[];
   /**

@@ -22,6 +22,8 @@ export interface Task {
   readonly replicas: readonly NodeId[];
   /** The number of these nodes that must have the write, or answer the read. */
   readonly need: number;
+  /** The number of these nodes that must answer a read, also the read with which some writes begin. */
+  readonly answers: number;
   readonly untilMs: number;
 }
 
@@ -48,7 +50,7 @@ export function taskOf(
     return unsupported(`\`${request.context}\` is not a context that a read of this key returned`);
   }
   const quorum = quorumOf(core, request, key);
-  if (typeof quorum === 'string') return unsupported(quorum);
+  if (typeof quorum === 'string') return { type: 'refused', code: 'bad-quorum', detail: quorum };
   return { asker, request, op, key, context, ...quorum, untilMs };
 }
 
@@ -57,7 +59,7 @@ function quorumOf(
   core: LeaderlessCore,
   { op, level, replicas }: Request,
   key: string,
-): Pick<Task, 'replicas' | 'need'> | string {
+): Pick<Task, 'replicas' | 'need' | 'answers'> | string {
   const { settings } = core;
   const homes = core.homesOfKey(key);
   const isWriting = op.kind === 'put' || op.kind === 'del';
@@ -71,10 +73,12 @@ function quorumOf(
   const need = level === undefined ? usual : levelOf(level, asked.length);
   if (need === null) return `\`${level}\` is not one, quorum, all or a number of replicas`;
   if (need === 0 || need > asked.length) {
-    const has = replicas === undefined ? 'the key has' : 'the request names';
-    return `it cannot wait for ${need} replicas, because ${has} ${asked.length}`;
+    const has = replicas === undefined ? 'the key has' : 'it names';
+    return `the request cannot wait for ${need} replicas, because ${has} ${asked.length}`;
   }
-  return { replicas: asked, need };
+  // A level in the request counts for both steps of a write. So `one` works with a single home, and `all` finds all values.
+  const answers = isWriting && level === undefined ? Math.max(settings.r, need) : need;
+  return { replicas: asked, need, answers };
 }
 
 function unsupported(detail: string): Refused {

@@ -19,6 +19,7 @@ import {
   type Dot,
   type KeyVersions,
   type Sibling,
+  type VersionRule,
   type VersionVector,
 } from './siblings.ts';
 import type { Task } from './task.ts';
@@ -35,7 +36,7 @@ interface Write {
   readonly dot: Dot;
   /** The key at this node after the write. */
   readonly written: KeyVersions;
-  /** False for a deletion that found the key deleted, and copies the tombstones of earlier deletions. */
+  /** False for a deletion that had nothing to remove, and copies the versions that it found. */
   readonly isChange: boolean;
   readonly holders: Set<NodeId>;
 }
@@ -88,7 +89,11 @@ export class Writes {
     const old = this.#keys.get(key);
     const repeated = old.siblings.find((one) => isOf(one, request.client, request.seq));
     if (repeated !== undefined) this.#replicate(task, repeated, old);
-    else if (seen !== null && task.op.kind === 'del' && !isThere(seen, task.context))
+    else if (
+      seen !== null &&
+      task.op.kind === 'del' &&
+      !isThere(seen, task.context, this.#core.settings.versions)
+    )
       this.#keepDeleted(task, seen);
     else this.#write(task, old, task.context ?? contextOf(seen, old));
   }
@@ -119,20 +124,20 @@ export class Writes {
   }
 
   /**
-   * Ends a deletion that found no value. The tombstones that hide a value may be on a single home, for example if the
+   * Ends a deletion with nothing to remove. The versions that replaced a value may be on one home, for example if the
    * client repeats a deletion whose outcome was unknown. So they have to reach as many homes as a new one would.
    */
   #keepDeleted(task: Task, seen: KeyVersions): void {
-    const tombstone = seen.siblings.at(-1);
-    if (tombstone === undefined) {
+    const newest = seen.siblings.at(-1);
+    if (newest === undefined) {
       this.#core.answer(task.asker, {
         type: 'ok',
         at: zeroPosition,
-        copies: this.#core.settings.r,
+        copies: task.answers,
         result: { kind: 'count', count: 0 },
         context: formatContext(task.key, seen.clock),
       });
-    } else if (this.#keys.join(task.key, seen)) this.#replicate(task, tombstone, seen, false);
+    } else if (this.#keys.join(task.key, seen)) this.#replicate(task, newest, seen, false);
     else this.#refuseAsFull(task);
   }
 
@@ -216,10 +221,15 @@ function isOf(version: Sibling, client: string | undefined, seq: number | undefi
 }
 
 /**
- * True if there is something to delete: replicas showed a value, or the client has seen more versions than they have.
+ * True if there is something to delete: replicas showed a value that the deletion replaces, or the client has seen more
+ * versions than they have.
  */
-function isThere(seen: KeyVersions, context: VersionVector | null): boolean {
-  return valuesOf(seen).length > 0 || !includesClock(seen.clock, context ?? []);
+function isThere(seen: KeyVersions, context: VersionVector | null, rule: VersionRule): boolean {
+  const isRemoved = (one: Sibling): boolean => context === null || rule === 'lww' || covers(context, one);
+  return (
+    seen.siblings.some((one) => one.value !== null && isRemoved(one)) ||
+    !includesClock(seen.clock, context ?? [])
+  );
 }
 
 /**

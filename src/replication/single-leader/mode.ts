@@ -28,14 +28,14 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   },
   readRoles: { leader: 'at the leader', follower: 'at followers' },
   fields: singleLeaderFields,
-  optionsFault(options, members) {
+  findOptionsMistake(options, members) {
     const settings = parseSettings(options, members);
     return typeof settings === 'string' ? settings : null;
   },
   replicasOfKey: (_, members) => members.length,
   hasSiblings: () => false,
   observe: (cluster) => new SingleLeaderObserver(cluster),
-  standardOf: (answered) => newestLeader(answered)?.id ?? null,
+  chooseReference: (answered) => newestLeader(answered)?.id ?? null,
   create: (boot) => new SingleLeaderReplica(boot),
   factsOf,
   // A replica that has ended follows no leader.

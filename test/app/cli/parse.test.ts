@@ -121,6 +121,7 @@ test.for([
   ['up demo', 'Did you mean -c demo?'],
   ['status demo', 'Did you mean -c demo?'],
   ['status n1', 'you gave: n1.'],
+  ['up leaderless', 'Did you mean --mode leaderless?'],
   ['up 5', 'Did you mean --nodes 5?'],
   ['get x n3', 'Did you mean --read n3?'],
   ['get x --from n3', 'Did you mean --read?'],

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkWord, valueOfBytes } from '../../../src/app/commands/key-value.ts';
+import { checkWord, valueOfBytes } from '../../../src/app/commands/values.ts';
 import { maxKeyBytes, maxValueBytes } from '../../../src/replication/limits.ts';
 
 describe('(e) 7: values are text', () => {

@@ -33,7 +33,7 @@ describe('Cluster', () => {
     expect(await ann.put('cart', 'milk', { w: 'all' })).toMatchObject({ copies: 3, values: ['milk'] });
     expect(await bob.put('cart', 'eggs')).toMatchObject({ values: ['milk', 'eggs'] });
     expect(await ann.get('cart', { r: 3 })).toMatchObject({
-      value: null,
+      value: 'eggs',
       values: ['milk', 'eggs'],
       role: 'replica',
     });

@@ -18,7 +18,7 @@ function lacking(): Snapshot {
     const others = ids.filter((one) => one !== id);
     const shared = Object.fromEntries(others.map((one) => [one, digest(id, one)]));
     const common = { stopped: null, pending: 0, suspects: [], heard: others };
-    return { ...common, keys: id === 'n3' ? 1 : 3, written: 0, shared };
+    return { ...common, keys: id === 'n3' ? 1 : 3, repairs: 0, written: 0, shared };
   };
   const options = { n: '3', w: '2', r: '2' };
   const nodes = ids.map((id) => observed(id, statusOf(id)));

@@ -16,7 +16,7 @@ describe('concurrent writes', () => {
     pump.run('n3', { ...put('cart', 'flour'), ...bob });
     const merged = pump.run('n2', { ...put('cart', 'milk, eggs'), ...ann, ...read });
     expect(merged).toMatchObject(siblings('flour', 'milk, eggs'));
-    expect(pump.run('n1', { ...del('cart'), ...read })).toMatchObject({ result: { count: 1 } });
+    expect(pump.run('n1', { ...del('cart'), ...read })).toMatchObject({ result: { count: 0 } });
     expect(pump.run('n1', get('cart'))).toMatchObject(siblings('flour', 'milk, eggs'));
   });
 
@@ -69,5 +69,33 @@ describe('concurrent writes', () => {
     pump.run('n2', put('x', 'fast clock'));
     expect(pump.run('n1', put('x', 'slow clock'))).toMatchObject(siblings('fast clock'));
     expect(pump.run('n3', { ...get('x'), level: 'all' })).toMatchObject(siblings('fast clock'));
+  });
+});
+
+describe('a write that reads first', () => {
+  test.for([put('x', '2'), del('x')])('needs one home with the level one: $op.kind', (write) => {
+    const pump = new Pump(3);
+    pump.run('n1', put('x', '1'));
+    pump.down.add('n2').add('n3');
+    expect(pump.run('n1', { ...write, level: 'one' })).toMatchObject({ type: 'ok', copies: 1 });
+  });
+
+  test('finds every value with the level all', () => {
+    const pump = new Pump(3, { w: '1', r: '1' });
+    pump.down.add('n3');
+    pump.run('n1', put('x', '1'));
+    pump.pass(10);
+    pump.restart('n3');
+    expect(pump.run('n3', { ...del('x'), level: 'all' })).toMatchObject({ copies: 3, result: { count: 1 } });
+    expect(pump.run('n1', get('x'))).toMatchObject(siblings());
+  });
+
+  test('adds no tombstone if the values that its client has seen are gone', () => {
+    const pump = new Pump(3);
+    const read = contextIn(pump.run('n1', { ...put('x', '1'), client: 'ann' }));
+    pump.run('n1', { ...put('x', '2'), client: 'bob' });
+    for (const count of [1, 0, 0])
+      expect(pump.run('n1', { ...del('x'), ...read })).toMatchObject({ result: { count } });
+    expect(pump.status('n1').written).toBe(3);
   });
 });

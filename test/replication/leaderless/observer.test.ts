@@ -36,10 +36,10 @@ test('says which operations the suspicions of nodes leave without enough replica
     'caution: n3 refuses reads and writes: 1 of 3 replicas can be reached, and w and r are 2',
   );
   expect(cut({ w: '1', r: 'all' })).toBe(
-    'bad: every node refuses reads: 1 of 3 replicas can be reached, and r is 3',
+    'bad: every node refuses reads: at most 2 of 3 replicas can be reached, and r is 3',
   );
   expect(cut({ w: 'all', r: '1' })).toBe(
-    'bad: every node refuses writes: 1 of 3 replicas can be reached, and w is 3',
+    'bad: every node refuses writes: at most 2 of 3 replicas can be reached, and w is 3',
   );
 });
 

@@ -240,12 +240,16 @@ test('requests that cannot be carried out as they are meant are refused with the
   const refusals = [
     [del('x', 'y'), /one key/],
     [{ op: { kind: 'mget', keys: ['x', 'y'] } }, /one key/],
-    [{ ...get('x'), replicas: [others[0]!] }, /its replicas are/],
-    [{ ...get('x'), level: '4' }, /for 4 replicas, because the key has 3/],
-    [{ ...put('x', '1'), level: 'most' }, /one, quorum, all/],
     [{ ...put('x', '1'), ...contextIn(pump.run('n1', get('y'))) }, /context/],
     [{ op: { kind: 'size' }, level: 'all' }, /`level`/],
     [{ op: { kind: 'incr', key: 'x', by: '1' } }, /incr/],
   ] as const;
   for (const [request, why] of refusals) expect(pump.run('n1', request)).toMatchObject(unsupported(why));
+  const quorums = [
+    [{ ...get('x'), replicas: [others[0]!] }, /its replicas are/],
+    [{ ...get('x'), level: '4' }, /for 4 replicas, because the key has 3/],
+    [{ ...put('x', '1'), level: 'most' }, /one, quorum, all/],
+  ] as const;
+  for (const [request, why] of quorums)
+    expect(pump.run('n1', request)).toMatchObject({ ...unsupported(why), code: 'bad-quorum' });
 });

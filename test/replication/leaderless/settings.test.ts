@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import {
   leaderlessOptions,
   leaderlessSettings,
-  optionsFault,
+  findOptionsMistake,
 } from '../../../src/replication/leaderless/settings.ts';
 
 test.for([
@@ -11,7 +11,7 @@ test.for([
   [['n1', 'n2', 'n3', 'n4', 'n5'], { n: 3, w: 2, r: 2 }],
 ] as const)('the defaults are valid for %s', ([members, expected]) => {
   for (const { check, fallback } of leaderlessOptions) expect(check(fallback, members)).toBeNull();
-  expect(optionsFault({}, members)).toBeNull();
+  expect(findOptionsMistake({}, members)).toBeNull();
   expect(leaderlessSettings({}, members)).toMatchObject(expected);
 });
 
@@ -20,5 +20,5 @@ test.for([
   [{ n: '2', w: '3' }, 'A write cannot wait for 3 replicas (--w), because each key has 2 (--n).'],
   [{ r: '4' }, 'A read cannot ask 4 replicas (--r), because each key has 3 (--n).'],
 ] as const)('%s is refused in words', ([options, fault]) => {
-  expect(optionsFault(options, ['n1', 'n2', 'n3'])).toBe(fault);
+  expect(findOptionsMistake(options, ['n1', 'n2', 'n3'])).toBe(fault);
 });

@@ -3,7 +3,7 @@ import { leaderless } from '../../../replication/leaderless/mode.ts';
 import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
 import { defineCommand } from '../command.ts';
-import { checkWord } from '../key-value.ts';
+import { checkWord } from '../values.ts';
 import { opening } from '../opening.ts';
 import { required } from '../params.ts';
 

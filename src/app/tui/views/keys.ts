@@ -12,7 +12,7 @@ import { placedLines } from './placed-keys.ts';
 /** A key that differs between nodes: its value on the reference node, and the nodes with another value. */
 interface Row {
   readonly key: string;
-  readonly reference: string | null;
+  readonly reference: KeyDiff['reference'];
   readonly nodes: ReadonlyMap<NodeId, KeyDiff>;
 }
 
@@ -96,8 +96,8 @@ function columnsFor(
 ): readonly Column<Row>[] {
   const cells = nodes.length + 2;
   const each = Math.max(leastCell, Math.min(28, Math.floor((width - 30) / cells)));
-  const value = (text: string | null): string =>
-    text === null ? '(none)' : clip(safe(text === '' ? '""' : text, ascii), each, glyphs.more);
+  const value = (text: KeyDiff['node']): string =>
+    text === null ? '(none)' : clip(safe(text === '' ? '""' : String(text), ascii), each, glyphs.more);
   return [
     {
       title: 'key',

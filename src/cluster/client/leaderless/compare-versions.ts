@@ -2,6 +2,7 @@ import { compareText } from '../../../lib/text.ts';
 import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
 import type { LeaderlessSettings } from '../../../replication/leaderless/settings.ts';
 import {
+  covers,
   joinVersions,
   newestPosition,
   noVersions,
@@ -124,14 +125,15 @@ function keyDiff(
   rule: VersionRule,
 ): readonly KeyDiff[] {
   if (own !== undefined && !isBehind(own, all, rule)) return [];
-  const changedAt = formatPosition(newestPosition(all));
+  const lacked = all.siblings.findLast((one) => !covers(own?.clock ?? [], one));
+  const changedAt = formatPosition(lacked === undefined ? newestPosition(all) : positionOfDot(lacked));
   return [
     { key, state: 'behind', reference: shown(all), node: own === undefined ? null : shown(own), changedAt },
   ];
 }
 
-/** The siblings, separated by commas; null for a deleted key. */
-function shown(versions: KeyVersions): string | null {
+/** The value, or a list of the siblings; null for a deleted key. */
+function shown(versions: KeyVersions): KeyDiff['node'] {
   const values = valuesOf(versions);
-  return values.length === 0 ? null : values.join(', ');
+  return values.length > 1 ? values : (values[0] ?? null);
 }

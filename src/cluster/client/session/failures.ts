@@ -13,12 +13,10 @@ export function lossIn(error: unknown): Lost | null {
 
 /**
  * Adds the name of the session to errors whose texts depend on it. A session with a name replaces other versions than
- * one without, and only one without a name has to read before a put.
+ * one without.
  */
-export function withSessionFacts(error: unknown, as: string | null, isPut: boolean): unknown {
+export function withSessionFacts(error: unknown, as: string | null): unknown {
   if (!(error instanceof ReplabError)) return error;
   if (error.code === 'too-many-siblings') return new ReplabError(error.code, { ...error.facts, as });
-  if (error.code === 'unavailable' && isPut && as === null)
-    return new ReplabError(error.code, { ...error.facts, isUnnamed: true });
   return error;
 }

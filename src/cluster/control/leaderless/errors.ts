@@ -17,13 +17,15 @@ export const versionErrors = {
   unavailable: row(
     refused,
     'Too few replicas of the key can be reached.',
+    (f) => `${detail(f, 'The node that was asked reaches too few of them.')} ${because(f, '')}`.trim(),
+    (f) => endSuspicion(f, 'Ask a node that reaches more of them, or use fewer replicas (--w, --r).'),
+  ),
+  'bad-quorum': row(
+    refused,
+    'The request asks for replicas that it cannot have.',
+    (f) => detail(f, 'Its level is too high, or it names a node that does not keep the key.'),
     (f) =>
-      `${detail(f, 'The operation needs more of them than the node that was asked hears of.')} ${because(f, '')}`.trim(),
-    (f) => {
-      const all = endSuspicion(f, 'Ask a node that reaches more of them, or use fewer replicas (--w, --r).');
-      // Such a write first reads, so `--w` alone does not help.
-      return f.isUnnamed === true ? `${all} Or write as a user (--as), so that only --w counts.` : all;
-    },
+      `Use a lower level (--w, --r), or other --replicas. \`replab ring${c(f)} ${wordOf(f.key)}\` lists the replicas of the key.`,
   ),
   'too-many-siblings': row(
     refused,

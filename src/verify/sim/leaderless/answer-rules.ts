@@ -90,7 +90,10 @@ export class AnswerRules {
     if (at === undefined) return;
     if (result?.kind === 'count' && result.count === 0) {
       tries.didNothing(request);
-      const found = parseContext(key, outcome.context!)!;
+      const found =
+        outcome.context === undefined
+          ? [[at.epoch.disk, at.index] as const]
+          : parseContext(key, outcome.context)!;
       const isHeld = found.length === 0 || this.#facts.disks.holdersOf(key, found).length >= need;
       must(outcome.type !== 'ok' || isHeld, enoughHomes, () => ({ key, outcome: JSON.stringify(outcome) }));
       return;
@@ -122,9 +125,9 @@ export class AnswerRules {
   }
 
   /** A client that has neither a name nor a context knows one value for each key, and replaces it. */
-  #replacesAll({ key, request, begun }: Asked, outcome: Answered): void {
+  #replacesAll({ key, request, begun, need }: Asked, outcome: Answered): void {
     const { settings, known, disks } = this.#facts;
-    const found = this.#sureToMeet(begun, settings.r);
+    const found = this.#sureToMeet(begun, request.level === undefined ? Math.max(settings.r, need) : need);
     if (settings.versions === 'lww' || outcome.result?.kind !== 'siblings') return;
     const { values } = outcome.result;
     for (const version of known.between(key, [], found)) {

@@ -41,7 +41,9 @@ export const answers: readonly Planted[] = [
   },
   {
     bug: 'a deletion that finds only tombstones copies none of them',
-    edits: [[writes, 'if (tombstone === undefined) {', 'if (tombstone === undefined || task.need > 0) {']],
+    edits: [
+      [writes, 'if (newest === undefined) {', 'if (newest === undefined || valuesOf(seen).length === 0) {'],
+    ],
     caughtBy: [enough],
   },
   {

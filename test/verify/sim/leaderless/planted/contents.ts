@@ -18,8 +18,8 @@ export const contents: readonly Planted[] = [
     edits: [
       [
         replica,
-        'if (!this.#keys.join(message.key, message.versions)) return;',
-        'this.#keys.set(message.key, this.#keys.get(message.key), message.versions);',
+        'return this.#keys.join(key, versions);',
+        'this.#keys.set(key, this.#keys.get(key), versions);\nreturn true;',
       ],
     ],
     caughtBy: [shrinks],
