@@ -6,7 +6,7 @@ import { replicationModes } from '../src/replication/modes.ts';
 import { parts } from './bench/parts.ts';
 import { folderBreaches, folders, importBreaches, tableBreaches } from './house/folders.ts';
 import { freshReadmes } from './house/generated.ts';
-import { leaderWordsIn, modeFolder } from './house/leader-words.ts';
+import { leaderWordsIn, mentionsLeaders, modeFolder } from './house/leader-words.ts';
 import { foldersIn, read, sourcesIn } from './house/sources.ts';
 import { root } from './support/root.ts';
 
@@ -253,6 +253,13 @@ describe('what a leader is', () => {
     expect(knowing).toEqual(expect.arrayContaining(tables));
     const others = knowing.filter((path) => !tables.includes(path));
     expect(others.length, others.join('\n')).toBeLessThanOrEqual(12);
+  });
+
+  test('also if the sentences that they print count', () => {
+    const general = [...source].filter(([path]) => !modeFolder.test(path) && !tables.includes(path));
+    const knowing = general.filter(([, text]) => mentionsLeaders(text)).map(([path]) => path);
+    expect(knowing).toContain('src/cluster/control/error-row.ts');
+    expect(knowing.length, knowing.join('\n')).toBeLessThanOrEqual(12);
   });
 
   test('names, types, codes and imports from the folder of a mode count', () => {

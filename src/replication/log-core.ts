@@ -36,7 +36,7 @@ export function logOf(medium: Medium): TurnLog {
     },
     append({ epoch, wall, writes = [], body }) {
       const { last, lastChain, applied } = head();
-      assert(applied === last.index, 'a leader appends only after it has applied all entries', {
+      assert(applied === last.index, 'a replica appends only after it has applied all entries', {
         applied,
         last,
       });

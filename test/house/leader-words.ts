@@ -25,3 +25,11 @@ export function leaderWordsIn(text: string): string[] {
     );
   return [...ofModes, ...(names.match(/(?<![a-z])(?:leader|follower)\w*|\w*(?:Leader|Follower)\w*/g) ?? [])];
 }
+
+/** True if the code of a file, or a sentence that it prints, is about leaders. Comments and help do not count. */
+export function mentionsLeaders(text: string): boolean {
+  const code = text
+    .replaceAll(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, '')
+    .replaceAll(/^( *)(?:summary|notes|args|options|examples|does):.*(?:\n\1[ \]}].*)*/gm, '');
+  return /leader(?!less)|follower/i.test(code);
+}

@@ -123,10 +123,7 @@ function oneValue(
   const value = valueIn(read);
   const ahead = snapshot === null ? null : (modeRules(cluster.spec).writer?.ahead(read, snapshot) ?? null);
   const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
-  const where = [
-    `${read.node} at ${positionView(read.at).text}${shard}`,
-    ...(ahead === null ? [] : [`the leader ${ahead.node} is at ${ahead.text}, so this value may be old`]),
-  ];
+  const where = [`${read.node} at ${positionView(read.at).text}${shard}`, ...(ahead === null ? [] : [ahead])];
   return {
     kind: 'document',
     json: jsonOf(key, read, { session, cluster }, { found: value !== null, value }),

@@ -41,10 +41,7 @@ export const regionOption = completing(
 
 /** The options of every write. */
 export const writeOptions = {
-  at: completing(
-    nodeWords,
-    text('NODE', 'send the write only to this node; if the cluster has a leader, no other node accepts it'),
-  ),
+  at: completing(nodeWords, text('NODE', 'send the write only to this node, and to no other if it refuses')),
   region: regionOption,
   ...sessionOptions,
 };
@@ -202,7 +199,7 @@ export async function writeKeys(
     const oneWriter = rules.writer !== null;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
-    const awaited = at ?? (oneWriter ? 'the leader' : 'the replicas');
+    const awaited = at ?? `the ${rules.writer?.noun ?? 'replicas'}`;
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
     const answered = await history.record(

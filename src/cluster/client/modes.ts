@@ -1,7 +1,6 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ModeName } from '../../replication/modes.ts';
-import type { PositionView } from '../../replication/position-view.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors.ts';
@@ -42,14 +41,16 @@ export interface ClientRules {
 }
 
 export interface WriterRules {
+  /** The word for this node in output. */
+  readonly noun: string;
   /** Looks for the node that takes the writes if no snapshot shows it. Null: there is none. */
   find(cluster: ClusterConnection, search: WriterSearch): Promise<ClientTarget | null>;
   /** The error if no node takes the writes. */
   missing(facts: Facts): ReplabError;
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
-  /** The end of the writer's log, if it is newer than the answer to a read. The value may then be old. */
-  ahead(answered: Answered, snapshot: Snapshot): PositionView | null;
+  /** A warning if the writer has newer data than the answer to a read; else null. */
+  ahead(answered: Answered, snapshot: Snapshot): string | null;
 }
 
 export interface LossRules {

@@ -202,3 +202,8 @@ export function observedRoles(snapshot: Snapshot): string {
 function roleOrState({ role, state }: NodeView): string {
   return state === 'running' && role !== null ? role : state;
 }
+
+/** The selector for the node that takes the writes of a shard, for completion. */
+export function writerSelector(shard: number): { readonly word: string; readonly means: string } {
+  return { word: `@leader:${shard}`, means: `the leader of shard ${shard}` };
+}

@@ -9,6 +9,7 @@ export const singleLeaderClient: ClientRules = {
   hasLog: true,
   onlyReadsRepair: false,
   writer: {
+    noun: 'leader',
     find: findWriter,
     missing: (facts) => new ReplabError('no-leader', facts),
     refusals: ['no-leader', 'fenced', 'stale-leader'],
