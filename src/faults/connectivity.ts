@@ -3,12 +3,14 @@ import type { Snapshot } from '../model/snapshot.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { FaultKindName } from './fault.ts';
 import { faultKinds, parseFault, judgeFlow } from './faults.ts';
-import type { ShapePart } from './shape.ts';
+import { isFor, type ShapePart } from './shape.ts';
 
 /** Which nodes can reach each other under the faults in force. */
 export interface Connectivity {
   /** Ids of the faults that hold, reset or lose all messages from `from` to `to`. */
   cutBy(from: Place, to: NodeId): readonly string[];
+  /** True if no heartbeat of `from` reaches `to`. */
+  losesHeartbeats(from: NodeId, to: NodeId): boolean;
   /** Ids of the faults that make the messages from `from` to `to` slow or lossy. */
   slowedBy(from: Place, to: NodeId): readonly string[];
   /**
@@ -30,7 +32,14 @@ export function connectivityOf({ nodes, faults }: Pick<Snapshot, 'nodes' | 'faul
     return typeof params === 'string' ? [] : [{ id, since: sinceMs, params }];
   });
   if (active.length === 0)
-    return { cutBy: () => [], slowedBy: () => [], groups: [ids], oneWay: [], apart: [] };
+    return {
+      cutBy: () => [],
+      losesHeartbeats: () => false,
+      slowedBy: () => [],
+      groups: [ids],
+      oneWay: [],
+      apart: [],
+    };
   const judged = new Map<string, ReturnType<typeof judgeFlow>>();
   const judge = (from: Place, to: NodeId): ReturnType<typeof judgeFlow> => {
     const ends = `${from} ${to}`;
@@ -41,6 +50,10 @@ export function connectivityOf({ nodes, faults }: Pick<Snapshot, 'nodes' | 'faul
   const cutBy: Connectivity['cutBy'] = (from, to) => {
     const { state, by, shape } = judge(from, to);
     return state === 'pass' ? shape.filter(losesAll).map((part) => part.by) : by;
+  };
+  const losesHeartbeats: Connectivity['losesHeartbeats'] = (from, to) => {
+    const { state, shape } = judge(from, to);
+    return state !== 'pass' || shape.some((part) => part.loss === 1 && isFor(part, 'heartbeat'));
   };
   const slowedBy: Connectivity['slowedBy'] = (from, to) => judge(from, to).shape.map(({ by }) => by);
   const held = new Set(
@@ -58,7 +71,7 @@ export function connectivityOf({ nodes, faults }: Pick<Snapshot, 'nodes' | 'faul
       group.slice(i + 1).flatMap((b) => (isHeld(a, b) && isHeld(b, a) ? [[a, b] as const] : [])),
     ),
   );
-  return { cutBy, slowedBy, groups, oneWay, apart };
+  return { cutBy, losesHeartbeats, slowedBy, groups, oneWay, apart };
 }
 
 /** A flow that loses every message is as good as cut. */

@@ -113,6 +113,8 @@ export type TraceName =
   | 'send-dropped';
 
 export interface Boot {
+  /** Letters and digits that differ from cluster to cluster. The simulator has only one cluster, and leaves them out. */
+  readonly clusterId?: string;
   readonly self: NodeId;
   /** All configured members in the order of their numbers, including this one. */
   readonly members: readonly NodeId[];

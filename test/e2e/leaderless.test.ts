@@ -115,11 +115,31 @@ describe('a cluster without a leader', () => {
     expect((await say('wait converged --timeout 1s')).stderr).toContain('`get KEY --r all`');
   });
 
-  test('nodes serve clients as soon as `start` has returned', async () => {
+  test('a user who asks for their own writes does not read a sibling that they deleted', async () => {
+    const { ok, say } = await typing();
+    await ok('put y 1 --as ann --w all');
+    await ok('put y 2 --as bob --w all');
+    await ok('isolate n3');
+    await ok('del y --as ann');
+    const own = 'get y --as ann --guarantee read-your-writes';
+    expect(await say(`${own} --replicas n3`)).toMatchObject({
+      document: { error: { code: 'versions-missing' } },
+    });
+    expect(await ok('del y --as ann')).toContain('deleted 0; y still has values');
+    expect(await ok(`${own} --at n1`)).toBe('2\n');
+  });
+
+  test('`wait suspects` knows a link that loses only heartbeats', async () => {
     const { ok } = await typing();
+    await ok('link n1:n2 --loss 100% --class heartbeat');
+    expect(await ok('wait suspects')).toMatch(/^n2 suspects n1 after /);
+  });
+
+  test('nodes serve clients as soon as `start` has returned', async () => {
+    const { ok, say } = await typing();
     for (const line of ['put x 1', 'get x']) {
       await ok('kill all');
-      await ok('status');
+      expect(await say('wait converged --timeout 500ms')).toMatchObject({ exit: 5 });
       await ok('start all');
       expect(await ok(line)).not.toBe('');
     }

@@ -195,7 +195,7 @@ export async function writeKeys(
   return withUser(context, input, async ({ session, history, cluster }) => {
     refuseReplicaOptions({ w: input.w }, cluster);
     const rules = modeRules(cluster.spec);
-    const { hasContexts, replicas: of } = rules;
+    const { replicas: of } = rules;
     const oneWriter = rules.writer !== null;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
@@ -225,8 +225,7 @@ export async function writeKeys(
         op.kind === 'del' && samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
           : `${position.text}, ${oneWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, oneWriter ? 'node' : 'replica')}${where}`,
-      // The answer to a deletion has a context only if the key has no value left.
-      hasOthers: hasContexts ? answered.context === undefined : null,
+      hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
   });

@@ -12,7 +12,7 @@ export const setCommand = defineCommand({
   name: 'set',
   summary: 'change settings of a running cluster',
   notes: [
-    'A change is an entry in the replication log. It applies to every replica from this position on, also after a change of the leader. In a cluster with several shards, each log gets the entry.',
+    'A change is an entry in the replication log. It applies to every replica from this position on, also after a change of the leader. In a cluster with several shards, each log gets the entry. A leaderless cluster has no log, and its settings cannot change.',
     ...settingsNote((option) => option.live),
   ],
   args: { settings: completing(settingWords, several('NAME=VALUE', 'one or more settings', true)) },

@@ -139,7 +139,10 @@ function contextsText({ contexts, counts, indeterminate }: SessionState): string
   const keys = [...contexts].slice(0, shownKeys);
   const more = contexts.size - keys.length;
   return [
-    ...keys.map(([key, context]) => `seen    ${key}: ${versionsText(key, context)}`),
+    ...keys.map(
+      ([key, context]) =>
+        `seen    ${/\p{Cc}/u.test(key) ? JSON.stringify(key) : key}: ${versionsText(key, context)}`,
+    ),
     ...(more === 0 ? [] : [`seen    ${count(more, 'other key')}: \`--json\` shows all`]),
     writesText(counts, indeterminate),
     `reads   ${counts.readsAt['replica'] ?? 0}; changed the node ${count(counts.moves, 'time')}`,

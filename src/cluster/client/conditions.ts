@@ -55,6 +55,7 @@ function converged(): Condition {
 
 function notEqual(snapshot: Snapshot): Missing {
   const up = snapshot.nodes.filter((node) => !isDown(node));
+  if (up.length === 0) return 'all nodes are down';
   const held = snapshot.links.find(
     (link) => link.held.forward > 0 && isUp(up, link.from) && isUp(up, link.to),
   );
@@ -78,10 +79,10 @@ function isUp(up: readonly NodeView[], place: string): boolean {
  * the two is noticed.
  */
 function suspects(snapshot: Snapshot): Missing {
-  const { cutBy } = connectivityOf(snapshot);
+  const { losesHeartbeats } = connectivityOf(snapshot);
   const { writers } = snapshot.health.shards[0]!;
   const isAsleep = (node: NodeView): boolean => isDown(node) || node.state === 'paused';
-  const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || cutBy(from.id, to).length > 0;
+  const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || losesHeartbeats(from.id, to);
   return firstMissing(
     snapshot.nodes.filter((node) => !isAsleep(node)),
     ({ id, suspects: suspected }) => {

@@ -38,6 +38,8 @@ export interface ClientRules {
    * won.
    */
   isOverruled(spec: ClusterSpec, op: WriteOp, answered: Answered): boolean;
+  /** For modes with siblings: true if a deletion left values that its client has not seen. */
+  leavesValues?(op: WriteOp, answered: Answered): boolean;
 }
 
 export interface WriterRules {

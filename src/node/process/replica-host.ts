@@ -1,3 +1,4 @@
+import { formatHash, hash48 } from '../../lib/hash.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { Mode } from '../../replication/mode.ts';
@@ -107,8 +108,10 @@ export class ReplicaHost {
 
   #createReplica(rng: Rng) {
     const { mode, store, init } = this.#options;
-    const { self, members, options } = init;
-    return mode.create({ self, members, options, store, rng: rng.fork('replica') });
+    const { self, members, options, token } = init;
+    // Clients see this id, so it is far too short to reveal the token.
+    const clusterId = formatHash(hash48(token)).slice(-6);
+    return mode.create({ clusterId, self, members, options, store, rng: rng.fork('replica') });
   }
 
   #applyEffects(effects: readonly Effect[]): void {

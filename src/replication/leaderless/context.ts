@@ -2,21 +2,46 @@ import { formatHash, hash48 } from '../../lib/hash.ts';
 import { diskName, parseDisk } from '../node-id.ts';
 import { includesClock, joinClocks, type VersionVector } from './siblings.ts';
 
+/** The knowledge of a client about one key. */
+export interface KeyContext {
+  /** See `Boot.clusterId`. */
+  readonly clusterId: string;
+  /** The versions that the client has seen. Its next write replaces them. */
+  readonly seen: VersionVector;
+  /**
+   * The clock of the key after a deletion that left other values. The client has not seen these, so it must not replace
+   * them. But a read that lacks this clock may show the client a value that it has deleted.
+   */
+  readonly hidden: VersionVector;
+}
+
+const keyTagLength = 4;
+
 /**
- * The versions that a client has read, as text that it sends back with its next write: `3fa2/n1:5,n2:7`, and `3fa2/-`
- * for none. The first part is a hash of the key, because a context of another key would hide later writes.
+ * A context as text that a client sends back with its next write: `3fa2c01d9e/n1:5,n2:7`, with `-` for no versions, and with
+ * a third part for hidden ones. The first part names the key and the cluster, because a context of others would hide later
+ * writes.
  */
-export function formatContext(key: string, clock: VersionVector): string {
-  const dots = clock.map(([disk, counter]) => `${diskName(disk)}:${counter}`);
-  return `${tagOfKey(key)}/${dots.length === 0 ? '-' : dots.join(',')}`;
+export function formatContext(key: string, { clusterId, seen, hidden }: KeyContext): string {
+  const more = includesClock(seen, hidden) ? '' : `/${formatClock(hidden)}`;
+  return `${tagOfKey(key)}${clusterId}/${formatClock(seen)}${more}`;
 }
 
 /** Null if `text` is not a context of this key. */
-export function parseContext(key: string, text: string): VersionVector | null {
-  const [tag, dots = '', ...more] = text.split('/');
-  if (tag !== tagOfKey(key) || more.length > 0) return null;
-  if (dots === '-') return [];
-  const clock = dots.split(',').map((dot) => {
+export function parseContext(key: string, text: string): KeyContext | null {
+  const [tag = '', first = '', second = '-', ...more] = text.split('/');
+  const [seen, hidden] = [parseClock(first), parseClock(second)];
+  if (!tag.startsWith(tagOfKey(key)) || seen === null || hidden === null || more.length > 0) return null;
+  return { clusterId: tag.slice(keyTagLength), seen, hidden };
+}
+
+function formatClock(clock: VersionVector): string {
+  return clock.length === 0 ? '-' : clock.map(([disk, counter]) => `${diskName(disk)}:${counter}`).join(',');
+}
+
+function parseClock(text: string): VersionVector | null {
+  if (text === '-') return [];
+  const clock = text.split(',').map((dot) => {
     const match = /^([^:]+):([1-9]\d{0,14})$/.exec(dot);
     const disk = match === null ? null : parseDisk(match[1]!);
     return disk === null ? null : ([disk, Number(match![2])] as const);
@@ -26,21 +51,25 @@ export function parseContext(key: string, text: string): VersionVector | null {
 }
 
 function tagOfKey(key: string): string {
-  return formatHash(hash48(key)).slice(-4);
+  return formatHash(hash48(key)).slice(-keyTagLength);
 }
 
 /** The versions that a context covers, for people: `n1:5, n2:7` are the first 5 writes of n1 and the first 7 of n2. */
 export function namedVersions(key: string, text: string): string | null {
-  if (parseContext(key, text) === null) return null;
-  return text.slice(text.indexOf('/') + 1).replaceAll(',', ', ');
+  const context = parseContext(key, text);
+  return context === null ? null : formatClock(context.seen).replaceAll(',', ', ');
 }
 
 /** Both are contexts of this key. */
 export function joinContexts(key: string, a: string, b: string): string {
-  return formatContext(key, joinClocks(parseContext(key, a) ?? [], parseContext(key, b) ?? []));
+  const [one, other] = [parseContext(key, a), parseContext(key, b)];
+  if (one === null || other === null) return one === null ? b : a;
+  const hidden = joinClocks(one.hidden, other.hidden);
+  return formatContext(key, { ...other, seen: joinClocks(one.seen, other.seen), hidden });
 }
 
-/** Whether `context` covers all versions that `earlier` names. */
+/** Whether an answer with `context` shows all versions that `earlier` names, or versions that replaced them. */
 export function coversContext(key: string, context: string, earlier: string): boolean {
-  return includesClock(parseContext(key, context) ?? [], parseContext(key, earlier) ?? []);
+  const { seen = [], hidden = [] } = parseContext(key, earlier) ?? {};
+  return includesClock(parseContext(key, context)?.seen ?? [], joinClocks(seen, hidden));
 }

@@ -2,9 +2,12 @@ import { messageClasses } from '../message-class.ts';
 import type { NodeId } from '../node-id.ts';
 import type { Boot, Effect, TraceName } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
+import { formatContext } from './context.ts';
+import { LargeMessages } from './large-messages.ts';
 import type { Asker, LeaderlessMessage, OperationId, ReplicaLife } from './message.ts';
 import { partitionOf, tabulateHomes, type HomeTable } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
+import type { VersionVector } from './siblings.ts';
 
 /**
  * The number of ids for one millisecond. A node cannot use so many, so a replica that is created again repeats none.
@@ -16,12 +19,14 @@ const idsPerMs = 2 ** 20;
  * step.
  */
 export class LeaderlessCore {
+  readonly clusterId: string;
   readonly self: NodeId;
   readonly peers: readonly NodeId[];
   readonly settings: LeaderlessSettings;
   readonly store: Boot['store'];
   readonly rng: Boot['rng'];
   readonly homes: HomeTable;
+  readonly large = new LargeMessages();
   now = 0;
   wall = 0;
   /** When this replica started, by its own clock. A process may create its replica several times. */
@@ -33,6 +38,7 @@ export class LeaderlessCore {
 
   constructor(boot: Boot) {
     const { self, members, options, store } = boot;
+    this.clusterId = boot.clusterId ?? '';
     this.self = self;
     this.peers = members.filter((member) => member !== self);
     this.settings = leaderlessSettings(options, members);
@@ -53,6 +59,10 @@ export class LeaderlessCore {
     return this.homes[partitionOf(key)]!;
   }
 
+  formatContext(key: string, seen: VersionVector, hidden: VersionVector = []): string {
+    return formatContext(key, { clusterId: this.clusterId, seen, hidden });
+  }
+
   newOperation(): { readonly id: OperationId; readonly number: number } {
     if (this.#lastNumber === 0) this.#lastNumber = Math.floor(this.now) * idsPerMs;
     const number = (this.#lastNumber += 1);
@@ -60,6 +70,7 @@ export class LeaderlessCore {
   }
 
   send(to: NodeId, message: LeaderlessMessage): void {
+    if (!this.large.admit(to, message, this.now)) return;
     this.#effects.push({ type: 'send', to, lane: messageClasses[message.class].lane, message });
   }
 

@@ -1,6 +1,5 @@
 import { nodeList, type NodeId } from '../node-id.ts';
 import { isWrite, type Result, type Version } from '../request.ts';
-import { formatContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { Keys } from './keys.ts';
@@ -220,7 +219,7 @@ export class Reads {
     const { key, op } = task;
     // Other reads do not show all values, and a write replaces everything that its context covers.
     const showsAll = op.kind === 'get' || op.kind === 'versions';
-    const context = formatContext(key, joinClocks(shown.clock, task.context ?? []));
+    const context = this.#core.formatContext(key, joinClocks(shown.clock, task.context ?? []));
     read.answered = true;
     this.#core.answer(task.asker, {
       type: 'ok',

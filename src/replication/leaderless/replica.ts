@@ -169,6 +169,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   #onTimer(name: string): void {
     if (name === 'heartbeat') {
       if (this.#detector.onTimer()) this.#reads.onSuspicion();
+      this.#core.large.forgetArrived(this.#core.now);
       this.#reads.repeat();
       this.#writes.repeat();
       return;

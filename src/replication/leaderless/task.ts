@@ -46,12 +46,14 @@ export function taskOf(
     if (!plan.ok) return { type: 'refused', code: plan.code };
   }
   const context = request.context === undefined ? null : parseContext(key, request.context);
-  if (context === null && request.context !== undefined) {
-    return unsupported(`\`${request.context}\` is not a context that a read of this key returned`);
+  if (context?.clusterId !== core.clusterId && request.context !== undefined) {
+    return unsupported(
+      `\`${request.context}\` is not a context that a read of this key in this cluster returned`,
+    );
   }
   const quorum = quorumOf(core, request, key);
   if (typeof quorum === 'string') return { type: 'refused', code: 'bad-quorum', detail: quorum };
-  return { asker, request, op, key, context, ...quorum, untilMs };
+  return { asker, request, op, key, context: context?.seen ?? null, ...quorum, untilMs };
 }
 
 /** The nodes that take part and the number of them that is needed, or the reason why the request is not possible. */

@@ -3,7 +3,6 @@ import { maxEntryBytes } from '../limits.ts';
 import { nodeList, type NodeId } from '../node-id.ts';
 import { formatPosition, zeroPosition } from '../position.ts';
 import type { Outcome, Result } from '../request.ts';
-import { formatContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { Keys } from './keys.ts';
@@ -27,6 +26,8 @@ import { suspicionOf } from './suspicion.ts';
 import { Waiting } from './waiting.ts';
 
 const maxSiblings = 64;
+/** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
+const maxSkip = 2 ** 40;
 
 /** A write that is on this node's disk, but not yet on as many disks as its client asked for. */
 interface Write {
@@ -135,7 +136,7 @@ export class Writes {
         at: zeroPosition,
         copies: task.answers,
         result: { kind: 'count', count: 0 },
-        context: formatContext(task.key, seen.clock),
+        context: this.#core.formatContext(task.key, seen.clock),
       });
     } else if (this.#keys.join(task.key, seen)) this.#replicate(task, newest, seen, false);
     else this.#refuseAsFull(task);
@@ -159,8 +160,9 @@ export class Writes {
       return;
     }
     const { disk } = store.local.get();
-    // A context from other data can name versions that this disk has yet to make. They must not cover this one.
-    const known = joinClocks(old.clock, context).find(([one]) => one === disk)?.[1] ?? 0;
+    // A context that was typed by hand can name versions that this disk has yet to make. They must not cover this one.
+    const named = joinClocks(old.clock, context).find(([one]) => one === disk)?.[1] ?? 0;
+    const known = Math.min(named, maxSkip);
     const version: Sibling = {
       disk,
       counter: store.versions.nextCounter(partitionOf(key), known),
@@ -199,9 +201,8 @@ export class Writes {
   }
 
   /**
-   * The key after the write, for the client. The context covers versions that the client has not read, so the answer
-   * has both their values and the context, or neither. Otherwise the client's next write would replace values that the
-   * client has never seen.
+   * The key after the write, for the client. The client's next write must not replace values that it has never seen. So
+   * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden.
    */
   #contents({
     task,
@@ -209,10 +210,13 @@ export class Writes {
     isChange,
   }: Write): Pick<Extract<Outcome, { type: 'ok' }>, 'result' | 'context'> {
     const values = valuesOf(written);
-    const context = formatContext(task.key, written.clock);
+    const context = this.#core.formatContext(task.key, written.clock);
     if (task.op.kind === 'put') return { result: { kind: 'siblings', values }, context };
-    const result: Result = { kind: 'count', count: isChange ? 1 : 0 };
-    return values.length === 0 ? { result, context } : { result };
+    const isOverruled = this.#core.settings.versions === 'lww' && values.length > 0;
+    const result: Result = { kind: 'count', count: isChange && !isOverruled ? 1 : 0 };
+    if (values.length === 0) return { result, context };
+    const seen = isOverruled ? [] : (task.context ?? []);
+    return { result, context: this.#core.formatContext(task.key, seen, written.clock) };
   }
 }
 

@@ -15,10 +15,11 @@ const get = { kind: 'get', key: 'x' } as const;
 const within = { withinMs: 3000 };
 /** The context of a client that has read the first `n1` versions of n1, and the first `n2` of n2. */
 const context = (n1: number, n2 = 0, key = 'x'): string =>
-  formatContext(
-    key,
-    [[diskOf('n1'), n1] as const, [diskOf('n2'), n2] as const].filter(([, count]) => count > 0),
-  );
+  formatContext(key, {
+    clusterId: '',
+    hidden: [],
+    seen: [[diskOf('n1'), n1] as const, [diskOf('n2'), n2] as const].filter(([, count]) => count > 0),
+  });
 const siblings = (seen: string, ...values: readonly string[]): Outcome => ({
   type: 'ok',
   at: zeroPosition,

@@ -37,10 +37,10 @@ describe('concurrent writes', () => {
     expect(pump.run('n1', { ...put('x', 'all'), ...ann, ...read })).toMatchObject(siblings('all'));
   });
 
-  test('are not covered by a context of other data', () => {
+  test('are not covered by a context that names versions which do not exist yet', () => {
     const pump = new Pump(3);
     pump.pass(10);
-    const old = { context: formatContext('x', [[diskOf('n1'), 6]]) };
+    const old = { context: formatContext('x', { clusterId: '', seen: [[diskOf('n1'), 6]], hidden: [] }) };
     expect(pump.run('n2', { ...put('x', 'old client'), ...old })).toMatchObject(siblings('old client'));
     pump.pass(10);
     for (const value of ['1', '2']) {
@@ -98,4 +98,30 @@ describe('a write that reads first', () => {
       expect(pump.run('n1', { ...del('x'), ...read })).toMatchObject({ result: { count } });
     expect(pump.status('n1').written).toBe(3);
   });
+});
+
+test('a context with the highest counter leaves the partition usable', () => {
+  const pump = new Pump(3);
+  const context = formatContext('x', { clusterId: '', seen: [[diskOf('n1'), 10 ** 15 - 1]], hidden: [] });
+  const answer = pump.run('n1', { ...put('x', '1'), context });
+  expect(answer).toMatchObject({ at: { index: expect.toSatisfy((index: number) => index < 10 ** 13) } });
+});
+
+test('a large value is sent again only after a slow link would have delivered it', () => {
+  const pump = new Pump(3);
+  pump.pass(10);
+  pump.copies = ({ message }) => (message.class === 'store' ? 0 : 1);
+  const answer = pump.ask('n1', put('x', 'v'.repeat(60_000)));
+  pump.pass(2500);
+  expect(pump.sent.filter(({ message }) => message.class === 'store')).toHaveLength(2);
+  pump.copies = () => 1;
+  pump.pass(1500);
+  expect(answer()).toMatchObject({ type: 'ok' });
+});
+
+test('under lww, a deletion that loses counts no key', () => {
+  const pump = new Pump(3, { versions: 'lww' });
+  pump.ahead.set('n2', 60_000);
+  pump.run('n2', put('x', '1'));
+  expect(pump.run('n1', del('x'))).toMatchObject({ result: { count: 0 } });
 });

@@ -241,6 +241,10 @@ test('requests that cannot be carried out as they are meant are refused with the
     [del('x', 'y'), /one key/],
     [{ op: { kind: 'mget', keys: ['x', 'y'] } }, /one key/],
     [{ ...put('x', '1'), ...contextIn(pump.run('n1', get('y'))) }, /context/],
+    [
+      { ...put('x', '1'), context: contextIn(pump.run('n1', get('x'))).context.replace('/', 'c01d9e/') },
+      /in this cluster/,
+    ],
     [{ op: { kind: 'size' }, level: 'all' }, /`level`/],
     [{ op: { kind: 'incr', key: 'x', by: '1' } }, /incr/],
   ] as const;

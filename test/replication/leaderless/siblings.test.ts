@@ -78,10 +78,13 @@ test('a context is read back, for its own key only', () => {
     [1, 5],
     [1026, 7],
   ] as const;
-  const text = formatContext('x', clock);
+  const none = { clusterId: '', seen: [], hidden: [] };
+  const text = formatContext('x', { ...none, seen: clock });
   expect(text).toMatch(/^[\da-f]{4}\/n1:5,n2\.2:7$/);
-  expect(parseContext('x', text)).toEqual(clock);
-  expect(parseContext('x', formatContext('x', []))).toEqual([]);
+  expect(parseContext('x', text)?.seen).toEqual(clock);
+  expect(parseContext('x', formatContext('x', none))).toEqual(none);
+  const hiding = { clusterId: 'c01d9e', seen: [], hidden: clock };
+  expect(parseContext('x', formatContext('x', hiding))).toEqual(hiding);
   expect(parseContext('y', text)).toBeNull();
   expect(parseContext('x', `${text},n3`)).toBeNull();
 });

@@ -1,7 +1,7 @@
 import type { ClientRules } from '../modes.ts';
 import { diffVersions } from './diff-versions.ts';
 import { whyNotKept } from './guarantees.ts';
-import { isOverruled } from './overruled.ts';
+import { isOverruled, leavesValues } from './overruled.ts';
 
 export const leaderlessClient: ClientRules = {
   hasLog: false,
@@ -12,4 +12,5 @@ export const leaderlessClient: ClientRules = {
   diff: diffVersions,
   whyNotKept,
   isOverruled,
+  leavesValues,
 };

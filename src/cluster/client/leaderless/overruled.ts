@@ -1,7 +1,8 @@
+import { parseContext } from '../../../replication/leaderless/context.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { Answered } from '../key-value.ts';
-import { siblingsIn } from '../speech.ts';
+import { keysOf, siblingsIn } from '../speech.ts';
 
 /**
  * True if the last write wins in this cluster, and the key has a newer value than this acknowledged write. This happens
@@ -13,8 +14,10 @@ export function isOverruled(
   answered: Answered,
 ): boolean {
   if (options['versions'] !== 'lww') return false;
-  // The answer to a deletion has a context only if it left no value.
-  return op.kind === 'put'
-    ? siblingsIn(answered)?.includes(op.value) === false
-    : answered.context === undefined;
+  return op.kind === 'put' ? siblingsIn(answered)?.includes(op.value) === false : leavesValues(op, answered);
+}
+
+/** True if a deletion left values that its client has not seen. */
+export function leavesValues(op: WriteOp, { context = '' }: Answered): boolean {
+  return (parseContext(keysOf(op)[0]!.toWellFormed(), context)?.hidden.length ?? 0) > 0;
 }

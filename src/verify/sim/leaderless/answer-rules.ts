@@ -1,6 +1,11 @@
 import { parseContext } from '../../../replication/leaderless/context.ts';
 import { levelOf } from '../../../replication/leaderless/settings.ts';
-import { covers, includesClock, type VersionVector } from '../../../replication/leaderless/siblings.ts';
+import {
+  covers,
+  includesClock,
+  joinClocks,
+  type VersionVector,
+} from '../../../replication/leaderless/siblings.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { isWrite, type Outcome, type Request, type RequestId } from '../../../replication/request.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
@@ -90,10 +95,7 @@ export class AnswerRules {
     if (at === undefined) return;
     if (result?.kind === 'count' && result.count === 0) {
       tries.didNothing(request);
-      const found =
-        outcome.context === undefined
-          ? [[at.epoch.disk, at.index] as const]
-          : parseContext(key, outcome.context)!;
+      const found = wholeClock(key, outcome.context!);
       const isHeld = found.length === 0 || this.#facts.disks.holdersOf(key, found).length >= need;
       must(outcome.type !== 'ok' || isHeld, enoughHomes, () => ({ key, outcome: JSON.stringify(outcome) }));
       return;
@@ -102,7 +104,7 @@ export class AnswerRules {
     const version = writtenBy(request);
     if (known.find(key, dot) === null) {
       // The only home of the key has replaced this version in the turn that made it, so it never was on a disk.
-      const clock = outcome.context === undefined ? [] : parseContext(key, outcome.context)!;
+      const clock = outcome.context === undefined ? [] : wholeClock(key, outcome.context);
       known.meet(key, { ...dot, ...version, wall: 0 }, clock);
     }
     const made = known.find(key, dot)!;
@@ -164,7 +166,7 @@ export class AnswerRules {
       return;
     }
     if (context === undefined) return;
-    const shown = parseContext(key, context)!;
+    const shown = parseContext(key, context)!.seen;
     must(
       includesClock(shown, this.#sureToMeet(begun, need)),
       'a read shows what so many replicas had that it must meet one of them',
@@ -200,8 +202,8 @@ export class AnswerRules {
   #hidesNothing({ key, request }: Asked, { result, context }: Answered): void {
     if (context === undefined) return;
     const { known } = this.#facts;
-    const clock = parseContext(key, context)!;
-    const seen = request.context === undefined ? [] : parseContext(key, request.context)!;
+    const clock = parseContext(key, context)!.seen;
+    const seen = request.context === undefined ? [] : parseContext(key, request.context)!.seen;
     const values = valuesIn(result);
     for (const version of known.between(key, [], clock)) {
       const { value } = version;
@@ -219,4 +221,9 @@ function valuesIn(result: Answered['result']): readonly (string | null)[] {
   if (result?.kind === 'siblings' || result?.kind === 'values') return result.values;
   if (result?.kind !== 'replicas') return [];
   return result.replicas.flatMap(({ versions }) => versions?.map(({ value }) => value) ?? []);
+}
+
+function wholeClock(key: string, context: string): VersionVector {
+  const { seen, hidden } = parseContext(key, context)!;
+  return joinClocks(seen, hidden);
 }

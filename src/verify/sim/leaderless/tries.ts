@@ -53,7 +53,7 @@ export class TriedWrites {
   contextOf(key: string, version: Sibling): VersionVector | null {
     const request = this.#triesOf(nameOfVersion(version))?.request;
     if (request === undefined) return null;
-    if (request.context !== undefined) return parseContext(key, request.context);
+    if (request.context !== undefined) return parseContext(key, request.context)?.seen ?? null;
     return request.op.kind === 'put' && request.client !== undefined ? [] : null;
   }
 
