@@ -52,9 +52,10 @@ export function refuseReplicaOptions(
   const isLeftOut = (value: unknown): boolean => value === undefined || value === null || value === false;
   const option = Object.keys(given).find((name) => !isLeftOut(given[name]));
   if (option === undefined || findMode(spec.mode)?.accepted.parts.includes('level') === true) return;
+  const hasSync = findMode(spec.mode)!.options.some(({ name }) => name === 'sync');
   const instead =
     option === 'w'
-      ? 'the settings of the cluster say how many nodes a write waits for'
+      ? `${hasSync ? 'the setting `sync`' : 'the mode'} says how many nodes a write waits for`
       : 'one node answers a read, and `--read` says which one';
   const detail = `The mode ${spec.mode} has no option \`--${option}\`: ${instead}`;
   throw new ReplabError('unsupported', { cluster, detail });
