@@ -125,6 +125,9 @@ function parseRecord(value: unknown): ReadRecord {
     return { type: 'foreign', reason: 'Its cluster.json is not a record of replab' };
   }
   if (schema !== recordSchema) return { type: 'newer', schema };
+  // Under its earlier name, the field must not make the record look damaged: the nodes say that their data are older.
+  if ('highestBallot' in record && !Object.hasOwn(record, 'highestEpoch'))
+    return parseRecord({ ...record, highestEpoch: record.highestBallot });
   const missing = Object.entries(fieldChecks).find(
     ([field, fits]) => !fits(record[field as keyof ClusterRecord]),
   );

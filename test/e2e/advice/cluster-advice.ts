@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { clusterErrors } from '../../../src/cluster/control/cluster-errors.ts';
@@ -39,6 +39,8 @@ async function ageStore(user: User): Promise<void> {
   );
   sql.exec('pragma user_version = 4');
   sql.close();
+  const record = join(clusterDirIn(user.shell.env, 'c1'), 'cluster.json');
+  writeFileSync(record, readFileSync(record, 'utf8').replace('highestEpoch', 'highestBallot'));
 }
 
 export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof typeof fileErrors, Advice>> = {
