@@ -1,4 +1,5 @@
 import { parseContext } from '../../../replication/leaderless/context.ts';
+import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
 import { levelOf } from '../../../replication/leaderless/settings.ts';
 import {
   covers,
@@ -46,8 +47,9 @@ export class AnswerRules {
     for (const input of inputs) if (input.type === 'request') this.#ask(node.id, input.id, input.request);
   }
 
-  replied({ effects }: Turn<LeaderlessStatus>): void {
+  replied({ inputs, effects }: Turn<LeaderlessStatus>): void {
     for (const effect of effects) {
+      if (effect.type === 'send') this.#learnForwarded(effect.message as LeaderlessMessage, inputs);
       if (effect.type !== 'reply') continue;
       const asked = this.#asked.get(effect.id);
       this.#asked.delete(effect.id);
@@ -76,6 +78,27 @@ export class AnswerRules {
     this.#asked.set(id, { node, request, key, replicas, need, begun });
   }
 
+  /** The answer to a forwarded write may reach its client late or never, and other answers already depend on the write. */
+  #learnForwarded(sent: LeaderlessMessage, inputs: Turn<LeaderlessStatus>['inputs']): void {
+    if (sent.class !== 'forwarded' || sent.outcome.type !== 'ok') return;
+    for (const input of inputs) {
+      const message = input.type === 'message' ? (input.message as LeaderlessMessage) : null;
+      if (message?.class === 'forward' && message.id === sent.id)
+        this.#learnVersion(message.request, sent.outcome);
+    }
+  }
+
+  /** If the only home of a key replaces a version in the turn that made it, only the answer shows this version. */
+  #learnVersion(request: Request, { at, result, context }: Answered): void {
+    if (at === undefined || (result?.kind === 'count' && result.count === 0)) return;
+    const { known } = this.#facts;
+    const key = keyOfOp(request.op)!;
+    const dot = { disk: at.epoch.disk, counter: at.index };
+    if (known.find(key, dot) !== null) return;
+    const clock = context === undefined ? [] : wholeClock(key, context);
+    known.meet(key, { ...dot, ...writtenBy(request), wall: 0 }, clock);
+  }
+
   #judge(asked: Asked, outcome: Outcome): void {
     const { request } = asked;
     const { op } = request;
@@ -102,11 +125,7 @@ export class AnswerRules {
     }
     const dot = { disk: at.epoch.disk, counter: at.index };
     const version = writtenBy(request);
-    if (known.find(key, dot) === null) {
-      // The only home of the key has replaced this version in the turn that made it, so it never was on a disk.
-      const clock = outcome.context === undefined ? [] : wholeClock(key, outcome.context);
-      known.meet(key, { ...dot, ...version, wall: 0 }, clock);
-    }
+    this.#learnVersion(request, outcome);
     const made = known.find(key, dot)!;
     const facts = () => ({ key, outcome: JSON.stringify(outcome), made: JSON.stringify(made) });
     must(
