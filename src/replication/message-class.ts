@@ -30,6 +30,10 @@ export const messageClasses = {
   fetched: { number: 9, lane: 'log', payload: true, keep: 'each' },
   forward: { number: 10, lane: 'log', payload: true, keep: 'each' },
   forwarded: { number: 11, lane: 'log', payload: true, keep: 'each' },
+  poll: { number: 12, lane: 'ctl', payload: false, keep: 'latest' },
+  polled: { number: 13, lane: 'ctl', payload: false, keep: 'latest' },
+  'ask-vote': { number: 14, lane: 'ctl', payload: false, keep: 'latest' },
+  vote: { number: 15, lane: 'ctl', payload: false, keep: 'latest' },
 } as const satisfies Record<string, ClassRow>;
 
 export type MessageClass = keyof typeof messageClasses;

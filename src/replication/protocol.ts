@@ -57,7 +57,11 @@ export type OperatorCommand =
       readonly kind: 'promote';
       readonly epoch: Epoch;
       readonly settings?: Readonly<Record<string, string>>;
+      /** For the first promotion and a forced one: ask for no votes, and make these disks the voters of their nodes. */
+      readonly disks?: readonly DiskId[];
     }
+  /** For every replica: the cluster should have these nodes from now on. It replaces `Boot.members`. */
+  | { readonly kind: 'members'; readonly nodes: readonly NodeId[] }
   /** For a leader: change these settings. They become a log entry, so that every replica learns them. */
   | { readonly kind: 'set'; readonly settings: Readonly<Record<string, string>> }
   /**
@@ -76,6 +80,8 @@ export type Effect =
   | { readonly type: 'reply'; readonly id: RequestId; readonly outcome: Outcome }
   /** Sets the timer of this name to `at`, a time of the clock `now`; null clears it. */
   | { readonly type: 'timer'; readonly name: string; readonly at: number | null }
+  /** The host has this node killed after `afterMs`, even if the sender has ended by then. */
+  | { readonly type: 'shut-down'; readonly node: NodeId; readonly afterMs: number; readonly why: string }
   | { readonly type: 'trace'; readonly event: TraceEvent };
 
 /**
@@ -93,6 +99,16 @@ export type TraceName =
   | 'writes-held'
   /** The leader remains the leader, and carries out the writes that waited. */
   | 'writes-resumed'
+  /** The three phases of an automatic failover have ended, each after `ms`. */
+  | 'failover-detected'
+  | 'failover-chosen'
+  | 'failover-reconfigured'
+  | 'voted'
+  | 'lease-lapsed'
+  | 'lease-renewed'
+  | 'two-leaders-seen'
+  | 'safety-catch'
+  | 'members'
   | 'following'
   | 'subscribed'
   | 'suspected'

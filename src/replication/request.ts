@@ -63,6 +63,8 @@ export interface Request {
    * How many replicas must take part: `one`, `quorum`, `all` or a number. Without it, the setting of the mode counts.
    */
   readonly level?: string;
+  /** The node answers a read from its own state, whatever the cluster's read level is. */
+  readonly local?: true;
   /** Read exactly these replicas. */
   readonly replicas?: readonly NodeId[];
   /** The versions of the key that the client has read, as named in an answer. A write replaces them. */
@@ -111,6 +113,8 @@ export type RefusedCode =
   | 'no-leader'
   | 'fenced'
   | 'stale-leader'
+  /** Too few nodes confirm that this one may answer. */
+  | 'no-quorum'
   | 'rewinding'
   | 'stopped'
   | 'turn-failed'

@@ -29,6 +29,7 @@ export const refusedCodes = {
   'no-leader': 'no-leader',
   fenced: 'fenced',
   'stale-leader': 'stale-leader',
+  'no-quorum': 'no-quorum',
   rewinding: 'rewinding',
   stopped: 'stopped',
   'turn-failed': 'turn-failed',

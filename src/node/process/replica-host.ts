@@ -129,6 +129,7 @@ export class ReplicaHost {
         case 'trace':
           traces.push(effect.event);
           break;
+        case 'shut-down':
         case 'timer':
           // `TurnLoop` has set it.
           break;

@@ -50,6 +50,7 @@ function formatRedirect(self: NodeId, writer: NodeId | null, ports: ClientPorts)
 const sentences = {
   fenced: 'a later epoch has fenced this node',
   'stale-leader': 'this client has seen a later epoch than this node',
+  'no-quorum': 'no majority answers this node, so its lease has lapsed',
   rewinding: 'this node may have entries that the leader lacks, and has not compared logs yet',
   stopped: 'this node has stopped applying its log',
   'turn-failed': 'this node could not write to its store, and rolled back',

@@ -1,31 +1,42 @@
 import { type DiscardedEntry, type DiscardedRun, runsOf } from '../discarded.ts';
 import type { Entry } from '../entry.ts';
-import { type Epoch, type Position, sameEpoch } from '../position.ts';
+import { type Epoch, formatPosition, type Position, sameEpoch } from '../position.ts';
 import { messageClasses } from '../message-class.ts';
-import type { NodeId } from '../node-id.ts';
+import { nodeOfDisk, type DiskId, type NodeId } from '../node-id.ts';
 import type { Boot, Effect, TraceName } from '../protocol.ts';
-import { readsState, type Outcome, type ReadOp, type RequestId } from '../request.ts';
+import { readsState, type Outcome, type ReadOp, type Request, type RequestId } from '../request.ts';
 import type { Store } from '../store.ts';
 import type { SingleLeaderMessage } from './message.ts';
-import { type SingleLeaderSettings, parseSettings } from './settings.ts';
+import { formatSettings, readSettings, type SingleLeaderSettings } from './settings.ts';
 import { assert } from '../../lib/assert.ts';
-import { parseDuration } from '../../lib/duration.ts';
-import { withSeen } from '../token.ts';
+import { AcknowledgedWrites } from './acknowledged.ts';
+import { formatMembership, fullMembersOf, readMembership, type Membership } from './membership.ts';
+
+/** The contents of the newest config entry. */
+interface Config {
+  readonly index: number;
+  readonly settings: SingleLeaderSettings;
+  readonly membership: Membership;
+  readonly fullMembers: readonly NodeId[];
+  readonly peers: readonly NodeId[];
+}
 
 /** The data that both roles share: the node's name, its store, the time, and the effects of the current step. */
 export class Core {
   readonly self: NodeId;
-  readonly members: readonly NodeId[];
-  readonly peers: readonly NodeId[];
+  readonly disk: DiskId;
+  readonly boot: number;
   readonly store: Store;
   readonly rng: Boot['rng'];
   readonly options: Boot['options'];
-  readonly electionTimeoutMs: number;
-  /**
-   * It grows with the number of members. Otherwise the traffic of heartbeats between all pairs would grow with the
-   * square of this number.
-   */
-  readonly heartbeatMs: number;
+  /** The nodes that the cluster should have. A leader changes the members in its log until they are these. */
+  wantedMembers: readonly NodeId[];
+  /** When this replica last heard a leader, or was one. */
+  leaderHeardAtMs = 0;
+  /** Until then it votes for no other node, because a lease may depend on it. */
+  noVoteBeforeMs = 0;
+  /** The log does not give these entries back before the turn's commit. */
+  receivedInTurn: Entry[] = [];
   now = 0;
   /** The wall clock, for entries. No decision depends on it. */
   wall = 0;
@@ -33,26 +44,33 @@ export class Core {
   durable: Position;
   /** The highest position that is known to meet the leader's acknowledgement rule. */
   committed: Position;
-  readonly acknowledged = new Acknowledged();
+  readonly acknowledged = new AcknowledgedWrites();
   #discarded: readonly DiscardedRun[] | null = null;
   #effects: Effect[] = [];
-  #cachedConfig: { readonly settings: SingleLeaderSettings; readonly index: number } | null = null;
+  #cachedConfig: Config | null = null;
 
   constructor(boot: Boot) {
     this.self = boot.self;
-    this.members = boot.members;
-    this.peers = boot.members.filter((member) => member !== boot.self);
+    ({ disk: this.disk, boot: this.boot } = boot.store.local.get());
+    this.wantedMembers = boot.members;
     this.store = boot.store;
     this.rng = boot.rng;
     this.options = boot.options;
-    this.electionTimeoutMs = parseDuration(boot.options['election-timeout'] ?? '1500ms')!;
-    this.heartbeatMs = Math.max(100, 10 * this.peers.length);
     this.durable = boot.store.log.last();
     this.committed = boot.store.log.base();
   }
 
   get promised(): Epoch {
     return this.store.local.get().promised;
+  }
+
+  get voted(): Epoch {
+    return this.store.local.get().voted;
+  }
+
+  /** The index at which the newest epoch of the log begins. */
+  get epochFirst(): number {
+    return this.store.log.epochs().at(-1)?.firstIndex ?? 0;
   }
 
   /**
@@ -66,6 +84,63 @@ export class Core {
   /** The index of that entry; 0 if there is none. */
   get configIndex(): number {
     return this.#config().index;
+  }
+
+  get membership(): Membership {
+    return this.#config().membership;
+  }
+
+  /** The members that are not joining. Majorities and the acknowledgement rule count these. */
+  get fullMembers(): readonly NodeId[] {
+    return this.#config().fullMembers;
+  }
+
+  /** The other members, including those that are joining. */
+  get peers(): readonly NodeId[] {
+    return this.#config().peers;
+  }
+
+  /** It grows with the number of members, to limit the traffic, as long as three heartbeats fit into a timeout. */
+  get heartbeatMs(): number {
+    return Math.max(100, Math.min(10 * this.peers.length, this.settings.electionTimeoutMs / 3));
+  }
+
+  /** Whether the votes and acknowledgements of a disk count. */
+  counts(disk: DiskId): boolean {
+    const { settings, membership, fullMembers } = this.#config();
+    return settings.failover === 'quorum'
+      ? membership.voters.includes(disk)
+      : fullMembers.includes(nodeOfDisk(disk));
+  }
+
+  wantMembers(nodes: readonly NodeId[]): void {
+    this.wantedMembers = nodes;
+    if (this.configIndex === 0) this.forgetSettings();
+  }
+
+  /** For a leader. The entry is in force at once, and is replicated like any other. */
+  appendConfig(settings: SingleLeaderSettings, membership: Membership): Position {
+    const texts = formatSettings(settings);
+    const hasNewSettings = this.configIndex === 0 || settings !== this.settings;
+    const config = { ...texts, ...formatMembership(membership) };
+    const { at } = this.store.log.append({
+      epoch: this.promised,
+      wall: this.wall,
+      body: { kind: 'config', config },
+    });
+    this.forgetSettings();
+    if (hasNewSettings) this.trace('config', { ...texts, at: formatPosition(at) });
+    return at;
+  }
+
+  noteLeaderHeard(): void {
+    this.leaderHeardAtMs = this.now;
+    this.noVoteBeforeMs = this.now + this.settings.electionTimeoutMs;
+  }
+
+  noteCommit(): void {
+    this.durable = this.store.log.last();
+    this.receivedInTurn = [];
   }
 
   /** Called whenever the log has gained or lost a config entry. */
@@ -95,7 +170,11 @@ export class Core {
     this.#discarded = null;
   }
 
-  read(op: ReadOp): Outcome {
+  readLevelOf({ local }: Request): SingleLeaderSettings['readLevel'] {
+    return local === true ? 'local' : this.settings.readLevel;
+  }
+
+  read(op: ReadOp): Outcome & { readonly type: 'ok' } {
     const { state } = this.store;
     assert(readsState(op), 'a replica gets only operations of its mode');
     return { type: 'ok', at: state.applied(), copies: 1, result: state.read(op) };
@@ -111,6 +190,10 @@ export class Core {
 
   timer(name: string, at: number | null): void {
     this.#effects.push({ type: 'timer', name, at });
+  }
+
+  shutDown(node: NodeId, afterMs: number, why: string): void {
+    this.#effects.push({ type: 'shut-down', node, afterMs, why });
   }
 
   trace(name: TraceName, fields: Readonly<Record<string, string | number | boolean | null>>): void {
@@ -132,50 +215,21 @@ export class Core {
     return last.index > 0 && !sameEpoch(last.epoch, this.promised);
   }
 
-  #config(): { readonly settings: SingleLeaderSettings; readonly index: number } {
+  #config(): Config {
     this.#cachedConfig ??= this.#readConfig();
     return this.#cachedConfig;
   }
 
-  #readConfig(): { readonly settings: SingleLeaderSettings; readonly index: number } {
+  #readConfig(): Config {
     const newest = this.store.log.newest('config');
-    const texts = newest?.body.kind === 'config' ? (newest.body.config as Boot['options']) : this.options;
-    const settings = parseSettings(texts, this.members);
-    assert(typeof settings !== 'string', 'a config entry holds valid settings', { settings });
-    return { settings, index: newest?.at.index ?? 0 };
-  }
-}
-
-/**
- * Which writes were acknowledged, as far as this replica knows since it was created. A leader knows it for everything
- * that it wrote since then. A follower knows which writes its leader reported as covered by the rule. If a later
- * leader covers entries of an older epoch, that says nothing: their clients were answered before, or never.
- */
-class Acknowledged {
-  /** For each epoch, the last position that is known to be acknowledged. */
-  #upTo: readonly Position[] = [];
-  /** The end of the log when this replica began to lead, in the epoch that it led. */
-  #led: Position | null = null;
-
-  get upTo(): readonly Position[] {
-    return this.#upTo;
-  }
-
-  /** This replica leads the epoch of `last` from now on. */
-  startLeading(last: Position): void {
-    this.#led = last;
-  }
-
-  /** The leader of the position's epoch has acknowledged all writes up to it. */
-  markUpTo(position: Position): void {
-    this.#upTo = withSeen(this.#upTo, position);
-  }
-
-  /** Whether the client was told `ok`; undefined if it may have been. */
-  wasAcknowledged({ at }: Entry): boolean | undefined {
-    const upTo = this.#upTo.find(({ epoch }) => sameEpoch(epoch, at.epoch));
-    if (upTo !== undefined && at.index <= upTo.index) return true;
-    const led = this.#led;
-    return led !== null && sameEpoch(led.epoch, at.epoch) && at.index > led.index ? false : undefined;
+    const texts = newest?.body.kind === 'config' ? (newest.body.config as Boot['options']) : {};
+    const membership = readMembership(texts, this.wantedMembers);
+    return {
+      index: newest?.at.index ?? 0,
+      settings: readSettings({ ...this.options, ...texts }),
+      membership,
+      fullMembers: fullMembersOf(membership),
+      peers: membership.members.filter((member) => member !== this.self),
+    };
   }
 }

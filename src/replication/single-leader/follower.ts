@@ -1,10 +1,11 @@
 import { unreachable } from '../../lib/assert.ts';
-import type { Entry } from '../entry.ts';
 import type { NodeId } from '../node-id.ts';
-import { formatEpoch, formatPosition, sameEpoch, samePosition, type Position } from '../position.ts';
+import { formatPosition, sameEpoch, samePosition, type Position } from '../position.ts';
 import type { MessageInput } from '../protocol.ts';
-import { isWrite, type Op, type Outcome, type Request, type RequestId } from '../request.ts';
+import { isWrite, type Outcome, type Request, type RequestId } from '../request.ts';
+import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
+import { LeaderWatch } from './leader-watch.ts';
 import type { Append, Heartbeat, Reject, StreamId } from './message.ts';
 import { rewind } from './rewind.ts';
 
@@ -20,7 +21,6 @@ export const needsSnapshot = 'needs snapshot';
 const resubscribeMs = 300;
 /** Gaps cause a new stream at most this often. */
 const gapMs = 100;
-const pageBytes = 1024 * 1024;
 /**
  * The low part of a stream id is the time in ms within one boot, the high part is the boot. So the ids ascend over a
  * disk's life.
@@ -32,12 +32,10 @@ const streamsPerBoot = 2 ** 36;
  * epoch gets a new Follower.
  */
 export class Follower {
-  leader: NodeId | null = null;
-  suspectsLeader = false;
   stopped: string | null;
   readonly #core: Core;
   readonly #deposed: boolean;
-  #heard = { boot: -1, seq: -1 };
+  readonly #watch: LeaderWatch;
   #stream: StreamId | null = null;
   /** The leader accepted this stream, so the log is a prefix of the leader's. */
   #accepted = false;
@@ -47,13 +45,15 @@ export class Follower {
 
   constructor(core: Core, start: FollowerStart) {
     this.#core = core;
+    this.#watch = new LeaderWatch(core);
     this.#deposed = start.deposed;
     this.stopped = start.stopped;
   }
 
-  /** Applies entries that an earlier boot received and did not apply. */
+  /** Also applies entries that an earlier boot received and did not apply. */
   start(): void {
-    this.#apply([]);
+    this.#watch.arm();
+    this.#apply();
   }
 
   leave(): void {
@@ -62,15 +62,13 @@ export class Follower {
   }
 
   onHeartbeat(input: MessageInput, message: Heartbeat): void {
-    const { boot } = input;
-    const fresh = boot > this.#heard.boot || (boot === this.#heard.boot && message.seq > this.#heard.seq);
-    if (!fresh) return;
-    this.#heard = { boot, seq: message.seq };
-    this.#trackLeader(input.from);
-    this.#armSuspicion();
+    if (!this.#watch.hear(input, message)) return;
+    if (this.#stream === null && this.stopped === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
     this.#updateCommitted(message.committed);
-    this.#ack(message.sentAt);
+    // A write to a full disk would end the turn, and the answer with it.
+    if (!this.#core.store.local.isFull()) this.#apply();
+    this.#ack(true);
   }
 
   onAppend(message: Append): void {
@@ -91,9 +89,10 @@ export class Follower {
       case 'ok':
         this.#accepted = true;
         if (message.entries.some((entry) => entry.body.kind === 'config')) this.#core.forgetSettings();
-        this.#apply(message.entries);
+        this.#core.receivedInTurn.push(...message.entries.filter(({ at }) => at.index > lastBefore.index));
         this.#updateCommitted(message.committed);
-        if (samePosition(lastBefore, log.last())) this.#ack(null);
+        this.#apply();
+        if (samePosition(lastBefore, log.last())) this.#ack(false);
         return;
       default:
         unreachable(received);
@@ -122,15 +121,16 @@ export class Follower {
 
   /** Called after the commit: the received entries are durable now, and may be acknowledged. */
   onAppended(): void {
-    if (this.#accepted) this.#ack(null);
+    if (this.#accepted) this.#ack(false);
   }
 
   onTimer(name: string): void {
     if (name === 'subscribe') this.#subscribe();
-    if (name === 'suspect' && !this.suspectsLeader && this.leader !== null) {
-      this.suspectsLeader = true;
-      this.#core.trace('suspected', { node: this.leader, epoch: formatEpoch(this.#core.promised) });
-    }
+  }
+
+  /** True if a timeout has passed without a heartbeat. */
+  suspectIfSilent(): boolean {
+    return this.#watch.suspectIfSilent();
   }
 
   onRequest(id: RequestId, request: Request): void {
@@ -143,44 +143,45 @@ export class Follower {
   }
 
   /** True if it would answer this operation itself, instead of refusing it. */
-  serves(op: Op): boolean {
-    return !isWrite(op) && op.kind !== 'copies' && this.stopped === null && !this.rewinding;
+  serves(request: Request): boolean {
+    const { op } = request;
+    if (isWrite(op) || op.kind === 'copies' || this.#leavesToLeader(request)) return false;
+    return this.stopped === null && !this.rewinding;
   }
 
   /** The node that clients should go to, or null if no leader is known. */
   get knownLeader(): NodeId | null {
-    return this.suspectsLeader ? null : this.leader;
+    return this.#watch.isSuspected ? null : this.#watch.leader;
   }
 
-  #answer({ op }: Request): Outcome {
-    if (isWrite(op) || op.kind === 'copies') {
+  get suspects(): readonly NodeId[] {
+    const { isSuspected, leader } = this.#watch;
+    return isSuspected && leader !== null ? [leader] : [];
+  }
+
+  applyAll(): void {
+    this.#applyUpTo(this.#core.store.log.last());
+  }
+
+  /**
+   * Only a leader can pass a barrier. And a leader that has stepped down has applied entries that its rule may never
+   * cover, which some settings promise not to show.
+   */
+  #leavesToLeader({ local }: Request): boolean {
+    const { readLevel, apply } = this.#core.settings;
+    if (local === true || (readLevel === 'local' && apply === 'received')) return false;
+    return readLevel === 'barrier' || this.#core.promised.disk === this.#core.disk;
+  }
+
+  #answer(request: Request): Outcome {
+    const { op } = request;
+    if (isWrite(op) || op.kind === 'copies' || this.#leavesToLeader(request)) {
       if (this.knownLeader !== null) return { type: 'refused', code: 'not-leader', writer: this.knownLeader };
       return { type: 'refused', code: this.#deposed ? 'fenced' : 'no-leader', writer: null };
     }
     if (this.stopped !== null) return { type: 'refused', code: 'stopped', detail: this.stopped };
     if (this.rewinding) return { type: 'refused', code: 'rewinding', writer: this.knownLeader };
     return this.#core.read(op);
-  }
-
-  #trackLeader(leader: NodeId): void {
-    if (this.leader === null) {
-      this.leader = leader;
-      this.#core.trace('following', { leader, epoch: formatEpoch(this.#core.promised) });
-      if (this.stopped === null) this.#newStream();
-      return;
-    }
-    if (!this.suspectsLeader) return;
-    this.suspectsLeader = false;
-    this.#core.trace('unsuspected', { node: leader });
-  }
-
-  /**
-   * The leader is suspected after this time without a heartbeat. A random part keeps followers from suspecting it all
-   * at once.
-   */
-  #armSuspicion(): void {
-    const { now, electionTimeoutMs, rng } = this.#core;
-    this.#core.timer('suspect', now + electionTimeoutMs + rng.below(electionTimeoutMs / 2));
   }
 
   #onFork(fork: Position): void {
@@ -206,8 +207,7 @@ export class Follower {
   }
 
   #drawStream(): void {
-    const { boot } = this.#core.store.local.get();
-    const drawn = boot * streamsPerBoot + Math.floor(this.#core.now);
+    const drawn = this.#core.boot * streamsPerBoot + Math.floor(this.#core.now);
     this.#stream = Math.max(drawn, (this.#stream ?? 0) + 1);
     this.#accepted = false;
   }
@@ -218,11 +218,11 @@ export class Follower {
   }
 
   #subscribe(): void {
-    if (this.leader === null || this.#stream === null || this.stopped !== null) return;
+    if (this.#watch.leader === null || this.#stream === null || this.stopped !== null) return;
     const { log } = this.#core.store;
     const last = log.last();
     this.#subscribedAt = this.#core.now;
-    this.#core.send(this.leader, {
+    this.#core.send(this.#watch.leader, {
       class: 'subscribe',
       epoch: this.#core.promised,
       stream: this.#stream,
@@ -232,22 +232,14 @@ export class Follower {
     });
   }
 
-  #apply(received: readonly Entry[]): void {
-    const { log, state } = this.#core.store;
-    for (;;) {
-      const next = state.applied().index + 1;
-      if (this.stopped !== null || next > log.last().index) return;
-      const offset = next - (received[0]?.at.index ?? Number.POSITIVE_INFINITY);
-      const entries = offset >= 0 ? received.slice(offset) : log.read(state.applied(), pageBytes);
-      if (entries.length === 0) return;
-      for (const entry of entries) {
-        const applied = state.apply(entry);
-        if (!applied.ok) {
-          this.#stop(`${applied.stopped} at ${formatPosition(entry.at)}`);
-          return;
-        }
-      }
-    }
+  #apply(): void {
+    if (this.#core.settings.apply === 'committed') this.#applyUpTo(this.#core.committed);
+    else this.applyAll();
+  }
+
+  #applyUpTo({ index }: Position): void {
+    const misfit = this.stopped === null ? applyLog(this.#core, index) : null;
+    if (misfit !== null) this.#stop(misfit);
   }
 
   /**
@@ -262,11 +254,12 @@ export class Follower {
     if (store.log.contains(reachable) === 'yes') this.#core.committed = reachable;
   }
 
-  #ack(echo: number | null): void {
-    if (this.leader === null) return;
+  #ack(answersHeartbeat: boolean): void {
+    const { leader, echo } = this.#watch;
+    if (leader === null || echo === null) return;
     const { durable, promised, store } = this.#core;
     const applied = store.state.applied();
-    this.#core.send(this.leader, {
+    this.#core.send(leader, {
       class: 'ack',
       epoch: promised,
       stream: this.#accepted ? this.#stream : null,
@@ -274,6 +267,7 @@ export class Follower {
       durable,
       applied: applied.index <= durable.index ? applied : durable,
       echo,
+      answersHeartbeat,
     });
   }
 
@@ -283,7 +277,7 @@ export class Follower {
   #refuseEntries(after: Position): void {
     if (!this.#reportedRefusal) {
       const why = 'the entries do not follow one another, or were changed';
-      this.#core.trace('entries-refused', { from: this.leader, after: formatPosition(after), why });
+      this.#core.trace('entries-refused', { from: this.#watch.leader, after: formatPosition(after), why });
     }
     this.#reportedRefusal = true;
     this.#newStreamAfter(resubscribeMs);

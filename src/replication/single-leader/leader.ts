@@ -1,47 +1,43 @@
 import { epochAt, formatPosition, type Epoch, type Position } from '../position.ts';
 import type { Entry } from '../entry.ts';
 import type { NodeId } from '../node-id.ts';
-import type { FollowerStatus } from './status.ts';
-import type { MessageInput, ModeOptions } from '../protocol.ts';
-import {
-  isWrite,
-  type CopiesOp,
-  type Outcome,
-  type Request,
-  type RequestId,
-  type WriteOp,
-} from '../request.ts';
+import type { FollowerStatus, Takeover } from './status.ts';
+import type { MessageInput } from '../protocol.ts';
+import type { Request, RequestId } from '../request.ts';
 import { coveredIndex } from './ack-rule.ts';
+import { Answers } from './answers.ts';
+import { Backing } from './backing.ts';
 import type { Core } from './core.ts';
+import { findMemberChange } from './member-change.ts';
+import { withVoters } from './membership.ts';
 import type { Ack, Subscribe } from './message.ts';
 import { Peers } from './peers.ts';
-import { PendingWrites, type PendingWrite } from './pending.ts';
-import { formatSettings, parseSettings } from './settings.ts';
+import type { Reconfiguration } from './reconfiguration.ts';
+import type { SingleLeaderSettings } from './settings.ts';
 import { Stream } from './stream.ts';
 import { SyncWatch } from './sync-watch.ts';
 
-interface CopiesWait {
-  readonly id: RequestId;
-  readonly op: CopiesOp;
-  readonly deadlineMs: number;
-}
-
-/** Leads one epoch, from its promotion (or restart) until it learns of a higher one. */
+/** Leads one epoch, from its promotion (or restart) until it steps down. */
 export class Leader {
   readonly epoch: Epoch;
   readonly sync: SyncWatch;
+  readonly backing: Backing;
   readonly #core: Core;
   readonly #peers: Peers;
-  readonly #pending = new PendingWrites();
-  #copiesWaits: CopiesWait[] = [];
-  #heartbeatSeq = 0;
+  readonly #answers: Answers;
+  readonly #reconfiguration: Reconfiguration | null;
+  /** The number of the last heartbeat that was sent early, for barrier reads. */
+  #barrierSeq = 0;
   #deadlineMs: number | null = null;
 
-  constructor(core: Core, epoch: Epoch) {
+  constructor(core: Core, epoch: Epoch, reconfiguration: Reconfiguration | null) {
     this.#core = core;
     this.epoch = epoch;
     this.sync = new SyncWatch(core);
     this.#peers = new Peers(core);
+    this.backing = new Backing(core, this.#peers);
+    this.#answers = new Answers(core, this.#peers, this.backing);
+    this.#reconfiguration = reconfiguration;
   }
 
   start(): void {
@@ -49,40 +45,41 @@ export class Leader {
   }
 
   leave(): void {
-    for (const { id, at } of this.#pending.takeAll()) this.#replyUnknown(id, 'stepped-down', at);
-    for (const { id } of this.#copiesWaits)
-      this.#core.reply(id, { type: 'refused', code: 'fenced', writer: null });
-    this.#copiesWaits = [];
+    this.#answers.abandon();
     this.#core.timer('heartbeat', null);
     this.#core.timer('deadline', null);
   }
 
-  /** Appends new settings to the log, which are replicated like any other entry. */
-  appendConfig(settings: ModeOptions): Entry {
-    const { store, wall } = this.#core;
-    const entry = store.log.append({ epoch: this.epoch, wall, body: { kind: 'config', config: settings } });
-    this.#core.forgetSettings();
+  changeSettings(settings: SingleLeaderSettings): Position {
+    const { membership, disk } = this.#core;
+    // Only quorum failover keeps the list of voters up to date, so it begins with the disks that count now.
+    const beginsQuorum = settings.failover === 'quorum' && this.#core.settings.failover !== 'quorum';
+    const disks = [...this.#peers.all()]
+      .flatMap((peer) => peer.disk ?? [])
+      .filter((one) => this.#core.counts(one));
+    const at = this.#core.appendConfig(
+      settings,
+      beginsQuorum ? withVoters(membership, [...disks, disk]) : membership,
+    );
+    if (beginsQuorum) this.backing.awaitEntry(at.index);
     this.sync.restart();
-    this.#core.trace('config', { ...settings, at: formatPosition(entry.at) });
-    return entry;
+    this.#armDeadline();
+    return at;
   }
 
-  onSet(id: RequestId, changes: ModeOptions): void {
-    const settings = parseSettings(
-      { ...formatSettings(this.#core.settings), ...changes },
-      this.#core.members,
-    );
-    if (typeof settings === 'string') {
-      this.#core.reply(id, { type: 'refused', code: 'unsupported', detail: settings });
-      return;
-    }
-    const { at } = this.appendConfig(formatSettings(settings));
-    this.#core.reply(id, { type: 'ok', at, copies: 1, result: { kind: 'written' } });
-    this.#armDeadline();
+  /** Takes one step towards the members that the cluster should have, if the step before is safe. */
+  changeMembers(): void {
+    const next = this.backing.isEstablished ? findMemberChange(this.#core, this.#peers.all()) : null;
+    if (next === null || this.#core.store.local.isFull()) return;
+    const at = this.#core.appendConfig(this.#core.settings, next.membership);
+    this.#peers.matchMembers();
+    this.backing.awaitEntry(at.index);
+    this.#core.trace('members', { change: next.change, node: next.node, at: formatPosition(at) });
   }
 
   onSubscribe(input: MessageInput, message: Subscribe): void {
-    const peer = this.#peers.markAlive(input.from);
+    const peer = this.#peers.markAlive(input);
+    this.#reconfiguration?.check(this.#peers.all());
     const { stream } = peer;
     if (stream !== null && stream.disk === input.disk && message.stream <= stream.stream) {
       if (message.stream === stream.stream) stream.open();
@@ -105,21 +102,20 @@ export class Leader {
     }
   }
 
-  /** An acknowledgement counts only for this epoch, the current stream and the disk that subscribed. */
+  /** Its positions count only for this epoch, the current stream and the disk that subscribed. */
   onAck(input: MessageInput, message: Ack): void {
-    const peer = this.#peers.markAlive(input.from);
-    if (message.echo !== null && message.echo <= this.#core.now) peer.rttMs = this.#core.now - message.echo;
+    const peer = this.#peers.markAlive(input);
+    const hasNewEcho = this.#peers.noteEcho(peer, message);
     const { stream } = peer;
-    if (stream === null || stream.stream !== message.stream || stream.disk !== input.disk) return;
-    if (this.#core.store.log.contains(message.received) !== 'yes') return;
-    if (stream.onAck(message)) this.#advance([]);
+    const isCurrent = stream !== null && stream.stream === message.stream && stream.disk === input.disk;
+    const counts = isCurrent && this.#core.store.log.contains(message.received) === 'yes';
+    if ((counts && stream.onAck(message)) || hasNewEcho) this.#advance([]);
   }
 
   onRequest(id: RequestId, request: Request): void {
-    const { op } = request;
-    if (isWrite(op)) this.#write(id, request, op);
-    else if (op.kind === 'copies') this.#waitForCopies(id, op);
-    else this.#core.reply(id, this.#core.read(op));
+    if (!this.#answers.take(id, request)) return;
+    this.#advance([]);
+    if (request.op.kind === 'copies') this.#armDeadline();
   }
 
   onAppended(entries: readonly Entry[]): void {
@@ -127,12 +123,23 @@ export class Leader {
   }
 
   onTimer(name: string): void {
-    if (name === 'heartbeat') this.#heartbeat();
     if (name === 'deadline') this.#onDeadline();
+    if (name !== 'heartbeat') return;
+    this.changeMembers();
+    this.#heartbeat();
+  }
+
+  /** Followers that still hear a leader elect no other one. So a leader that no longer hears them must fall silent. */
+  get mustResign(): boolean {
+    return this.#core.settings.failover === 'quorum' && this.backing.isLost;
+  }
+
+  get takeover(): Takeover | null {
+    return this.#reconfiguration?.takeover ?? null;
   }
 
   get pendingCount(): number {
-    return this.#pending.size;
+    return this.#answers.pendingCount;
   }
 
   get suspects(): readonly NodeId[] {
@@ -143,118 +150,75 @@ export class Leader {
     return this.#peers.streams().map((stream) => stream.status());
   }
 
-  #write(id: RequestId, { client, seq }: Request, op: WriteOp): void {
-    const { log, state } = this.#core.store;
-    const identified = client !== undefined && seq !== undefined;
-    const repeated = identified ? state.repeated(client, seq) : null;
-    if (repeated !== null) {
-      this.#wait(id, repeated.at, repeated.result);
-      return;
-    }
-    const executed = state.execute(op);
-    if (!executed.ok) {
-      this.#core.reply(id, { type: 'refused', code: executed.code });
-    } else if (executed.body === null) {
-      this.#wait(id, log.last(), executed.result);
-    } else {
-      const { body, result } = executed;
-      const writes = identified ? [{ client, seq, result }] : [];
-      const { at } = log.append({ epoch: this.epoch, wall: this.#core.wall, writes, body });
-      this.#pending.add({ id, at, result, sinceMs: this.#core.now });
-    }
-  }
-
-  /** This answer depends on an earlier entry, so it waits for the rule like the write that made that entry. */
-  #wait(id: RequestId, at: Position, result: PendingWrite['result']): void {
-    this.#pending.add({ id, at, result, sinceMs: this.#core.now });
-    this.#advance([]);
-  }
-
-  #waitForCopies(id: RequestId, op: CopiesOp): void {
-    this.#copiesWaits.push({ id, op, deadlineMs: this.#core.now + op.timeoutMs });
-    this.#advance([]);
-    this.#armDeadline();
-  }
-
   /**
    * Decides what is acknowledged and what is sent. A write is answered only if its index is committed here and covered
    * by the rule in force. Followers get only committed entries, and only within their windows.
    */
   #advance(fresh: readonly Entry[]): void {
+    this.backing.update();
     const covered = this.#coveredNow();
-    const answerable = this.sync.degraded ? this.#core.durable : covered;
-    this.#core.cover(covered, answerable);
-    for (const write of this.#pending.takeCovered(answerable.index)) {
-      const copies = this.#copiesOf(write.at.index);
-      this.#core.reply(write.id, { type: 'ok', at: write.at, copies, result: write.result });
+    if (this.backing.hasLease !== false) {
+      const answerable = this.sync.degraded ? this.#core.durable : covered;
+      this.#core.cover(covered, answerable);
+      this.#answers.release(answerable.index);
     }
-    this.#answerCopies();
+    this.#answers.answerCopies();
     for (const stream of this.#peers.streams()) stream.pump(fresh);
     this.sync.updateCovered(covered);
+    this.#sendBarrier();
     if (this.#deadlineMs === null) this.#armDeadline();
   }
 
   #coveredNow(): Position {
-    const { members, self, settings, store, durable } = this.#core;
+    const { fullMembers: members, self, settings, store, durable, epochFirst, configIndex } = this.#core;
     const epochs = store.log.epochs();
-    const index = coveredIndex(settings, {
+    const facts = {
       self,
       members,
       held: this.#peers.held(settings.ack),
       durable: durable.index,
-      epochFirst: epochs.at(-1)?.firstIndex ?? 0,
-      configIndex: this.#core.configIndex,
-    });
+      epochFirst,
+      configIndex,
+    };
+    const index =
+      this.backing.isEstablished || settings.sync.kind === 'none' ? coveredIndex(settings, facts) : 0;
     return { epoch: epochAt(epochs, index), index };
   }
 
-  #copiesOf(index: number): number {
-    return this.#peers.copiesOf(index, this.#core.settings.ack);
-  }
-
-  #answerCopies(): void {
-    const { now } = this.#core;
-    this.#copiesWaits = this.#copiesWaits.filter(({ id, op, deadlineMs }) => {
-      const own = op.at.index <= this.#core.durable.index && this.#core.store.log.contains(op.at) === 'yes';
-      const copies = own ? this.#copiesOf(op.at.index) : 0;
-      if (copies < op.count && now < deadlineMs) return true;
-      this.#core.reply(id, { type: 'ok', at: op.at, copies, result: { kind: 'count', count: copies } });
-      return false;
-    });
+  /** One early heartbeat is in flight at a time. All reads that arrive meanwhile share the next one. */
+  #sendBarrier(): void {
+    if (!this.#answers.needsHeartbeat || this.backing.confirmedSeq < this.#barrierSeq) return;
+    this.#peers.sendHeartbeats();
+    this.#barrierSeq = this.#peers.heartbeatSeq;
   }
 
   #heartbeat(): void {
-    const { heartbeatMs, now } = this.#core;
-    this.#heartbeatSeq = Math.max(this.#heartbeatSeq + 1, Math.floor(now));
+    this.#peers.sendHeartbeats();
     for (const peer of this.#peers.all()) {
-      this.#core.send(peer.id, {
-        class: 'heartbeat',
-        epoch: this.epoch,
-        stream: peer.stream?.stream ?? null,
-        last: this.#core.durable,
-        committed: this.#core.committed,
-        seq: this.#heartbeatSeq,
-        sentAt: now,
-      });
       peer.stream?.probe(peer.rttMs);
       this.#peers.suspectIfSilent(peer);
     }
+    this.backing.update();
+    this.#reconfiguration?.check(this.#peers.all());
     this.#checkSync();
-    this.#core.timer('heartbeat', now + heartbeatMs);
+    this.#core.timer('heartbeat', this.#core.now + this.#core.heartbeatMs);
   }
 
   #onDeadline(): void {
-    const { now, settings } = this.#core;
     this.#deadlineMs = null;
-    for (const { id, at } of this.#pending.takeOlder(now - settings.writeTimeoutMs)) {
-      this.#replyUnknown(id, 'not-replicated', at);
-    }
+    this.#answers.expire();
     this.#checkSync();
     this.#advance([]);
   }
 
+  /** Since when writes wait for the rule; null if none does. A write may also wait for the lease alone. */
+  #waitingForRuleMs(): number | null {
+    const isCovered = this.backing.hasLease === false && this.#coveredNow().index >= this.#core.durable.index;
+    return isCovered ? null : this.#answers.oldestWriteMs;
+  }
+
   #checkSync(): void {
-    const sinceMs = this.#pending.oldestMs();
+    const sinceMs = this.#waitingForRuleMs();
     if (sinceMs === null) return;
     const policy = this.sync.check(sinceMs);
     if (policy === 'degrade') this.#advance([]);
@@ -267,7 +231,7 @@ export class Leader {
     const lost = settings.sync.kind === 'node' ? settings.sync.node : null;
     const node = this.#peers.findReplacement(lost);
     if (node === null) return;
-    const { at } = this.appendConfig(formatSettings({ ...settings, sync: { kind: 'node', node } }));
+    const at = this.changeSettings({ ...settings, sync: { kind: 'node', node } });
     this.#core.trace('designated', { node, instead: lost, at: formatPosition(at) });
   }
 
@@ -279,20 +243,9 @@ export class Leader {
   }
 
   #nextDeadline(): number | null {
-    const { settings } = this.#core;
-    const due = this.#copiesWaits.map((wait) => wait.deadlineMs);
-    const oldest = this.#pending.oldestMs();
-    if (oldest !== null) {
-      due.push(oldest + settings.writeTimeoutMs);
-      if (!this.sync.degraded && !this.sync.lost) due.push(this.sync.dueMs(oldest));
-    }
+    const due = this.#answers.deadlines();
+    const oldest = this.#waitingForRuleMs();
+    if (oldest !== null && !this.sync.degraded && !this.sync.lost) due.push(this.sync.dueMs(oldest));
     return due.length === 0 ? null : Math.min(...due);
-  }
-
-  #replyUnknown(id: RequestId, code: 'not-replicated' | 'stepped-down', at: Position): void {
-    const copies = this.#copiesOf(at.index);
-    const outcome: Outcome = { type: 'unknown', code, at, copies };
-    this.#core.reply(id, outcome);
-    this.#core.trace('write-unknown', { at: formatPosition(at), code, copies });
   }
 }

@@ -17,8 +17,18 @@ export interface Heartbeat {
   readonly committed: Position;
   /** Ascending within a boot of the sender. A heartbeat with an old number does not show that the leader is alive. */
   readonly seq: number;
-  /** The leader's monotonic clock. The follower sends it back, so that the leader can measure the round trip. */
+  /** The leader's monotonic clock. The follower sends it back, for the round trip and the lease. */
   readonly sentAt: number;
+  /** Whether fencing is on in the sender's log. */
+  readonly fences: boolean;
+}
+
+/** Names a heartbeat that a follower has heard. */
+export interface Echo extends Pick<Heartbeat, 'seq' | 'sentAt'> {
+  /** The leader's boot, because its clock and its numbers begin again with each one. */
+  readonly boot: number;
+  /** The follower votes for no other node for this long. It may not have the leader's newest settings. */
+  readonly timeoutMs: number;
 }
 
 export interface Ack {
@@ -28,8 +38,10 @@ export interface Ack {
   readonly received: Position;
   readonly durable: Position;
   readonly applied: Position;
-  /** `sentAt` of the heartbeat that this answers, or null. */
-  readonly echo: number | null;
+  /** The newest heartbeat. Every acknowledgement repeats it, because a queue keeps only the latest one. */
+  readonly echo: Echo;
+  /** True if a heartbeat caused this acknowledgement, so that it shows the round trip. */
+  readonly answersHeartbeat: boolean;
 }
 
 export interface Subscribe {
@@ -46,15 +58,17 @@ export type Reject = {
   /** The highest epoch that the sender has promised. */
   readonly epoch: Epoch;
   readonly stream: StreamId | null;
-} & (
-  | { readonly reason: 'stale-epoch' }
-  /** The subscriber's log differs from the leader's after `fork`, so the subscriber must rewind to there. */
-  | { readonly reason: 'fork'; readonly fork: Position }
-  /** The leader no longer has the entries that this subscriber lacks. */
-  | { readonly reason: 'needs-snapshot'; readonly base: Position }
-  /** The logs have different chains at the same position. No rule can join them, so the follower stops. */
-  | { readonly reason: 'diverged'; readonly at: Position }
-);
+} &
+  /** The sender takes nothing from a leader below `voted`. */
+  (
+    | { readonly reason: 'stale-epoch'; readonly voted: Epoch }
+    /** The subscriber's log differs from the leader's after `fork`, so the subscriber must rewind to there. */
+    | { readonly reason: 'fork'; readonly fork: Position }
+    /** The leader no longer has the entries that this subscriber lacks. */
+    | { readonly reason: 'needs-snapshot'; readonly base: Position }
+    /** The logs have different chains at the same position. No rule can join them, so the follower stops. */
+    | { readonly reason: 'diverged'; readonly at: Position }
+  );
 
 export interface Append {
   readonly class: 'append';
@@ -67,4 +81,39 @@ export interface Append {
   readonly committed: Position;
 }
 
-export type SingleLeaderMessage = Heartbeat | Ack | Subscribe | Reject | Append;
+/** A follower that hears no leader asks how far the others are, and whether they would vote for it (a pre-vote). */
+export interface Poll {
+  readonly class: 'poll';
+  readonly round: number;
+  readonly last: Position;
+}
+
+export interface Polled {
+  readonly class: 'polled';
+  readonly round: number;
+  readonly wouldVote: boolean;
+  readonly mayStand: boolean;
+  readonly leads: boolean;
+  readonly last: Position;
+  readonly voted: Epoch;
+}
+
+export interface AskVote {
+  readonly class: 'ask-vote';
+  /** The epoch that the candidate will lead if it wins. No node follows it before that. */
+  readonly ballot: Epoch;
+  readonly last: Position;
+  /** An operator has named the candidate, so a node votes even if it still hears a leader. */
+  readonly ordered: boolean;
+}
+
+/** A node that does not vote for the candidate sends nothing. */
+export interface Vote {
+  readonly class: 'vote';
+  readonly ballot: Epoch;
+}
+
+/** The messages between the leader of an epoch and its followers. */
+export type EpochMessage = Heartbeat | Ack | Subscribe | Reject | Append;
+
+export type SingleLeaderMessage = EpochMessage | Poll | Polled | AskVote | Vote;

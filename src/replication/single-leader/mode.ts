@@ -13,7 +13,7 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   options: singleLeaderOptions,
   accepted: {
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas', 'copies'],
-    parts: ['client', 'seq', 'epochSeen', 'after', 'waitMs'],
+    parts: ['client', 'seq', 'epochSeen', 'after', 'waitMs', 'local'],
   },
   keepsOrder: true,
   hasShards: true,

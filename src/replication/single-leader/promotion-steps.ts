@@ -85,7 +85,7 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
     if (own === null) return { type: 'silent' };
     const leader = currentLeader(seen.answered);
     if (leader?.id === plan.node) return { type: 'led-already', epoch: own.status.epoch };
-    if (plan.force) return yield* promoteNode(plan, plan.draw(plan.node, seen.answered), null);
+    if (plan.force) return yield* promoteNode(plan, plan.draw(plan.node, seen.answered), null, seen);
     if (leader === null) result = yield* takeOver(plan, seen, own, tries < maxTries);
     else if (tries <= maxTries) result = yield* switchOver(plan, seen, leader, own);
     else return { type: 'not-reached', ...gapOf(leader, own) };
@@ -103,7 +103,7 @@ function shareEpoch(plan: PromotionPlan): PromotionPlan {
     ...plan,
     draw(node, answered) {
       const last = drawn;
-      const isFree = last !== null && answered.every(({ status }) => compareEpochs(status.epoch, last) <= 0);
+      const isFree = last !== null && answered.every(({ status }) => compareEpochs(status.voted, last) <= 0);
       if (node !== plan.node || !isFree) drawn = plan.draw(node, answered);
       return drawn!;
     },
@@ -139,7 +139,12 @@ function* takeOver(
     const oneWriter = currentLeader(now.answered) !== null;
     if (mayRepeat && (oneWriter || now.answered.some(hasNotPromised))) return 'again';
   }
-  return yield* promoteNode(plan, epoch, null);
+  return yield* promoteNode(plan, epoch, null, isFirst(seen, own) ? seen : null);
+}
+
+/** True if the cluster certainly has no log yet, and so no voters. */
+function isFirst(seen: NodeAnswers, own: AnsweredNode): boolean {
+  return own.status.membership.members.every((id) => findNode(seen, id)?.status.received.index === 0);
 }
 
 /**
@@ -228,9 +233,21 @@ function* awaitRest(
   }
 }
 
-function* promoteNode(plan: PromotionPlan, epoch: Epoch, from: NodeId | null): Steps<Promoted> {
+/** `voters`: the node asks for no votes, and the disks of these nodes vote from now on. */
+function* promoteNode(
+  plan: PromotionPlan,
+  epoch: Epoch,
+  from: NodeId | null,
+  voters: NodeAnswers | null = null,
+): Steps<Promoted> {
   const { node, settings } = plan;
-  const promote = { kind: 'promote', epoch, ...(settings === undefined ? {} : { settings }) } as const;
+  const disks = voters === null ? {} : { disks: voters.answered.map(({ status }) => status.disk) };
+  const promote = {
+    kind: 'promote',
+    epoch,
+    ...disks,
+    ...(settings === undefined ? {} : { settings }),
+  } as const;
   const [outcome] = yield* command([node], promote);
   if (outcome?.type === 'ok') return { type: 'promoted', epoch, from };
   return yield* restoreLeader(plan, outcome ?? null, from);

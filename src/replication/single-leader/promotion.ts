@@ -70,6 +70,6 @@ export function wasBrokenOff(answered: readonly AnsweredNode[]): boolean {
 
 /** A number above those of all epochs that the nodes know, and above `remembered`, the highest one given out so far. */
 export function nextEpochNumber(answered: readonly AnsweredNode[], remembered: number): number {
-  const seen = answered.flatMap(({ status }) => [status.epoch.number, status.received.epoch.number]);
+  const seen = answered.flatMap(({ status }) => [status.voted.number, status.epoch.number]);
   return Math.max(remembered, ...seen) + 1;
 }

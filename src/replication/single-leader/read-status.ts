@@ -1,19 +1,23 @@
-import type { NodeId } from '../node-id.ts';
 import type { SingleLeaderStatus } from './status.ts';
 import type { Core } from './core.ts';
 import type { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import { formatSettings } from './settings.ts';
 
-/** `holding`: a switchover is in progress. */
-export function statusOf(core: Core, role: Leader | Follower, holding: boolean): SingleLeaderStatus {
+export function statusOf(
+  core: Core,
+  role: Leader | Follower,
+  more: Pick<SingleLeaderStatus, 'holding' | 'candidate' | 'rival'>,
+): SingleLeaderStatus {
   const { store, promised, settings, configIndex, self, committed } = core;
   const { log, state } = store;
   const leading = role instanceof Leader;
   const received = log.last();
   return {
     role: leading ? 'leader' : 'follower',
+    disk: core.disk,
     epoch: promised,
+    voted: core.voted,
     leader: leading ? self : role.knownLeader,
     received,
     durable: core.durable,
@@ -27,18 +31,18 @@ export function statusOf(core: Core, role: Leader | Follower, holding: boolean):
     logBytes: log.bytes(),
     digest: state.digest(),
     keys: state.size(),
-    suspects: leading ? role.suspects : suspectsOf(role),
+    suspects: role.suspects,
     stopped: leading ? null : role.stopped,
     rewinding: leading ? false : role.rewinding,
     settings: formatSettings(settings),
     settingsAt: configIndex,
     pending: leading ? role.pendingCount : 0,
     degraded: leading ? role.sync.degraded : false,
-    holding,
+    ...more,
+    membership: core.membership,
+    established: leading && role.backing.isEstablished,
+    lease: leading ? role.backing.hasLease : null,
+    takeover: leading ? role.takeover : null,
     followers: leading ? role.followers() : [],
   };
-}
-
-function suspectsOf(follower: Follower): readonly NodeId[] {
-  return follower.suspectsLeader && follower.leader !== null ? [follower.leader] : [];
 }

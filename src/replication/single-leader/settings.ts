@@ -2,8 +2,9 @@ import { exactDuration, parseDuration } from '../../lib/duration.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeId } from '../node-id.ts';
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
+import { durationFrom, oneWordOf } from '../shared-options.ts';
 import type { ModeOptions } from '../protocol.ts';
+import { failoverOptions, type FailoverSettings } from './failover-options.ts';
 
 /** Which followers must hold a write before it is acknowledged. */
 export type SyncRule =
@@ -20,7 +21,7 @@ export type AckLevel = 'received' | 'durable' | 'applied';
 export type OnSyncLost = 'block' | 'degrade' | 'handover';
 
 /** The settings in force on all replicas, from the newest `config` entry of the log. */
-export interface SingleLeaderSettings {
+export interface SingleLeaderSettings extends FailoverSettings {
   readonly sync: SyncRule;
   readonly ack: AckLevel;
   readonly onSyncLost: OnSyncLost;
@@ -28,16 +29,19 @@ export interface SingleLeaderSettings {
   readonly syncTimeoutMs: number;
 }
 
-function parseSync(text: string, members: readonly NodeId[]): SyncRule | string {
-  if (text === 'none' || text === 'all' || text === 'majority') return { kind: text };
-  if (members.includes(text)) return { kind: 'node', node: text };
-  if (/^\d{1,4}$/.test(text)) {
-    const count = Number(text);
-    if (count === 0) return { kind: 'none' };
-    if (count < members.length) return { kind: 'count', count };
+function checkSync(text: string, members: readonly NodeId[]): string | null {
+  const rule = readSync(text);
+  if (rule.kind === 'count' && rule.count >= members.length)
     return `at most ${members.length - 1}, the number of followers`;
-  }
-  return 'none, a number of followers, all, majority, or the name of a node';
+  if (rule.kind === 'node' && !members.includes(text))
+    return 'none, a number of followers, all, majority, or the name of a node';
+  return null;
+}
+
+function readSync(text: string): SyncRule {
+  if (text === 'none' || text === 'all' || text === 'majority') return { kind: text };
+  if (!/^\d{1,4}$/.test(text)) return { kind: 'node', node: text };
+  return Number(text) === 0 ? { kind: 'none' } : { kind: 'count', count: Number(text) };
 }
 
 export function formatSync(rule: SyncRule): string {
@@ -62,10 +66,7 @@ export const singleLeaderOptions: readonly OptionSpec[] = [
     summary: 'the followers that must have a write before the leader acknowledges it',
     fallback: 'none',
     live: true,
-    check(text, members) {
-      const rule = parseSync(text, members);
-      return typeof rule === 'string' ? rule : null;
-    },
+    check: checkSync,
   },
   {
     name: 'ack',
@@ -100,7 +101,7 @@ export const singleLeaderOptions: readonly OptionSpec[] = [
     live: true,
     check: durationFrom(1),
   },
-  electionTimeout,
+  ...failoverOptions,
 ];
 
 /**
@@ -108,24 +109,45 @@ export const singleLeaderOptions: readonly OptionSpec[] = [
  * `name: expected …`.
  */
 export function parseSettings(texts: ModeOptions, members: readonly NodeId[]): SingleLeaderSettings | string {
+  for (const { name, fallback, check } of singleLeaderOptions) {
+    const expected = check(texts[name] ?? fallback, members);
+    if (expected !== null) return `${name}: expected ${expected}`;
+  }
+  const settings = readSettings(texts);
+  return findContradiction(settings) ?? settings;
+}
+
+/** Settings from texts that were checked when they were given. The members may have changed since. */
+export function readSettings(texts: ModeOptions): SingleLeaderSettings {
   const text = (name: string): string => texts[name] ?? fallbackOf(name);
-  for (const option of singleLeaderOptions) {
-    const expected = option.check(text(option.name), members);
-    if (expected !== null) return `${option.name}: expected ${expected}`;
-  }
-  const sync = parseSync(text('sync'), members);
-  if (typeof sync === 'string') return `sync: expected ${sync}`;
-  const onSyncLost = text('on-sync-lost') as OnSyncLost;
-  if (onSyncLost === 'handover' && sync.kind !== 'node') {
-    return 'on-sync-lost: handover replaces the follower that `sync` names, so it needs sync=NODE';
-  }
   return {
-    sync,
+    sync: readSync(text('sync')),
     ack: text('ack') as AckLevel,
-    onSyncLost,
+    onSyncLost: text('on-sync-lost') as OnSyncLost,
     writeTimeoutMs: parseDuration(text('write-timeout'))!,
     syncTimeoutMs: parseDuration(text('sync-timeout'))!,
+    failover: text('failover') as FailoverSettings['failover'],
+    electionTimeoutMs: parseDuration(text('election-timeout'))!,
+    fencing: text('fencing') as FailoverSettings['fencing'],
+    lease: text('lease') as FailoverSettings['lease'],
+    catch: text('catch') as FailoverSettings['catch'],
+    readLevel: text('read-level') as FailoverSettings['readLevel'],
+    apply: text('apply') as FailoverSettings['apply'],
+    rejoin: text('rejoin') as FailoverSettings['rejoin'],
   };
+}
+
+function findContradiction(settings: SingleLeaderSettings): string | null {
+  const { onSyncLost, sync, failover, fencing, ack, apply } = settings;
+  if (onSyncLost === 'handover' && sync.kind !== 'node')
+    return 'on-sync-lost: handover replaces the follower that `sync` names, so it needs sync=NODE';
+  if (failover === 'quorum' && fencing === 'off')
+    return 'failover: quorum needs fencing=on, because the old leader must accept the result of an election';
+  if (settings.catch !== 'off' && fencing === 'on')
+    return `catch: ${settings.catch} needs fencing=off, because with fencing the older leader steps down first`;
+  if (ack === 'applied' && apply === 'committed')
+    return 'apply: committed needs ack=durable, because with ack=applied the leader and its followers wait for each other';
+  return null;
 }
 
 /** The inverse of `parseSettings`: every live option, by name. */
@@ -136,6 +158,14 @@ export function formatSettings(settings: SingleLeaderSettings): Readonly<Record<
     'on-sync-lost': settings.onSyncLost,
     'write-timeout': exactDuration(settings.writeTimeoutMs),
     'sync-timeout': exactDuration(settings.syncTimeoutMs),
+    failover: settings.failover,
+    'election-timeout': exactDuration(settings.electionTimeoutMs),
+    fencing: settings.fencing,
+    lease: settings.lease,
+    catch: settings.catch,
+    'read-level': settings.readLevel,
+    apply: settings.apply,
+    rejoin: settings.rejoin,
   };
 }
 

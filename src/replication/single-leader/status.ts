@@ -4,14 +4,18 @@ import type { DiskId, NodeId } from '../node-id.ts';
 import type { Epoch, EpochStart, Position } from '../position.ts';
 import type { ReplicaStatus } from '../protocol.ts';
 import type { Digest } from '../store.ts';
+import type { Membership } from './membership.ts';
 
 export type Role = 'leader' | 'follower';
 
 /** Everything that screens, tests and invariants need to know about a replica, as plain data. */
 export interface SingleLeaderStatus extends ReplicaStatus {
   readonly role: Role;
+  readonly disk: DiskId;
   /** The epoch that it leads or follows: the highest one it has promised. */
   readonly epoch: Epoch;
+  /** It leads and follows no epoch below this one. Never below `epoch`. */
+  readonly voted: Epoch;
   /**
    * The node that it takes entries from: itself if it leads. Null if it has heard no leader in this epoch, or suspects
    * it.
@@ -48,8 +52,32 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly degraded: boolean;
   /** True during a switchover: requests wait until it is certain which node leads. */
   readonly holding: boolean;
+  /** From the same entry as the settings. */
+  readonly membership: Membership;
+  /** True for a leader, unless quorum failover makes it wait until a majority has its epoch and its members. */
+  readonly established: boolean;
+  /** Whether a leader has its lease; null for a follower, and if the settings ask for none. */
+  readonly lease: boolean | null;
+  /** True while a follower tries to become the leader. */
+  readonly candidate: boolean;
+  /** The epoch of another leader that this one hears and ignores, because fencing is off. */
+  readonly rival: Epoch | null;
+  /** How this leader took over by itself; null if an operator promoted it, and after a restart. */
+  readonly takeover: Takeover | null;
   /** The followers that a leader serves, as it knows them. */
   readonly followers: readonly FollowerStatus[];
+}
+
+/** The phases of an automatic failover, by the clock of the new leader. */
+export interface Takeover {
+  readonly from: Epoch;
+  readonly by: 'naive' | 'quorum';
+  /** From the last heartbeat of the old leader until the timeout. */
+  readonly detectionMs: number;
+  /** From then until this node led. */
+  readonly choiceMs: number;
+  /** From then until the others followed it; null before that. */
+  readonly reconfigurationMs: number | null;
 }
 
 export interface FollowerStatus {

@@ -50,6 +50,7 @@ export class SimWords {
     if (effect.type === 'send') return `to ${effect.to}: ${this.message(effect.message)}`;
     if (effect.type === 'reply') return `answers ${this.outcome(effect.outcome)}`;
     if (effect.type === 'trace') return this.trace(effect.event);
+    if (effect.type === 'shut-down') return `shut down ${effect.node}: ${effect.why}`;
     return `timer ${effect.name}`;
   }
 }

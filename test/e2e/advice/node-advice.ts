@@ -41,6 +41,9 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
       then: ['put y 1', 'promote n3', 'put y 1'],
     },
   ],
+  'no-quorum': [
+    { before: ['set lease=on read-level=barrier write-timeout=300ms', 'partition n1/n2,n3'], line: 'get x' },
+  ],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
     { before: ['disk n1 full'], line: 'promote n2' },

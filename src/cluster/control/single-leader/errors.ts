@@ -118,6 +118,12 @@ export const leaderErrors = {
     'This session has seen a newer epoch, which another node leads.',
     leaveOutAt,
   ),
+  'no-quorum': row(
+    refused,
+    (f) => `${f.node ?? 'The leader'} cannot confirm that it still leads.`,
+    (f) => because(f, detail(f, 'Too few followers answer it.')),
+    (f) => endCause(f, seeStatus(f)),
+  ),
   rewinding: row(
     refused,
     (f) => `${f.node ?? 'This node'} cannot be read yet.`,

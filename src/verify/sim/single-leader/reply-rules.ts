@@ -3,7 +3,6 @@ import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import type { Effect, Input } from '../../../replication/protocol.ts';
-import type { SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
 import {
   isWrite,
@@ -101,8 +100,8 @@ export class ReplyRules {
       if (process.met.has(id)) return;
       process.met.add(id);
       for (const value of tagsOf(request.op)) this.#triesOf(value).stepped += 1;
-    } else if (input.type === 'message' && !failed) {
-      process.learned = higher(process.learned, (input.message as SingleLeaderMessage).epoch);
+    } else if (input.type === 'message' && !failed && 'epoch' in input.message) {
+      process.learned = higher(process.learned, input.message.epoch as Epoch);
     }
   }
 

@@ -17,13 +17,14 @@ class SingleLeaderWords extends SimWords {
   /** Heartbeats, and the acknowledgements that only answer heartbeats. */
   override isPulse(message: Message): boolean {
     const known = message as SingleLeaderMessage;
-    return known.class === 'heartbeat' || (known.class === 'ack' && known.echo !== null);
+    return known.class === 'heartbeat' || (known.class === 'ack' && known.answersHeartbeat);
   }
 
   override command(command: OperatorCommand): string {
     if (command.kind === 'promote') return `promote ${formatEpoch(command.epoch)}`;
     if (command.kind === 'promise') return `promise ${formatEpoch(command.epoch)}`;
     if (command.kind === 'hold-writes') return `hold writes for ${command.forMs} ms`;
+    if (command.kind === 'members') return `the nodes are ${command.nodes.join(', ')}`;
     return `set ${Object.entries(command.settings)
       .map(([name, value]) => `${name}=${value}`)
       .join(' ')}`;
@@ -49,6 +50,10 @@ class SingleLeaderWords extends SimWords {
 export const singleLeaderWords: SimWords = new SingleLeaderWords();
 
 function fieldWords(message: SingleLeaderMessage): string {
+  if (message.class === 'poll') return `its log ends at ${at(message.last)}`;
+  if (message.class === 'polled')
+    return `${message.wouldVote ? 'yes' : 'no'}, its log ends at ${at(message.last)}`;
+  if (message.class === 'ask-vote' || message.class === 'vote') return `for ${formatEpoch(message.ballot)}`;
   const epoch = formatEpoch(message.epoch);
   switch (message.class) {
     case 'heartbeat':
@@ -65,7 +70,7 @@ function fieldWords(message: SingleLeaderMessage): string {
 }
 
 function rejectWords(message: Reject): string {
-  if (message.reason === 'stale-epoch') return `the epoch is ${formatEpoch(message.epoch)} now`;
+  if (message.reason === 'stale-epoch') return `the epoch is ${formatEpoch(message.voted)} now`;
   if (message.reason === 'fork') return `the logs part after ${at(message.fork)}`;
   return message.reason.replaceAll('-', ' ');
 }

@@ -1,0 +1,65 @@
+import type { OptionSpec } from '../mode.ts';
+import { electionTimeout, oneWordOf } from '../shared-options.ts';
+
+/** The settings that decide how a leader is replaced, and what protects clients from the old one. */
+export interface FailoverSettings {
+  readonly failover: 'manual' | 'naive' | 'quorum';
+  readonly electionTimeoutMs: number;
+  readonly fencing: 'on' | 'off';
+  readonly lease: 'auto' | 'on' | 'off';
+  readonly catch: 'off' | 'older' | 'shoot';
+  readonly readLevel: 'local' | 'durable' | 'barrier';
+  readonly apply: 'received' | 'committed';
+  readonly rejoin: 'discard' | 'keep' | 'refuse';
+}
+
+export const failoverOptions: readonly OptionSpec[] = [
+  wordOption(
+    'failover',
+    ['manual', 'naive', 'quorum'],
+    'how a silent leader is replaced: by you, by any follower that misses it, or by the votes of a majority',
+  ),
+  { ...electionTimeout, live: true },
+  wordOption('fencing', ['on', 'off'], 'whether a leader steps down when it learns of a newer one'),
+  wordOption(
+    'lease',
+    ['auto', 'on', 'off'],
+    'whether a leader takes writes only while a majority answers it; auto is on with --failover quorum',
+  ),
+  wordOption(
+    'catch',
+    ['off', 'older', 'shoot'],
+    'when two leaders meet (with --fencing off): nothing, the older one shuts down, or each shuts the other down',
+  ),
+  wordOption(
+    'read-level',
+    ['local', 'durable', 'barrier'],
+    'the leader answers a read at once, when --sync covers its data, or when also a majority confirms the leader',
+  ),
+  wordOption(
+    'apply',
+    ['received', 'committed'],
+    'followers show a write when they receive it, or only when --sync covers it',
+  ),
+  wordOption(
+    'rejoin',
+    ['discard', 'keep', 'refuse'],
+    'a node returns with writes that the leader lacks: it discards them, keeps them aside, or stays out',
+  ),
+];
+
+export function usesLease({ lease, failover }: Pick<FailoverSettings, 'lease' | 'failover'>): boolean {
+  return lease === 'auto' ? failover === 'quorum' : lease === 'on';
+}
+
+/** A live option that takes one of some words. The first word is the default. */
+function wordOption(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {
+  return {
+    name,
+    placeholder: words.join('|'),
+    summary,
+    fallback: words[0],
+    live: true,
+    check: oneWordOf(...words),
+  };
+}

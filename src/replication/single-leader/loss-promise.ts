@@ -1,0 +1,18 @@
+import { majorityOf } from '../quorum.ts';
+import { copiesRequired } from './ack-rule.ts';
+import type { SingleLeaderSettings } from './settings.ts';
+
+/**
+ * Whether a failover may lose acknowledged writes. It loses none if each group of nodes that can choose a leader
+ * contains a copy of each acknowledged write. Under quorum failover such a group is a majority; otherwise it may be a
+ * single node. The promise assumes that the settings stay the same and that no promotion is forced. Without quorum
+ * failover, it also assumes that no disk is lost.
+ */
+export function mayLoseWrites(
+  { sync, onSyncLost, failover }: Pick<SingleLeaderSettings, 'sync' | 'onSyncLost' | 'failover'>,
+  memberCount: number,
+): boolean {
+  const copies = 1 + (onSyncLost === 'degrade' ? 0 : copiesRequired(sync, memberCount).count);
+  const choosers = failover === 'quorum' ? majorityOf(memberCount) : 1;
+  return copies + choosers <= memberCount;
+}
