@@ -106,7 +106,7 @@ export type TraceName =
   | 'voted'
   | 'lease-lapsed'
   | 'lease-renewed'
-  | 'two-leaders-seen'
+  | 'split-brain-seen'
   | 'safety-catch'
   | 'members'
   | 'following'

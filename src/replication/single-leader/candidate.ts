@@ -34,7 +34,7 @@ interface Campaign {
 }
 
 /** Makes a follower the leader when it hears none: naively, or with the votes of a majority. */
-export class Candidate {
+export class Candidacy {
   readonly #core: Core;
   readonly #roles: Roles;
   #campaign: Campaign | null = null;

@@ -87,7 +87,7 @@ export class Fencing {
     const isKnown = this.#rivals.has(key);
     this.#rivals.set(key, { epoch, atMs: now });
     if (isKnown) return;
-    this.#core.trace('two-leaders-seen', { other });
+    this.#core.trace('split-brain-seen', { other });
     if (settings.catch === 'shoot') {
       this.#core.trace('safety-catch', { catch: 'shoot', other, stops: from });
       this.#core.shutDown(from, shootMs, `the safety catch of ${self} saw two leaders`);

@@ -10,18 +10,18 @@ import {
 } from '../position.ts';
 import type { ModeOptions, OperatorCommand } from '../protocol.ts';
 import type { Outcome, RequestId } from '../request.ts';
-import type { Candidate } from './candidate.ts';
+import type { Candidacy } from './candidate.ts';
 import type { Core } from './core.ts';
 import { fullMembersOf, withJoining, withVoters, type Membership } from './membership.ts';
-import type { RequestGate } from './request-gate.ts';
+import type { RoleGate } from './request-gate.ts';
 import type { Roles } from './roles.ts';
 import { formatSettings, parseSettings } from './settings.ts';
 
 export interface ReplicaParts {
   readonly core: Core;
   readonly roles: Roles;
-  readonly gate: RequestGate;
-  readonly candidate: Candidate;
+  readonly gate: RoleGate;
+  readonly candidate: Candidacy;
 }
 
 /** Carries out a command of the supervisor. Null: the answer comes later. */

@@ -2,13 +2,13 @@ import { unreachable } from '../../lib/assert.ts';
 import { nodeOfDisk } from '../node-id.ts';
 import type { Boot, Effect, Input, MessageInput, OperatorCommand, Replica } from '../protocol.ts';
 import type { Request, RequestId } from '../request.ts';
-import { Candidate } from './candidate.ts';
+import { Candidacy } from './candidate.ts';
 import { Core } from './core.ts';
 import { Fencing } from './fencing.ts';
 import type { EpochMessage, SingleLeaderMessage } from './message.ts';
 import { runOperatorCommand } from './operator-commands.ts';
 import { statusOf } from './read-status.ts';
-import { RequestGate } from './request-gate.ts';
+import { RoleGate } from './request-gate.ts';
 import { Roles } from './roles.ts';
 import type { SingleLeaderStatus } from './status.ts';
 import { answerCandidate, answerPoll } from './voter.ts';
@@ -17,16 +17,16 @@ import { answerCandidate, answerPoll } from './voter.ts';
 export class SingleLeaderReplica implements Replica {
   readonly #core: Core;
   readonly #roles: Roles;
-  readonly #gate: RequestGate;
+  readonly #gate: RoleGate;
   readonly #fencing: Fencing;
-  readonly #candidate: Candidate;
+  readonly #candidate: Candidacy;
 
   constructor(boot: Boot) {
     this.#core = new Core(boot);
     this.#roles = new Roles(this.#core);
-    this.#gate = new RequestGate(this.#core, this.#roles);
+    this.#gate = new RoleGate(this.#core, this.#roles);
     this.#fencing = new Fencing(this.#core, this.#roles);
-    this.#candidate = new Candidate(this.#core, this.#roles);
+    this.#candidate = new Candidacy(this.#core, this.#roles);
   }
 
   step(input: Input): readonly Effect[] {

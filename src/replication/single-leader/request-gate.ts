@@ -6,7 +6,7 @@ import type { Roles } from './roles.ts';
 import { TokenWaits } from './token-waits.ts';
 
 /** Gives each request of a client to the current role, once it waits neither for a switchover nor for entries. */
-export class RequestGate {
+export class RoleGate {
   readonly held: HeldRequests;
   readonly #core: Core;
   readonly #roles: Roles;

@@ -36,7 +36,7 @@ const epochOf = (number: number, disk: number): Epoch => ({ number, disk });
 test('a follower that a client told of a higher epoch does not lead a lower one afterwards', () => {
   const { step, store } = lonely();
   step({ type: 'request', id: 1, request: { op: { kind: 'size' }, epochSeen: epochOf(3, 3) } });
-  expect(store.local.get().promised).toEqual(epochOf(3, 3));
+  expect(store.local.get()).toMatchObject({ voted: epochOf(3, 3), promised: zeroPosition.epoch });
   const promoted = step({ type: 'operator', id: 2, command: { kind: 'promote', epoch: epochOf(3, 2) } });
   expect(promoted).toContainEqual({
     type: 'reply',

@@ -142,7 +142,7 @@ test('options are the settings of the newest leader’s log, then of the furthes
   const settings = { sync: 'all' };
   const old = statusOf([[e1, 9]], { role: 'leader', settings: { sync: 'none' } });
   const { options } = lookAt(old, statusOf([[e2, 3]], { role: 'leader', settings }));
-  expect(options).toMatchObject({ sync: 'all', 'election-timeout': '1500ms' });
+  expect(options).toMatchObject({ sync: 'all' });
   const syncOf = (...replicas: readonly Replica[]) => lookAt(...replicas).options['sync'];
   const further = statusOf([[e1, 10]], { settings });
   expect(syncOf(null, follower, further)).toBe('all');

@@ -1,7 +1,6 @@
 import type { Planted } from '../../planted/planted.ts';
 
 const following = 'replication/single-leader/follower.ts';
-const replica = 'replication/single-leader/replica.ts';
 const rewinding = 'replication/single-leader/rewind.ts';
 
 const whole = 'after the heal the cluster becomes whole and stays so';
@@ -12,30 +11,27 @@ export const follower: readonly Planted[] = [
     bug: 'a follower acknowledges one entry more than it has',
     edits: [
       [
-        following,
+        'replication/single-leader/follower.ts',
         'received: durable,\n      durable,',
         'received: durable,\n      durable: { ...durable, index: durable.index + 1 },',
-      ],
-      [
-        'replication/single-leader/leader.ts',
-        "    if (this.#core.store.log.contains(message.received) !== 'yes') return;\n",
-        '',
       ],
     ],
     caughtBy: ["a leader's match is durable on the follower's present disk"],
   },
   {
     bug: 'the epoch of an append or a heartbeat is not checked',
-    edits: [[replica, 'if (order < 0) {', 'if (order < 0 && this.#role instanceof Leader) {']],
+    edits: [
+      ['replication/single-leader/fencing.ts', 'const isOlder = ', 'const isOlder = leader !== null && '],
+    ],
     caughtBy: [whole],
   },
   {
     bug: 'heartbeats are told apart by their number alone, whatever the boot',
     edits: [
       [
-        following,
-        'boot > this.#heard.boot || (boot === this.#heard.boot && message.seq > this.#heard.seq)',
-        'message.seq > this.#heard.seq',
+        'replication/single-leader/leader-watch.ts',
+        'boot > echo.boot || (boot === echo.boot && seq > echo.seq)',
+        'seq > echo.seq',
       ],
     ],
     caughtBy: [whole],
@@ -56,9 +52,9 @@ export const follower: readonly Planted[] = [
     bug: 'entries are applied out of order',
     edits: [
       [
-        following,
-        'for (const entry of entries) {\n        const applied',
-        'for (const entry of entries.toReversed()) {\n        const applied',
+        'replication/single-leader/apply-log.ts',
+        'const entry of entries)',
+        'const entry of entries.toReversed())',
       ],
     ],
     caughtBy: ['an entry is applied right after the one before it in the log'],
@@ -105,7 +101,7 @@ export const follower: readonly Planted[] = [
     bug: 'a leader that steps down forgets what it has answered',
     edits: [
       [
-        'replication/single-leader/core.ts',
+        'replication/single-leader/acknowledged.ts',
         '  if (upTo !== undefined && at.index <= upTo.index) return true;\n',
         '',
       ],

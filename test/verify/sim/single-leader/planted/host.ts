@@ -130,9 +130,9 @@ export const host: readonly Planted[] = [
     bug: 'an accident at the start of a disk that was used before',
     edits: [
       [
-        'replication/single-leader/replica.ts',
-        '    (this.#role as Follower).start();',
-        '    if (newest !== undefined) (this.#role as unknown as Leader).sync.restart();\n    (this.#role as Follower).start();',
+        'replication/single-leader/roles.ts',
+        'else this.current.start();',
+        'else (newest.number > 0 ? this.leader! : this.current).start();',
       ],
     ],
     caughtBy: ['recovery fails only when a fault makes it fail'],

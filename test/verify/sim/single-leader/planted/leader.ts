@@ -2,7 +2,7 @@ import { bulky, busy, forgetful, only, straying } from './conditions.ts';
 import type { Planted } from '../../planted/planted.ts';
 
 const leading = 'replication/single-leader/leader.ts';
-const replica = 'replication/single-leader/replica.ts';
+const answers = 'replication/single-leader/answers.ts';
 const rule = 'replication/single-leader/ack-rule.ts';
 const stream = 'replication/single-leader/stream.ts';
 
@@ -56,14 +56,14 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'copies are counted by index, of a write that was discarded too',
-    edits: [[leading, 'own ? this.#copiesOf(op.at.index) : 0', 'this.#copiesOf(op.at.index)']],
+    edits: [[answers, 'own ? this.#copiesOf(op.at.index) : 0', 'this.#copiesOf(op.at.index)']],
     caughtBy: ['no copies are claimed of what is not in the log'],
   },
   {
     bug: 'an answer names the position after the write',
     edits: [
       [
-        leading,
+        answers,
         "{ type: 'ok', at: write.at, copies, result: write.result }",
         "{ type: 'ok', at: { ...write.at, index: write.at.index + 1 }, copies, result: write.result }",
       ],
@@ -73,8 +73,12 @@ export const leader: readonly Planted[] = [
   {
     bug: 'an ack counts whatever its stream, by its index alone',
     edits: [
-      [leading, 'stream === null || stream.stream !== message.stream || ', 'stream === null || '],
-      [leading, "    if (this.#core.store.log.contains(message.received) !== 'yes') return;\n", ''],
+      ['replication/single-leader/leader.ts', 'stream.stream === message.stream && ', ''],
+      [
+        'replication/single-leader/leader.ts',
+        " && this.#core.store.log.contains(message.received) === 'yes'",
+        '',
+      ],
     ],
     caughtBy: ["a leader's match is durable on the follower's present disk"],
     options: { ...straying, ...only('promote-forced', 'isolate', 'promote') },
@@ -94,7 +98,7 @@ export const leader: readonly Planted[] = [
     bug: 'a write whose outcome is unknown is called refused',
     edits: [
       [
-        leading,
+        answers,
         "const outcome: Outcome = { type: 'unknown', code, at, copies };",
         "const outcome: Outcome = { type: 'refused', code: 'turn-failed' };",
       ],
@@ -103,7 +107,7 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'whoever waits for copies is forgotten when the leader steps down',
-    edits: [[leading, 'for (const { id } of this.#copiesWaits)', 'for (const { id } of [] as CopiesWait[])']],
+    edits: [['replication/single-leader/answers.ts', ', ...this.#copiesWaits.splice(0)', '']],
     caughtBy: ['every request is answered'],
     options: { ...busy, ...only('promote-forced', 'isolate') },
   },
@@ -122,7 +126,7 @@ export const leader: readonly Planted[] = [
     bug: 'a repeated write is not recognised',
     edits: [
       [
-        leading,
+        answers,
         'identified ? state.repeated(client, seq) : null',
         'null as ReturnType<typeof state.repeated>',
       ],
@@ -133,7 +137,7 @@ export const leader: readonly Planted[] = [
     bug: 'a repeated write answers what it would be now',
     edits: [
       [
-        leading,
+        answers,
         'this.#wait(id, repeated.at, repeated.result);',
         "this.#wait(id, repeated.at, { kind: 'written' });",
       ],
@@ -153,23 +157,13 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'a leader does not listen to higher epochs',
-    edits: [
-      [
-        replica,
-        'if (order > 0) this.#onNewEpoch(',
-        'if (order > 0 && this.#role instanceof Follower) this.#onNewEpoch(',
-      ],
-    ],
+    edits: [['replication/single-leader/fencing.ts', 'leader !== null && !fences', 'leader !== null']],
     caughtBy: ['no ok to a write received after a higher epoch was known'],
   },
   {
     bug: 'nobody looks at the epoch a client has seen',
     edits: [
-      [
-        replica,
-        'if (epochSeen !== undefined && ',
-        "if (epochSeen !== undefined && request.op.kind === 'size' && ",
-      ],
+      ['replication/single-leader/replica.ts', 'admitClient(request.epochSeen)', 'admitClient(undefined)'],
     ],
     caughtBy: ['no ok to a write received after a higher epoch was known'],
     options: forgetful,
@@ -178,9 +172,9 @@ export const leader: readonly Planted[] = [
     bug: 'a follower that a client told of a higher epoch does not keep it in mind',
     edits: [
       [
-        replica,
-        '      this.#follow(epochSeen, `a client',
-        '      if (this.#role instanceof Leader) this.#follow(epochSeen, `a client',
+        'replication/single-leader/fencing.ts',
+        'this.#roles.vote(epochSeen',
+        'if (this.#roles.leader !== null) this.#roles.vote(epochSeen',
       ],
     ],
     caughtBy: ['no ok to a write received after a higher epoch was known'],
@@ -188,7 +182,13 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'a restarted leader goes on although it promised a higher epoch',
-    edits: [[replica, 'promised.disk === disk && sameEpoch(newest, promised)', 'newest.disk === disk']],
+    edits: [
+      [
+        'replication/single-leader/roles.ts',
+        'voted.disk === disk && sameEpoch(newest, voted)',
+        'newest.disk === disk',
+      ],
+    ],
     caughtBy: ['at most one leader per epoch'],
   },
   {

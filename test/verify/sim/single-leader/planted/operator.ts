@@ -54,7 +54,7 @@ export const operator: readonly Planted[] = [
     bug: 'a leader takes writes after it has said where its log ends, and steps down all the same',
     edits: [
       [held, 'if (role instanceof Leader) return isWrite(op);', 'if (role instanceof Leader) return false;'],
-      [replica, 'this.#held.isHolding && samePosition(at, last)', 'this.#held.isHolding'],
+      ['replication/single-leader/operator-commands.ts', ' && samePosition(at, last)', ''],
     ],
     caughtBy: [survives],
     options: { ...busy, ...only('promote') },
@@ -67,7 +67,7 @@ export const operator: readonly Planted[] = [
   },
   {
     bug: 'a leader that holds writes back waits for the supervisor, however long that is dead',
-    edits: [[replica, "else if (input.name === 'held') this.#serveHeld();", '']],
+    edits: [[replica, "else if (input.name === 'held') this.#gate.serveHeld();", '']],
     caughtBy: ['a whole cluster takes a write'],
     options: only('promote'),
   },

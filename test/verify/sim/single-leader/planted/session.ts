@@ -25,7 +25,9 @@ export const session: readonly Planted[] = [
   },
   {
     bug: 'what a client has seen is not looked at',
-    edits: [[replica, 'after === undefined || !this.#serves(op) ? null', 'op.kind !== undefined ? null']],
+    edits: [
+      ['replication/single-leader/request-gate.ts', 'after === undefined || ', 'op.kind !== undefined || '],
+    ],
     options: sessions,
     caughtBy: [served],
   },
@@ -33,9 +35,9 @@ export const session: readonly Planted[] = [
     bug: 'a write is not asked what it is to follow',
     edits: [
       [
-        replica,
-        'after === undefined || !this.#serves(op) ? null',
-        'after === undefined || isWrite(op) || !this.#serves(op) ? null',
+        'replication/single-leader/request-gate.ts',
+        'after === undefined || ',
+        'after === undefined || isWrite(op) || ',
       ],
     ],
     options: sessions,
@@ -52,8 +54,8 @@ export const session: readonly Planted[] = [
     edits: [
       [
         replica,
-        'this.#role.onAppended(input.entries);\n        this.#serveWaiting();',
-        'this.#role.onAppended(input.entries);',
+        'onAppended(input.entries);\n        this.#gate.serveWaiting();',
+        'onAppended(input.entries);',
       ],
     ],
     options: sessions,
