@@ -37,6 +37,7 @@ const node: Omit<Fields<NodeView>, keyof ReplicaView | 'replicas'> = {
   region: text,
   disk: number,
   boot: number,
+  endedBy: text,
   seenMs: number,
   busyMs: number,
   address: objectShape({ client: text, direct: text, clientAt: { kind: 'record', of: text } }),

@@ -50,6 +50,8 @@ export interface ShardHealth extends Omit<ShardReport, 'missing' | 'replicas'> {
 export interface NodeView extends ReplicaView {
   readonly id: NodeId;
   readonly state: NodeState;
+  /** The reason, if the node was killed by the order of a node, such as that of a safety catch. */
+  readonly endedBy: string | null;
   readonly pid: number | null;
   readonly region: string | null;
   readonly disk: number;

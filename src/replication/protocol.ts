@@ -80,9 +80,16 @@ export type Effect =
   | { readonly type: 'reply'; readonly id: RequestId; readonly outcome: Outcome }
   /** Sets the timer of this name to `at`, a time of the clock `now`; null clears it. */
   | { readonly type: 'timer'; readonly name: string; readonly at: number | null }
-  /** The host has this node killed after `afterMs`, even if the sender has ended by then. */
-  | { readonly type: 'shut-down'; readonly node: NodeId; readonly afterMs: number; readonly why: string }
+  | ShutDownOrder
   | { readonly type: 'trace'; readonly event: TraceEvent };
+
+/** The host has this node killed after `afterMs`, even if the sender has ended by then. */
+export interface ShutDownOrder {
+  readonly type: 'shut-down';
+  readonly node: NodeId;
+  readonly afterMs: number;
+  readonly why: string;
+}
 
 /**
  * An event inside a replica: it appears in the event log and on screens, and tests use it to see what a run covered.

@@ -78,6 +78,7 @@ async function realNode(): Promise<Subject> {
     mode: singleLeader,
     machine,
     onTrace: () => true,
+    onShutDown: () => {},
   });
   const { clientPort } = await node.start();
   onTestFinished(() => node.stop());

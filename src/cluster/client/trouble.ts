@@ -18,11 +18,14 @@ export function troubleOf(id: NodeId, snapshot: Snapshot, from: Place): Trouble 
   return processTrouble(node, snapshot) ?? linkTrouble(id, snapshot, from) ?? replicaTrouble(node, snapshot);
 }
 
-function processTrouble({ id, state }: NodeView, { cluster }: Snapshot): Trouble | null {
+function processTrouble({ id, state, endedBy }: NodeView, { cluster }: Snapshot): Trouble | null {
   const line = (command: string): string => `replab ${command} -c ${cluster} ${id}`;
   switch (state) {
     case 'killed':
-      return { because: `${id} was killed`, remedy: line('start') };
+      return {
+        because: endedBy === null ? `${id} was killed` : `${id} was shut down (${endedBy})`,
+        remedy: line('start'),
+      };
     case 'stopped':
       return { because: `${id} is stopped`, remedy: line('start') };
     case 'paused':

@@ -3,7 +3,7 @@ import type { NodeConditions } from '../../faults/conditions.ts';
 import type { NodeInit, NodeReport } from '../../node/process/ipc.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import type { OperatorCommand, TraceEvent } from '../../replication/protocol.ts';
+import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
 import type { Outcome } from '../../replication/request.ts';
 import type { StoreErrorCode } from '../../node/store/store-error.ts';
 import { nothingSynced, type LostUnsynced, type Synced } from '../../node/store/disk-files.ts';
@@ -46,6 +46,8 @@ export interface NodeStart {
   /** Set in the environment of the process, so that leftover processes can be found (`markVariable`). */
   readonly mark: string;
   onTrace(events: readonly TraceEvent[]): void;
+  /** The node asks for the end of a node: of another one, or of itself. */
+  onShutDown(order: ShutDownOrder): void;
 }
 
 /**

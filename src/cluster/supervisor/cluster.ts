@@ -9,6 +9,7 @@ import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { Observer } from '../../replication/observer.ts';
+import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { OpenLink } from '../proxy/message.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
@@ -64,6 +65,8 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     record,
     reaper,
     mark: markOf(token),
+    shutDown: (order: ShutDownOrder, by: NodeId): void =>
+      nodes.find(({ id }) => id === order.node)?.shutDown(order, by),
     logFile: (node: NodeId) => paths.nodeLog(dir, node),
     init: (node: NodeId, disk: DiskId) => nodeInit({ ...record.now, dir, ports, mostClients }, node, disk),
   };

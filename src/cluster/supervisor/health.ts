@@ -100,8 +100,9 @@ function worstOf(found: readonly HealthFinding['level'][]): HealthFinding['level
 }
 
 /** The problem of a node's process, as a clause without the node's name; null if the process runs and answers. */
-function processTrouble({ state, replicas }: NodeView, shard: number): string | null {
+function processTrouble({ state, endedBy, replicas }: NodeView, shard: number): string | null {
   const { role, stopped } = replicas[shard]!;
+  if (endedBy !== null) return `was shut down (${endedBy})`;
   if (state !== 'running') return `is ${state}`;
   if (role === null) return 'does not answer';
   return stopped === null ? null : `stopped: ${stopped}`;

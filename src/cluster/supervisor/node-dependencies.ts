@@ -4,6 +4,7 @@ import type { Facts } from '../control/message.ts';
 import { BootError, type Engine, type LostUnsynced } from '../engines/engine.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
+import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { EventLog } from './event-log.ts';
 import type { DiskDependencies } from './node-disk.ts';
@@ -18,6 +19,8 @@ export interface NodeDependencies extends DiskDependencies {
   readonly mark: string;
   logFile(node: NodeId): string;
   init(node: NodeId, disk: DiskId): NodeInit;
+  /** Passes the order of the node `by` to the node that it names. */
+  shutDown(order: ShutDownOrder, by: NodeId): void;
 }
 
 /** The result of an action on a node. */

@@ -31,6 +31,8 @@ export class NodeLife {
   #rest: 'stopped' | 'killed' = 'stopped';
   /** The supervisor has asked for the end of the process, so there is no event `exited`. */
   #expectsEnd = false;
+  /** The reason of the order that ended the last process; null if there was no order, or a new process runs. */
+  endedBy: string | null = null;
 
   constructor(storage: NodeDisk, world: NodeDependencies, turns: SerialQueue) {
     this.#id = storage.node;
@@ -69,8 +71,15 @@ export class NodeLife {
     const onTrace = (traced: readonly TraceEvent[]): void => {
       for (const { name, fields } of traced) events.append(this.#id, name, fields);
     };
-    const process = engine.start({ node: this.#id, logFile: this.#world.logFile(this.#id), mark, onTrace });
+    const process = engine.start({
+      node: this.#id,
+      logFile: this.#world.logFile(this.#id),
+      mark,
+      onTrace,
+      onShutDown: (order) => this.#world.shutDown(order, this.#id),
+    });
     this.#process = process;
+    this.endedBy = null;
     this.#expectsEnd = false;
     reaper.watch(process.identity);
     void process.exited.then((exit) => this.#onExit(process, exit));

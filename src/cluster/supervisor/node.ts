@@ -5,6 +5,7 @@ import type { ProcessIdentity } from '../control/process-identity.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import { diskName, type DiskId, type NodeId } from '../../replication/node-id.ts';
+import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { EventLog } from './event-log.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
 import { freeze, NodeDisk, turnTo } from './node-disk.ts';
@@ -63,6 +64,10 @@ export class ManagedNode {
     return this.#life.state;
   }
 
+  get endedBy(): string | null {
+    return this.#life.endedBy;
+  }
+
   start(): Promise<Acted> {
     return this.#turns.run(async () => (this.process === null ? await this.#life.start() : unchanged));
   }
@@ -82,6 +87,22 @@ export class ManagedNode {
       const event = this.#event('wiped', { disk: diskName(this.disk) });
       return { ...died, changed: true, event: died.event ?? event };
     });
+  }
+
+  /**
+   * Carries out the order of the node `by`. The order means the process that runs now, with its present disk. So it ends
+   * nothing if the node was restarted or reset meanwhile.
+   */
+  shutDown({ afterMs, why }: ShutDownOrder, by: NodeId): void {
+    const { process, disk } = this;
+    const carryOut = async (): Promise<void> => {
+      if (process === null || this.process !== process || this.disk !== disk) return;
+      this.#event('shut-down', { by, why });
+      this.#life.endedBy = why;
+      await this.#life.die(process, false, null);
+    };
+    // This fails only when the cluster goes down, and that ends all processes.
+    setTimeout(() => void this.#turns.run(carryOut).catch(() => {}), afterMs).unref();
   }
 
   stop(): Promise<Acted> {

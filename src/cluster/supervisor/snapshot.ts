@@ -28,6 +28,7 @@ export interface Observations {
 export interface NodeObservation {
   readonly id: NodeId;
   readonly state: NodeState;
+  readonly endedBy: string | null;
   readonly pid: number | null;
   readonly region: string | null;
   readonly disk: DiskId;
@@ -104,6 +105,7 @@ function nodeView(
   return {
     id: node.id,
     state: node.state,
+    endedBy: node.endedBy,
     pid: node.pid,
     region: node.region,
     disk: node.disk,

@@ -93,6 +93,7 @@ function observe(
   return {
     id,
     state: node.state,
+    endedBy: node.endedBy,
     pid: process?.identity.pid ?? null,
     disk: node.disk,
     region: regionOf(spec.regions, id),

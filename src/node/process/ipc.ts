@@ -1,7 +1,13 @@
 import type { Durability } from '../../model/spec.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import type { ModeOptions, OperatorCommand, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
+import type {
+  ModeOptions,
+  OperatorCommand,
+  ReplicaStatus,
+  ShutDownOrder,
+  TraceEvent,
+} from '../../replication/protocol.ts';
 import type { Outcome } from '../../replication/request.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { StoreErrorCode } from '../store/store-error.ts';
@@ -71,6 +77,8 @@ export type FromNode =
   | { readonly type: 'halted'; readonly id: number }
   | { readonly type: 'outcome'; readonly id: number; readonly outcome: Outcome }
   | { readonly type: 'trace'; readonly events: readonly TraceEvent[] }
+  /** Unlike traces, an order is never dropped. */
+  | ShutDownOrder
   /**
    * The node cannot go on, and exits. `message` is for people. `store` says why its data cannot be used; null if that
    * is not the reason.

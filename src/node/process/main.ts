@@ -74,7 +74,13 @@ async function startNode(init: NodeInit): Promise<void> {
   });
   const watching = new StoreWatch(stores);
   if (init.auditFirst === true) watching.isSound(firstAuditMs);
-  const starting = new RunningNode(init, { stores, mode, machine, onTrace: sendTraces });
+  const starting = new RunningNode(init, {
+    stores,
+    mode,
+    machine,
+    onTrace: sendTraces,
+    onShutDown: sendMessage,
+  });
   const opened = await starting.start();
   node = starting;
   watch = watching;

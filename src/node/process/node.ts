@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { createRng } from '../../lib/rng.ts';
 import type { Mode } from '../../replication/mode.ts';
-import type { OperatorCommand, TraceEvent } from '../../replication/protocol.ts';
+import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { HostStore } from '../../replication/store.ts';
 import { ClientPort } from './client-port.ts';
@@ -20,6 +20,7 @@ export interface NodeParts {
   readonly machine: Machine;
   /** Returns false when it has dropped the events. */
   onTrace(events: readonly TraceEvent[]): boolean;
+  onShutDown(order: ShutDownOrder): void;
 }
 
 /** When a node stops, its clients have this long to read their last replies. */
@@ -80,6 +81,7 @@ export class RunningNode {
         transport: this.#transport,
         requests: this.#clients.requests[shard]!,
         onTrace: (events) => this.#trace(stores.length === 1 ? events : addShard(shard, events)),
+        onShutDown: (order) => this.#parts.onShutDown(order),
       });
     });
     this.#removeListener = machine.onChange(() => {

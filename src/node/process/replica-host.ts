@@ -2,7 +2,13 @@ import { formatHash, hash48 } from '../../lib/hash.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
 import type { Mode } from '../../replication/mode.ts';
-import type { Effect, OperatorCommand, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
+import type {
+  Effect,
+  OperatorCommand,
+  ReplicaStatus,
+  ShutDownOrder,
+  TraceEvent,
+} from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { HostStore } from '../../replication/store.ts';
 import { type Clock, TurnHost } from '../../replication/turn.ts';
@@ -25,6 +31,7 @@ export interface ReplicaHostOptions {
   readonly requests: RequestQueue;
   nextRequestId(): RequestId;
   onTrace(events: readonly TraceEvent[]): void;
+  onShutDown(order: ShutDownOrder): void;
 }
 
 /** Runs the replica of one shard: feeds it inputs in turns, and applies the effects of each turn. */
@@ -117,6 +124,7 @@ export class ReplicaHost {
   #applyEffects(effects: readonly Effect[]): void {
     const { shard, transport, requests } = this.#options;
     const traces: TraceEvent[] = [];
+    const orders: ShutDownOrder[] = [];
     const replies: (Effect & { readonly type: 'reply' })[] = [];
     for (const effect of effects) {
       switch (effect.type) {
@@ -130,6 +138,8 @@ export class ReplicaHost {
           traces.push(effect.event);
           break;
         case 'shut-down':
+          orders.push(effect);
+          break;
         case 'timer':
           // `TurnLoop` has set it.
           break;
@@ -138,6 +148,7 @@ export class ReplicaHost {
       }
     }
     if (traces.length > 0) this.#options.onTrace(traces);
+    for (const order of orders) this.#options.onShutDown(order);
     // Answers follow the traces on the same channel, so that the supervisor has all events when it gets an answer.
     for (const { id, outcome } of replies) this.#operators.reply(id, outcome);
   }

@@ -14,6 +14,7 @@ function posing(script: string): ReplabProcess {
     logFile: join(tempDir(), 'log'),
     logStart: 0,
     onTrace: (events: readonly unknown[]) => void [...events],
+    onShutDown: () => {},
   };
   return new ReplabProcess(child, identify(child.pid!)!, options);
 }

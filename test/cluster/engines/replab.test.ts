@@ -28,7 +28,7 @@ function start(over: Partial<NodeInit> = {}): Started {
   const traced: string[] = [];
   const onTrace = (events: readonly { readonly name: string }[]): void =>
     void traced.push(...events.map(({ name }) => name));
-  const node = engines.replab.start({ node: 'n1', logFile, mark, onTrace });
+  const node = engines.replab.start({ node: 'n1', logFile, mark, onTrace, onShutDown: () => {} });
   onTestFinished(async () => {
     node.kill();
     await node.exited;

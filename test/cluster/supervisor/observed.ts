@@ -31,6 +31,7 @@ export function observed(
     id,
     state: 'running',
     pid: 5000,
+    endedBy: null,
     disk: diskOf(id),
     region: null,
     clientPort: 41001,

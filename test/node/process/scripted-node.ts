@@ -43,7 +43,13 @@ export async function startNode(mode: Mode, changes: Partial<NodeInit> = {}) {
   );
   const [store] = stores as [MemoryStore];
   const onTrace = (events: readonly TraceEvent[]): boolean => traces.push(...events) > 0;
-  const node = new RunningNode(initOf(changes), { stores, mode, machine: new Machine(), onTrace });
+  const node = new RunningNode(initOf(changes), {
+    stores,
+    mode,
+    machine: new Machine(),
+    onTrace,
+    onShutDown: () => {},
+  });
   const ports = await node.start();
   let stopped: Promise<void> | null = null;
   const stop = async (): Promise<void> => (stopped ??= node.stop());

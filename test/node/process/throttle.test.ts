@@ -19,6 +19,7 @@ async function limited(text: string, shards = 1) {
     mode: singleLeader,
     machine,
     onTrace: () => true,
+    onShutDown: () => {},
   });
   const { clientPort } = await node.start();
   onTestFinished(() => node.stop());

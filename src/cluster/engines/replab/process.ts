@@ -5,7 +5,7 @@ import { unreachable } from '../../../lib/assert.ts';
 import type { NodeConditions } from '../../../faults/conditions.ts';
 import type { FromNode, NodeInit, NodeReport, ToNode } from '../../../node/process/ipc.ts';
 import type { ConditionHits } from '../../../faults/machine.ts';
-import type { OperatorCommand, TraceEvent } from '../../../replication/protocol.ts';
+import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { BootError, type NodeExit, type NodeProcess, type NodeReady } from '../engine.ts';
 import { continueTree, stopTree } from '../process-tree.ts';
@@ -17,6 +17,7 @@ export interface ReplabProcessOptions {
   /** The position in the log where the output of this process begins. */
   readonly logStart: number;
   onTrace(events: readonly TraceEvent[]): void;
+  onShutDown(order: ShutDownOrder): void;
 }
 
 /** A stopped process answers no probes, and its IPC channel must not fill up meanwhile. */
@@ -152,6 +153,8 @@ export class ReplabProcess implements NodeProcess {
         return this.#halts.settle(message.id, true);
       case 'trace':
         return this.#options.onTrace(message.events);
+      case 'shut-down':
+        return this.#options.onShutDown(message);
       case 'fatal':
         this.#fatal = message;
         return;

@@ -16,7 +16,7 @@ export const replabEngine: Engine = {
   name: 'replab',
   summary: 'built in: a process and an SQLite store per node',
   disk: { copy: copyDisk, sync: syncDisk, loseUnsynced },
-  start({ node, logFile, mark, onTrace }) {
+  start({ node, logFile, mark, onTrace, onShutDown }) {
     const log = openSync(logFile, 'a', 0o600);
     try {
       const logStart = fstatSync(log).size;
@@ -36,7 +36,7 @@ export const replabEngine: Engine = {
         child.kill('SIGKILL');
         throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
       }
-      return new ReplabProcess(child, identity, { logFile, logStart, onTrace });
+      return new ReplabProcess(child, identity, { logFile, logStart, onTrace, onShutDown });
     } finally {
       closeSync(log);
     }
