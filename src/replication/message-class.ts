@@ -34,6 +34,8 @@ export const messageClasses = {
   polled: { number: 13, lane: 'ctl', payload: false, keep: 'latest' },
   'ask-vote': { number: 14, lane: 'ctl', payload: false, keep: 'latest' },
   vote: { number: 15, lane: 'ctl', payload: false, keep: 'latest' },
+  snapshot: { number: 16, lane: 'bulk', payload: true, keep: 'each' },
+  'snapshot-ack': { number: 17, lane: 'ctl', payload: false, keep: 'latest' },
 } as const satisfies Record<string, ClassRow>;
 
 export type MessageClass = keyof typeof messageClasses;

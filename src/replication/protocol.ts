@@ -122,6 +122,13 @@ export type TraceName =
   | 'unsuspected'
   /** The leader's entries do not form a valid log, because its disk is damaged. The follower took none of them. */
   | 'entries-refused'
+  | 'snapshot-taken'
+  | 'snapshot-progress'
+  | 'snapshot-installed'
+  /** The copy has ended without an install. */
+  | 'snapshot-abandoned'
+  | 'caught-up'
+  | 'trimmed'
   | 'rewound'
   | 'discarded'
   | 'write-unknown'

@@ -43,6 +43,7 @@ export function statusOf(
     established: leading && role.backing.isEstablished,
     lease: leading ? role.backing.hasLease : null,
     takeover: leading ? role.takeover : null,
+    copy: null,
     followers: leading ? role.followers() : [],
   };
 }

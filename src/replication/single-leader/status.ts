@@ -64,8 +64,20 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly rival: Epoch | null;
   /** How this leader took over by itself; null if an operator promoted it, and after a restart. */
   readonly takeover: Takeover | null;
+  /** Null unless this follower copies a snapshot, or catches up after one. */
+  readonly copy: CopyStatus | null;
   /** The followers that a leader serves, as it knows them. */
   readonly followers: readonly FollowerStatus[];
+}
+
+export interface CopyStatus {
+  readonly phase: 'copying' | 'catching-up';
+  readonly from: NodeId;
+  /** The position of the snapshot. */
+  readonly at: Position;
+  readonly bytes: number;
+  /** An estimate from the keys so far, until the copy is complete. Never below `bytes`; 0 before the first chunk. */
+  readonly totalBytes: number;
 }
 
 /** The phases of an automatic failover, by the clock of the new leader. */

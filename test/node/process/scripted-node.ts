@@ -158,6 +158,7 @@ const idleStatus: SingleLeaderStatus = {
   candidate: false,
   rival: null,
   takeover: null,
+  copy: null,
   holding: false,
   followers: [],
 };

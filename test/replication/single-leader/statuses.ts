@@ -53,6 +53,7 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     candidate: false,
     rival: null,
     takeover: null,
+    copy: null,
     holding: false,
     followers: [],
     ...over,
