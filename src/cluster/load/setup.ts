@@ -12,11 +12,15 @@ export function setupOf(
   { read, guarantee }: LoadPlan,
 ): ClusterSetup {
   const troubles = nodes.flatMap(({ replicas }) => replicas.flatMap((one) => one.troubles ?? []));
+  const taken = health.shards.flatMap(({ roles }) =>
+    Object.keys(roles).filter((role) => roles[role]!.length > 0),
+  );
   return {
     mode,
     shards,
     options,
     writers: health.shards.map(({ writers }) => writers),
+    roles: [...new Set(taken)],
     down: nodes.filter(({ state }) => state !== 'running').map(({ id }) => id),
     troubles: [...new Set(troubles)],
     read,

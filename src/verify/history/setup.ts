@@ -11,6 +11,8 @@ export interface ClusterSetup {
   readonly options: Readonly<Record<string, string | null>>;
   /** By shard: the nodes that took writes, the best first. */
   readonly writers: readonly (readonly string[])[];
+  /** The roles that some node had, in the words of the mode; absent: not recorded. */
+  readonly roles?: readonly string[];
   /** Nodes that were not running. */
   readonly down: readonly string[];
   /** Why replicas did not do their part in full, in the words of the mode. */
@@ -70,7 +72,7 @@ export function setupIn(value: Value | undefined, line: number): ClusterSetup | 
 function isSetup(value: {
   readonly [name: string]: Value;
 }): value is ClusterSetup & { readonly [name: string]: Value } {
-  const { mode, shards, options, writers, down, troubles, read, guarantees } = value;
+  const { mode, shards, options, writers, roles = [], down, troubles, read, guarantees } = value;
   const isNames = (names: Value | undefined): boolean =>
     names !== undefined && isList(names) && names.every((name) => typeof name === 'string');
   return (
@@ -82,6 +84,7 @@ function isSetup(value: {
     writers !== undefined &&
     isList(writers) &&
     writers.every(isNames) &&
+    isNames(roles) &&
     isNames(down) &&
     isNames(troubles) &&
     typeof read === 'string' &&

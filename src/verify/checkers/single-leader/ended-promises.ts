@@ -1,9 +1,11 @@
 import type { Happening, ClusterSetup } from '../../history/setup.ts';
 import { diskLossBy } from '../../../replication/disk-loss.ts';
 import { copiesRequired, type Copies } from '../../../replication/single-leader/ack-rule.ts';
-import { parseSettings } from '../../../replication/single-leader/settings.ts';
+import type { FailoverSettings } from '../../../replication/single-leader/failover-options.ts';
+import { readSettings } from '../../../replication/single-leader/settings.ts';
 import { runsAfter } from '../node-events.ts';
 import type { HappenedEvent } from '../promise.ts';
+import type { FailoverCourse } from './failover-course.ts';
 
 /** The events that ended promises of a cluster with one leader for each shard, as clauses; null: there was none. */
 export interface EndedPromises {
@@ -21,7 +23,7 @@ export interface EndedPromises {
 
 const none: Copies = { count: 0, node: null };
 
-const otherEvents = ['promote', 'set', 'sync-degraded', 'designated', 'reset'];
+const otherEvents = ['promote', 'failover-chosen', 'members', 'set', 'sync-degraded', 'designated', 'reset'];
 
 export function canEndPromises(event: HappenedEvent): boolean {
   return otherEvents.includes(event.name) || runsAfter(event.name) !== null || diskLossBy(event) !== null;
@@ -31,8 +33,9 @@ export function endedPromisesOf(
   setup: ClusterSetup,
   nodes: readonly string[],
   happened: readonly Happening[],
+  failovers: FailoverCourse,
 ): EndedPromises {
-  const replay = new Replay(setup, nodes);
+  const replay = new Replay(setup, nodes, failovers);
   for (const one of happened) replay.add(one);
   return replay.course();
 }
@@ -43,6 +46,9 @@ class Replay {
   /** Nodes that are not running. */
   readonly #down: Set<string>;
   readonly #lostDisks = new Set<string>();
+  readonly #failovers: FailoverCourse;
+  /** Nodes that led before. A write that they acknowledged may be on no later leader yet. */
+  readonly #formerLeaders = new Set<string | null>();
   #copies: Copies;
   #isApplied: boolean;
   #moved: string | null = null;
@@ -50,12 +56,19 @@ class Replay {
   #replaced: string | null = null;
   #lost: string | null = null;
 
-  constructor({ writers, down, troubles, options }: ClusterSetup, nodes: readonly string[]) {
+  constructor(setup: ClusterSetup, nodes: readonly string[], failovers: FailoverCourse) {
+    const { writers, roles = [], down, troubles, options } = setup;
+    this.#failovers = failovers;
     this.#nodes = nodes;
     this.#leaders = writers.map(([leader]) => leader ?? null);
     this.#down = new Set(down);
     this.#copies = troubles.includes('degraded') ? none : this.#requiredCopies(options['sync'] ?? 'none');
-    this.#isApplied = options['ack'] === 'applied';
+    this.#isApplied = options['ack'] === 'applied' && !failovers.haveMembersChanged;
+    if (roles.includes('leader.old'))
+      this.#takeOver(
+        'two nodes led when the load began',
+        readSettings({ failover: options['failover'] ?? 'manual' }).failover,
+      );
   }
 
   course(): EndedPromises {
@@ -70,7 +83,7 @@ class Replay {
 
   add(event: Happening): void {
     const { name, node, fields } = event;
-    const { sync, ack, shard, force } = fields;
+    const { sync, ack, by, force, handover } = fields;
     if (name === 'reset') this.#recordLoss('the cluster began anew');
     if (name === 'sync-degraded') this.#copies = none;
     // Later writes may be on another follower than earlier ones.
@@ -90,7 +103,22 @@ class Replay {
       if (this.#mayHaveNoCopy())
         this.#recordLoss(`${again}, and no other had to hold every acknowledged write`);
     }
-    if (name === 'promote') this.#promote(node, typeof shard === 'number' ? shard : 0, force === true);
+    const shard = typeof fields['shard'] === 'number' ? fields['shard'] : 0;
+    if (name === 'promote') this.#promote(node, shard, force === true, handover !== false);
+    if (name === 'failover-chosen') {
+      this.#formerLeaders.add(this.#leaders[shard] ?? null);
+      this.#leaders[shard] = node;
+      if (this.#copies.node === node) this.#weaken({ count: 1, node: null });
+      this.#takeOver(`${node} took over`, by === 'quorum' ? 'quorum' : 'naive');
+    }
+  }
+
+  /** Events do not show which nodes took part in the choice of the leader, so only the settings count. */
+  #takeOver(how: string, failover: FailoverSettings['failover']): void {
+    this.#moved ??= how;
+    this.#discarded ??= `${how}, and reads may have shown an old state, or writes that were given up`;
+    const risk = this.#failovers.findRisk(failover);
+    if (risk !== null) this.#lost ??= `${how}, and ${risk}`;
   }
 
   /**
@@ -100,7 +128,9 @@ class Replay {
   #mayHaveNoCopy(): boolean {
     const { count, node } = this.#copies;
     const isGone = (one: string | null): boolean => one === null || this.#lostDisks.has(one);
-    return this.#leaders.some(isGone) && this.#lostDisks.size > count && isGone(node);
+    return (
+      [...this.#leaders, ...this.#formerLeaders].some(isGone) && this.#lostDisks.size > count && isGone(node)
+    );
   }
 
   /**
@@ -108,20 +138,23 @@ class Replay {
    * answer replaces it: a write is lost if every follower that held it was down or had lost its disk. With `--force`,
    * any node can become the leader: a write is kept for certain only if that node had to hold it.
    */
-  #promote(node: string, shard: number, force: boolean): void {
+  #promote(node: string, shard: number, force: boolean, mayHandOver: boolean): void {
     const old = this.#leaders[shard] ?? null;
     if (old === node) return;
     this.#leaders[shard] = node;
     this.#moved ??= `${node} became the leader`;
     const isGone = (one: string): boolean => this.#down.has(one) || this.#lostDisks.has(one);
     const { count, node: named } = this.#copies;
-    if (force || old === null || isGone(old)) {
+    if (force || !mayHandOver || old === null || isGone(old)) {
       const how = `${node} became the leader ${force ? 'by force' : `without ${old ?? 'an old one'}`}`;
       this.#discarded ??= `${how}, and what only others had was given up`;
       const gone = this.#nodes.filter((one) => one !== old && isGone(one));
       const isAnyLeft = named === null ? gone.length < count : !gone.includes(named);
       const hadToHold = (count >= this.#nodes.length - 1 || named === node) && !this.#lostDisks.has(node);
-      const isKept = force ? hadToHold : isAnyLeft;
+      const isCounted = !this.#failovers.haveMembersChanged;
+      // A leader that runs on can acknowledge more writes after the choice, as if the choice had been forced.
+      const isBlind = force || (old !== null && !isGone(old));
+      const isKept = this.#failovers.isSafeByVotes || (isCounted && (isBlind ? hadToHold : isAnyLeft));
       if (!isKept) this.#lost ??= `${how}, which did not have to hold every acknowledged write`;
     }
     if (named === node) this.#copies = { count, node: null };
@@ -140,9 +173,7 @@ class Replay {
 
   /** The copies that the option `sync` requires. */
   #requiredCopies(sync: string): Copies {
-    const settings = parseSettings({ sync }, this.#nodes);
-    if (typeof settings === 'string') return none;
-    const { count, node } = copiesRequired(settings.sync, this.#nodes.length);
+    const { count, node } = copiesRequired(readSettings({ sync }).sync, this.#nodes.length);
     return { count, node: this.#leaders.includes(node) ? null : node };
   }
 }

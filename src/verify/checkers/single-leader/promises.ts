@@ -2,12 +2,15 @@ import type { ClusterSetup } from '../../history/setup.ts';
 import type { ClaimName } from '../checkers.ts';
 import { allowed, promised, type ModePromises, type Promised } from '../promise.ts';
 import { canEndPromises, endedPromisesOf, type EndedPromises } from './ended-promises.ts';
+import { FailoverCourse } from './failover-course.ts';
 
 /** The facts that promises of single-leader replication depend on. */
 interface Facts extends EndedPromises {
   readonly shards: number;
-  /** All reads and writes went to one leader, which kept everything. */
-  readonly isOneCopy: boolean;
+  /** Why the cluster behaved like a single copy of the data; null if it did not have to. */
+  readonly oneCopy: string | null;
+  /** Why nodes may keep different logs for ever; null if they may not. */
+  readonly apart: string | null;
   /** Why a read may show an earlier state. */
   readonly behind: string;
   /** Sessions read what they wrote. */
@@ -20,37 +23,54 @@ function factsOf(
   { read, shards, guarantees, writers }: ClusterSetup,
   nodes: readonly string[],
   course: EndedPromises,
+  failovers: FailoverCourse,
 ): Facts {
   const { moved, replaced, lost } = course;
   const isNode = nodes.includes(read);
-  const readsLeader =
-    nodes.length === 1 ||
-    read === 'leader' ||
-    read === '@leader' ||
-    writers.every(([leader]) => leader === read);
+  const asksLeader = read === 'leader' || read === '@leader';
+  const meetsLeader =
+    (nodes.length === 1 && !failovers.haveMembersChanged) || writers.every(([leader]) => leader === read);
+  // Reads at a chosen node skip the read level, so they do not get its promises.
+  const skipsLevel = !asksLeader && !failovers.wasAlways('readLevel', 'local');
+  const readsLeader = asksLeader || (meetsLeader && !skipsLevel);
   const isEverywhere = course.isEverywhere && replaced === null;
   return {
     ...course,
     isEverywhere,
     shards,
-    isOneCopy: readsLeader && moved === null && lost === null,
+    oneCopy: readsLeader && lost === null ? explainOneCopy(moved, failovers) : null,
+    apart: course.discarded === null ? null : explainApart(failovers),
     behind: readsLeader
       ? `${moved}, and a client may read at the old leader until it hears of that`
-      : `reads go to ${isNode ? read : (placesOf[read] ?? read)}, and a follower may be behind`,
+      : `reads go to ${isNode ? read : (placesOf[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
     seesOwn: isEverywhere || guarantees.includes('read-your-writes'),
     neverBack: (isNode && replaced === null) || guarantees.includes('monotonic-reads'),
   };
 }
 
+function explainOneCopy(moved: string | null, failovers: FailoverCourse): string | null {
+  if (moved === null) return 'one leader served all reads and writes';
+  return failovers.isSafeByVotes && failovers.wasAlways('readLevel', 'barrier')
+    ? 'each leader had all acknowledged writes, and a majority confirmed it for each read'
+    : null;
+}
+
+function explainApart(failovers: FailoverCourse): string | null {
+  if (!failovers.wasAlways('fencing', 'on')) return 'with --fencing off, a replaced leader goes on leading';
+  return failovers.wasAlways('rejoin', 'discard', 'keep')
+    ? null
+    : 'with --rejoin refuse, a node keeps the writes that the leader lacks';
+}
+
 type Rule = (facts: Facts) => Promised;
 
 /**
- * The rule for a claim about reads. Reads at one leader that never changes are linearizable, which implies every such
- * claim. `elsewhere`: the rule for reads that may show an earlier state.
+ * The rule for a claim about reads. Reads of a single copy are linearizable, which implies every such claim.
+ * `elsewhere`: the rule for reads that may show an earlier state.
  */
 function ofReads(elsewhere: Rule): Rule {
   return (facts) => {
-    if (facts.isOneCopy) return promised('one leader served all reads and writes');
+    if (facts.oneCopy !== null) return promised(facts.oneCopy);
     return facts.discarded === null ? elsewhere(facts) : allowed(facts.discarded);
   };
 }
@@ -100,9 +120,10 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   'lost-writes': keepsWrites,
   'lost-updates': (facts) => {
     const kept = keepsWrites(facts);
-    return kept.state === 'allowed' || facts.isOneCopy ? kept : { ...kept, inTheEnd: true };
+    return kept.state === 'allowed' || facts.oneCopy !== null ? kept : { ...kept, inTheEnd: true };
   },
-  convergence: () => promised('every follower ends with the log of the leader'),
+  convergence: ({ apart }) =>
+    apart === null ? promised('every follower ends with the log of the leader') : allowed(apart),
   staleness: ofReads(({ isEverywhere, behind }) =>
     isEverywhere ? promised('every follower applies a write before it is acknowledged') : allowed(behind),
   ),
@@ -120,7 +141,8 @@ export const singleLeaderPromises: ModePromises = {
   permanent: ['convergence'],
   isEnding: canEndPromises,
   of({ setup, nodes, happened }) {
-    const facts = factsOf(setup, nodes, endedPromisesOf(setup, nodes, happened));
+    const failovers = new FailoverCourse(setup, nodes, happened);
+    const facts = factsOf(setup, nodes, endedPromisesOf(setup, nodes, happened, failovers), failovers);
     return (claim) => rules[claim](facts);
   },
 };
