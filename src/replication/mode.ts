@@ -16,6 +16,27 @@ export interface OptionSpec {
   check(text: string, members: readonly NodeId[]): string | null;
 }
 
+/** A name for several settings that belong together. */
+export interface ModePreset {
+  readonly name: string;
+  readonly summary: string;
+  readonly settings: ModeOptions;
+}
+
+/** Says which acknowledged writes each combination of settings may lose. */
+export interface LossTable {
+  readonly title: string;
+  /** The rows are true for clusters of up to `maxNodes` nodes. All rows name the same settings. */
+  rows(maxNodes: number): readonly LossRow[];
+  readonly notes: readonly string[];
+}
+
+export interface LossRow {
+  readonly settings: ModeOptions;
+  /** The writes at risk in clusters of `fromNodes` nodes or more. Null: no cluster loses any. */
+  readonly loses: { readonly fromNodes: number; readonly writes: string } | null;
+}
+
 /** The facts about a replica that a node shows to clients. */
 export interface ReplicaFacts {
   /** The role in the words of Redis, because tools compare them: a master takes writes. */
@@ -33,6 +54,8 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   readonly name: string;
   readonly summary: string;
   readonly options: readonly OptionSpec[];
+  readonly presets: readonly ModePreset[];
+  readonly losses?: LossTable;
   readonly accepted: Accepted;
   /**
    * True if a replica carries out requests in the order in which it gets them. If it does not, its host gives it a

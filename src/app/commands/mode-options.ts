@@ -43,6 +43,14 @@ export function withModeFlags<T extends object>(common: T): T {
   return { ...common, ...Object.fromEntries(flags) };
 }
 
+/** The options of a command line that belong to a mode. */
+export function pickModeOptions(options: Readonly<Record<string, unknown>>): ModeOptions {
+  const given = modeOptions.flatMap(({ name }) =>
+    typeof options[name] === 'string' ? [[name, options[name]] as const] : [],
+  );
+  return Object.fromEntries(given);
+}
+
 function withCompletion<T>(option: Option<T>): Option<T> {
   const completes = ofPlaceholder(option.placeholder);
   return completes === undefined ? option : { ...option, completes };

@@ -1,17 +1,23 @@
-import { replicationModes as table, findMode } from '../../replication/modes.ts';
-import type { Mode } from '../../replication/mode.ts';
+import { replicationModes, findMode } from '../../replication/modes.ts';
+import type { LossTable, Mode } from '../../replication/mode.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
+import { maxNodes } from '../../model/spec.ts';
 import { defineCommand } from './command.ts';
 import { fixed } from './completes.ts';
 import { completing, optional } from './params.ts';
+import { formatPreset } from './presets.ts';
 import type { Style } from './style.ts';
+import { table } from './table.ts';
 
 export const modesCommand = defineCommand({
   name: 'modes',
-  summary: 'list the replication protocols and their settings',
+  summary: 'list the replication protocols, their settings, and the writes that each may lose',
   args: {
-    mode: completing(fixed(...table.map(({ name }) => name)), optional('MODE', 'show only this mode')),
+    mode: completing(
+      fixed(...replicationModes.map(({ name }) => name)),
+      optional('MODE', 'show only this mode'),
+    ),
   },
   options: {},
   examples: [
@@ -19,7 +25,7 @@ export const modesCommand = defineCommand({
     { run: 'replab modes single-leader', does: 'show the settings of one mode' },
   ],
   run(_context, { args: { mode } }) {
-    const chosen = mode === null ? table : [modeNamed(mode)];
+    const chosen = mode === null ? replicationModes : [modeNamed(mode)];
     return Promise.resolve({
       kind: 'document',
       json: { schema: 'replab.modes/1', modes: chosen.map(jsonOf) },
@@ -31,7 +37,7 @@ export const modesCommand = defineCommand({
 function modeNamed(name: string): Mode {
   const mode = findMode(name);
   if (mode !== null) return mode;
-  const names = table.map((one) => one.name);
+  const names = replicationModes.map((one) => one.name);
   const meant = closestWord(name, names);
   throw new ReplabError('usage', {
     command: 'modes',
@@ -39,7 +45,7 @@ function modeNamed(name: string): Mode {
   });
 }
 
-function jsonOf({ name, summary, options }: Mode) {
+function jsonOf({ name, summary, options, presets, losses }: Mode) {
   return {
     name,
     summary,
@@ -50,13 +56,29 @@ function jsonOf({ name, summary, options }: Mode) {
       fallback: option.fallback,
       live: option.live,
     })),
+    presets,
+    losses: losses?.rows(maxNodes) ?? null,
   };
 }
 
-function textOf({ name, summary, options }: Mode, style: Style): string {
+function textOf({ name, summary, options, presets, losses }: Mode, style: Style): string {
   const settings = options.map((option) => {
     const when = option.live ? 'for `up` and `set`' : 'only for `up`';
     return `  --${option.name} ${option.placeholder}\n      ${option.summary} (default ${option.fallback}; ${when})`;
   });
-  return [`${style.bold(name)}: ${summary}`, ...settings].join('\n');
+  const named = presets.map((one) => `  --preset ${one.name}\n      ${formatPreset(one)}: ${one.summary}`);
+  const lost = losses === undefined ? [] : ['', formatLosses(losses, style)];
+  return [`${style.bold(name)}: ${summary}`, ...settings, ...named, ...lost].join('\n');
+}
+
+function formatLosses(losses: LossTable, style: Style): string {
+  const rows = losses.rows(maxNodes);
+  const titles = [...Object.keys(rows[0]!.settings).map((name) => name.toUpperCase()), 'NODES', 'MAY LOSE'];
+  const cells = rows.map(({ settings, loses }) => [
+    ...Object.values(settings),
+    loses === null ? 'any' : `${loses.fromNodes} or more`,
+    loses?.writes ?? { text: 'nothing', paint: 'good' as const },
+  ]);
+  const notes = ['A cluster with fewer nodes loses nothing.', ...losses.notes];
+  return [style.bold(losses.title), table(titles, cells, style), ...notes].join('\n');
 }

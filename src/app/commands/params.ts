@@ -149,6 +149,14 @@ export function notOneOf(words: readonly string[]): UsageError {
   return new UsageError(words.length === 1 ? words[0]! : `one of ${words.join(', ')}`, words);
 }
 
+export function parseWordOf<T extends string>(...words: readonly T[]): Parse<T> {
+  return (given) => {
+    const found = words.find((one) => one === given);
+    if (found === undefined) throw notOneOf(words);
+    return found;
+  };
+}
+
 export function oneOf<const T extends string>(
   placeholder: string,
   summary: string,

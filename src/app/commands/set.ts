@@ -6,17 +6,21 @@ import { defineCommand } from './command.ts';
 import { settingsNote, settingWords } from './mode-options.ts';
 import { opening } from './opening.ts';
 import { completing, several } from './params.ts';
+import { expandPreset, modePresetNotes, presetOption } from './presets.ts';
 import { table } from './table.ts';
+
+const presetPrefix = 'preset=';
 
 export const setCommand = defineCommand({
   name: 'set',
   summary: 'change settings of a running cluster',
   notes: [
     'A change is an entry in the replication log. It applies to every replica from this position on, also after a change of the leader. In a cluster with several shards, each log gets the entry. A leaderless cluster has no log, and its settings cannot change.',
+    ...modePresetNotes,
     ...settingsNote((option) => option.live),
   ],
-  args: { settings: completing(settingWords, several('NAME=VALUE', 'one or more settings', true)) },
-  options: {},
+  args: { settings: completing(settingWords, several('NAME=VALUE', 'one or more settings', false)) },
+  options: { preset: presetOption },
   look: () => 'events',
   examples: [
     { run: 'replab set sync=all', does: 'acknowledge a write when every follower has it' },
@@ -24,12 +28,25 @@ export const setCommand = defineCommand({
       run: 'replab set sync=1 write-timeout=1s',
       does: 'acknowledge a write when one follower has it; wait at most one second',
     },
+    { run: 'replab set --preset consensus', does: 'change all settings of the preset in one step' },
   ],
-  run: (context, { args }) =>
-    withCluster(opening(context), async (cluster) => {
-      const known = findMode(cluster.spec.mode)?.options ?? [];
-      refusePair(args.settings, known);
-      const settings = Object.fromEntries(args.settings.map((word) => parseSetting(word, known, cluster)));
+  async run(context, { args, options }) {
+    if (args.settings.length === 0 && options.preset === null)
+      throw new ReplabError('usage', {
+        command: 'set',
+        message: 'Name a setting as NAME=VALUE, or a --preset.',
+      });
+    return await withCluster(opening(context), async (cluster) => {
+      const mode = findMode(cluster.spec.mode)!;
+      refusePair(args.settings, mode.options);
+      // Every other option of `up` has the form NAME=VALUE here, so the preset may have it too.
+      const { presets = [], single = [] } = Object.groupBy(args.settings, (word) =>
+        word.startsWith(presetPrefix) ? 'presets' : 'single',
+      );
+      const settings = {
+        ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, mode, 'set'),
+        ...Object.fromEntries(single.map((word) => parseSetting(word, mode.options, cluster))),
+      };
       const answer = await cluster.request('set', { settings });
       return {
         kind: 'document',
@@ -42,7 +59,8 @@ export const setCommand = defineCommand({
           return `${table(['SETTING', 'VALUE'], rows, style)}\n${style.dim(`valid from ${answer.positions.join(', ')} · event ${answer.event}`)}`;
         },
       };
-    }),
+    });
+  },
 });
 
 /** Refuses `set sync 1` and `set x 1`, and suggests `sync=1` and `put x 1`. */

@@ -6,15 +6,17 @@ import { takeDownCluster } from '../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability } from '../../model/spec.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { Mode } from '../../replication/mode.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import { maxShards } from '../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../cluster/supervisor/launch.ts';
 import { defineCommand, type Context, type Option, type CommandResult, type StreamItem } from './command.ts';
 import { count } from '../../lib/text.ts';
 import { eventLine } from './event-text.ts';
-import { checkGivenOptions, modeOptions, withModeFlags } from './mode-options.ts';
+import { checkGivenOptions, pickModeOptions, withModeFlags } from './mode-options.ts';
 import { fixed } from './completes.ts';
-import { completing, flag, notOneOf, parseInteger, text } from './params.ts';
+import { completing, flag, parseInteger, parseWordOf, text } from './params.ts';
+import { expandPreset, modePresetNotes, presetOption } from './presets.ts';
 import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from './status-text.ts';
 import { pushed } from './streams.ts';
@@ -46,14 +48,6 @@ function orAsKept<T>(
   };
 }
 
-function word<T extends string>(...words: readonly T[]): (text: string) => T {
-  return (given) => {
-    const found = words.find((one) => one === given);
-    if (found === undefined) throw notOneOf(words);
-    return found;
-  };
-}
-
 const modeNames = replicationModes.map(({ name }) => name);
 
 export const upCommand = defineCommand({
@@ -64,6 +58,7 @@ export const upCommand = defineCommand({
     'With --shards 2, the keys are divided into two halves: n1 leads one and n2 the other, each with its own log. Every node has a replica of both. `put` prints the shard of a key. Keys with the same tag in braces, such as `cart:{alice}`, are in the same shard.',
     'With --regions, a message between two regions takes half a round trip. Without --latency, the regions us, eu, ap, au and sa are as far apart as these continents, and other regions 100 ms; within a region there is no distance. A file for --latency has one round trip per line, such as `eu:us=80ms` (or `eu:eu=1ms` within a region), or JSON: `{"eu:us": "80ms"}`.',
     presetsNote,
+    ...modePresetNotes,
     'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists.',
   ],
   args: {},
@@ -71,15 +66,16 @@ export const upCommand = defineCommand({
     nodes: orAsKept('N', 'the number of nodes', defaultNodes, (given) => parseInteger(given, 1, maxNodes)),
     mode: completing(
       fixed(...modeNames),
-      orAsKept('MODE', 'the replication protocol', modeNames[0]!, word(...modeNames)),
+      orAsKept('MODE', 'the replication protocol', modeNames[0]!, parseWordOf(...modeNames)),
     ),
+    preset: presetOption,
     durability: completing(
       fixed('normal', 'full'),
       orAsKept<Durability>(
         'normal|full',
         'normal: data survive a kill of the process; full: also a power failure, with an fsync for each commit',
         defaultDurability,
-        word('normal', 'full'),
+        parseWordOf('normal', 'full'),
       ),
     ),
     shards: orAsKept(
@@ -102,6 +98,7 @@ export const upCommand = defineCommand({
     { run: 'replab up', does: 'start three nodes with asynchronous replication' },
     { run: 'replab up -c t1 --nodes 5 --sync 1', does: 'five nodes; a write waits for one follower' },
     { run: 'replab up -c t3 --regions eu,us,ap', does: 'start one node on each of three continents' },
+    { run: 'replab up -c t5 --preset consensus', does: 'fail over automatically, and lose no write' },
     { run: 'replab up -c t4 --shards 2', does: 'start two shards, led by n1 and n2' },
     { run: 'replab up -c t2 --sync majority --write-timeout 2s --json', does: 'use it in a script' },
   ],
@@ -117,7 +114,8 @@ export const upCommand = defineCommand({
       throw new ReplabError('cluster-exists', { cluster: name, mode: running.spec?.mode ?? null });
     const read = readRecord(clusterDir(context.root, name));
     const kept = read.type === 'record' ? read.record : null;
-    const given = givenOptions(options as Readonly<Record<string, unknown>>);
+    const preset = expandPreset(options.preset, chooseMode(options.mode, kept), 'up');
+    const given = { ...preset, ...pickModeOptions(options) };
     const { nodes, mode, durability, shards, regions, latency } = options;
     const asked = { nodes, mode, durability, shards, regions, latency };
     const spec = await specOf(context, name, kept, asked, given);
@@ -156,12 +154,8 @@ interface Asked {
 
 type Texts = Readonly<Record<string, string>>;
 
-/** The options of the command line that belong to the mode. */
-function givenOptions(options: Readonly<Record<string, unknown>>): Texts {
-  const given = modeOptions.flatMap(({ name }) =>
-    typeof options[name] === 'string' ? [[name, options[name]] as const] : [],
-  );
-  return Object.fromEntries(given);
+function chooseMode(asked: string | null, kept: ClusterRecord | null): Mode {
+  return findMode(asked ?? kept?.spec.mode ?? modeNames[0]!)!;
 }
 
 /**
@@ -175,7 +169,7 @@ async function specOf(
   asked: Asked,
   given: Texts,
 ): Promise<ClusterSpec | null> {
-  const mode = findMode(asked.mode ?? kept?.spec.mode ?? modeNames[0]!)!;
+  const mode = chooseMode(asked.mode, kept);
   if (kept !== null && mode.name !== kept.spec.mode)
     throw new ReplabError('kept-differs', {
       cluster: name,

@@ -30,6 +30,10 @@ export interface UpOptions extends Settings {
   readonly shards?: number;
   /** The followers that must have a write before it is acknowledged: `none`, a number, `all`, `majority`, or a node. */
   readonly sync?: string | number;
+  /** Several settings at once, such as `consensus`. A setting that is given beside it wins. */
+  readonly preset?: string;
+  /** The way in which a silent leader is replaced. */
+  readonly failover?: 'manual' | 'naive' | 'quorum';
   readonly durability?: 'normal' | 'full';
   /** The regions: `eu,us,ap`, or `eu:n1,n2/us:n3`. `latency`: a preset, `150ms`, `eu:us=80ms,…`, or a file. */
   readonly regions?: string;

@@ -11,9 +11,11 @@ export const leaderless: Mode<LeaderlessStatus> = {
   name: 'leaderless',
   summary: 'every node takes reads and writes, and each key is on several nodes',
   options: leaderlessOptions,
+  presets: [],
   accepted: {
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'versions', 'scan-versions', 'put', 'del'],
-    parts: ['client', 'seq', 'level', 'replicas', 'context'],
+    // `local` waives a read level, which this mode does not have, so it changes nothing.
+    parts: ['client', 'seq', 'level', 'replicas', 'context', 'local'],
     without: {
       incr: noOrder,
       cas: noOrder,

@@ -1,6 +1,7 @@
 import type { Mode } from '../mode.ts';
 import { factsOf } from './facts.ts';
 import { singleLeaderFields } from './fields.ts';
+import { failoverLosses } from './loss-table.ts';
 import { SingleLeaderObserver } from './observer.ts';
 import { newestLeader } from './promotion.ts';
 import { SingleLeaderReplica } from './replica.ts';
@@ -17,6 +18,14 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   },
   keepsOrder: true,
   hasShards: true,
+  presets: [
+    {
+      name: 'consensus',
+      summary: 'no acknowledged write is lost, and reads at the leader are linearizable, as in Raft',
+      settings: { failover: 'quorum', sync: 'majority', 'read-level': 'barrier', apply: 'committed' },
+    },
+  ],
+  losses: failoverLosses,
   roles: {
     leader: 'the leader of the highest epoch',
     'leader.old': 'every other node that still leads',

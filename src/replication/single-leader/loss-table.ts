@@ -1,0 +1,37 @@
+import type { LossRow, LossTable } from '../mode.ts';
+import { mayLoseWrites } from './loss-promise.ts';
+import { readSettings } from './settings.ts';
+
+/** For each value of `sync`, the writes that are at risk if any are. */
+const risks = [
+  ['none', 'writes that the new leader has not received'],
+  ['1', 'writes whose follower is absent too'],
+  ['2', 'writes whose two followers are absent too'],
+  ['NODE', 'recent writes, if NODE is absent too'],
+  ['majority', 'writes whose followers are all absent too'],
+  ['all', 'writes whose followers are all absent too'],
+] as const;
+
+export const failoverLosses: LossTable = {
+  title: 'Acknowledged writes that a failover may lose',
+  rows: (maxNodes) =>
+    ['manual', 'naive', 'quorum'].flatMap((failover) =>
+      risks.map(([sync, writes]): LossRow => {
+        const settings = { failover, sync };
+        const fromNodes = findSmallestLosing(settings, maxNodes);
+        return { settings, loses: fromNodes === null ? null : { fromNodes, writes } };
+      }),
+    ),
+  notes: [
+    'A node is absent if it is down or cut off while the new leader is chosen.',
+    'With --on-sync-lost degrade, every value of --sync counts as none.',
+    'The table assumes that no promotion is forced and that disks keep their data.',
+  ],
+};
+
+/** The number of nodes in the smallest cluster that may lose writes; null if no cluster may. */
+function findSmallestLosing(texts: LossRow['settings'], maxNodes: number): number | null {
+  const settings = readSettings(texts);
+  for (let nodes = 1; nodes <= maxNodes; nodes += 1) if (mayLoseWrites(settings, nodes)) return nodes;
+  return null;
+}
