@@ -34,6 +34,7 @@ export const getCommand = defineCommand({
     'A follower answers with the value that it has, which may be old. Standard error shows which node answered, at which position of its log, and whether this node is behind the leader.',
     'If the key does not exist, the command prints nothing on standard output and ends with exit 0; `--json` has `"found":false`.',
     '`--read`: with --as, `follower` and `any` use the nodes in turn. Without it they choose one at random, or with --seed always the same one. `sticky` always uses the same node for the same user. `leader-for:1m` reads from the leader for one minute after a write of the user, then from a follower.',
+    'The setting `read-level` applies to reads at the leader, and to `--at`: with `barrier`, a follower or a replaced leader refuses. A node that `--read` chooses always shows the value that it has.',
     ...guaranteeNotes,
     'If a replica does not yet have the entries that a guarantee needs, the command waits there (`--wait`), then asks another replica, and at last the leader. If the entries are lost, the answer says so, and the session goes on without them.',
   ],
@@ -46,7 +47,7 @@ export const getCommand = defineCommand({
         `${policyWords.join(', ')}, or a node; without it, the leader, or the nearest node if there is no leader`,
       ),
     ),
-    at: completing(nodeWords, text('NODE', 'send the read to this node, as `--read NODE`')),
+    at: completing(nodeWords, text('NODE', 'send the read only to this node, which obeys --read-level')),
     ...replicaOptions,
     region: regionOption,
     ...sessionOptions,
@@ -93,6 +94,7 @@ export const getCommand = defineCommand({
         },
       };
       if (options.all) return showVersions(session, args.key, asked);
+      context.progress(`waiting for the value of ${args.key}`);
       const read = await history.record(
         { f: 'read', key: args.key, value: null },
         () => session.read({ kind: 'get', key: args.key }, asked),
@@ -200,7 +202,7 @@ function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, sh
   };
 }
 
-/** `--at NODE` means the same as `--read NODE`. Null: the default nodes. */
+/** Null: the default nodes. */
 function policyIn({
   at,
   read,
@@ -210,7 +212,7 @@ function policyIn({
 }): ReadPolicy | null {
   if (at !== null && read !== null)
     throw new ReplabError('usage', { command: 'get', message: 'Use either --at or --read.' });
-  if (at !== null) return { kind: 'node', selector: at };
+  if (at !== null) return { kind: 'node', selector: at, keepsLevel: true };
   return read === null ? null : parseReadPolicy(read);
 }
 

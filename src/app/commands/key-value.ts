@@ -27,7 +27,7 @@ import { opening } from './opening.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { nodeWords, regionWords } from './completes.ts';
 import { completing, text } from './params.ts';
-import { guaranteesIn, sessionOptions, tokenIn, type SessionWords } from './session-options.ts';
+import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import type { Style } from './style.ts';
 
 /** `--region`, an option of all commands on keys. */
@@ -68,6 +68,7 @@ export async function withUser<T>(
 ): Promise<T> {
   const { as } = input;
   const asked = guaranteesIn(input);
+  const showEpoch = showsEpoch(input);
   const cluster = await openCluster(opening(context));
   const held = as === null ? null : await holdUser(as, cluster, context.timeoutMs);
   try {
@@ -83,6 +84,7 @@ export async function withUser<T>(
     const session = openSession(cluster, {
       as,
       guarantees: keptGuarantees(asked, cluster, input.guarantee === null),
+      showEpoch,
       region: input.region,
       waitMs: input.wait,
       state: held?.record?.state ?? null,

@@ -14,7 +14,7 @@ import type { ClusterConnection } from '../../cluster/client/cluster-connection.
 import { files, guaranteesToComplete, identityWords } from './completes.ts';
 import type { Context } from './command.ts';
 import { inputLimits, readInputFile } from './input.ts';
-import { completing, duration, text, UsageError } from './params.ts';
+import { completing, duration, flag, text, UsageError } from './params.ts';
 
 /** The options of all commands on keys that set the user and the guarantees. */
 export const sessionOptions = {
@@ -31,6 +31,7 @@ export const sessionOptions = {
     text('FILE|TEXT', 'a session token from another device: a file, its text, or a position'),
   ),
   wait: duration('the longest time that a read waits at a replica that is behind the session', 1000),
+  'show-epoch': flag('show the node the highest epoch that this user has seen, which fences an older one'),
 };
 
 export interface SessionWords {
@@ -38,6 +39,7 @@ export interface SessionWords {
   readonly guarantee: string | null;
   readonly token: string | null;
   readonly wait: number;
+  readonly 'show-epoch': boolean;
 }
 
 export const guaranteeNotes: readonly string[] = [
@@ -63,6 +65,14 @@ export function guaranteesIn({ as, guarantee, token }: SessionWords): readonly G
     });
   }
   return parseGuarantees(guarantee);
+}
+
+export function showsEpoch({ as, token, 'show-epoch': isAsked }: SessionWords): boolean {
+  if (isAsked && as === null && token === null)
+    throw new ReplabError('usage', {
+      message: '--show-epoch needs a session: add `--as NAME` or `--token`.',
+    });
+  return isAsked;
 }
 
 /** Reads a token from a file or from its text, or makes one from positions as answers show them: `1@n1/7`. */

@@ -21,6 +21,8 @@ export interface ClientOptions {
    * replica.
    */
   readonly waitMs?: number;
+  /** The client shows nodes the highest epoch that it has seen, which fences the leader of an older one. */
+  readonly showEpoch?: boolean;
   /** The region of this client, in a cluster with regions. It determines the latency to each node. */
   readonly region?: string;
   /** The time limit of an operation. After it, a read has failed, and the outcome of a write is `unknown`. */
@@ -87,8 +89,8 @@ export interface PutOptions {
 /**
  * Reads and writes keys as an application does. The connections go through the proxy, so that network faults affect
  * them. A failed operation throws ReplabError; its `definite` says whether the operation certainly did not happen. A
- * write is never sent twice. The operations of one client run one after another, those of several clients at the same
- * time.
+ * write that may have happened is never sent again. During an automatic failover, operations wait for the new leader.
+ * The operations of one client run one after another, those of several clients at the same time.
  */
 export interface Client {
   get(key: string, options?: GetOptions): Promise<ReadDone>;

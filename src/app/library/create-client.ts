@@ -14,7 +14,7 @@ import type { Client, ClientOptions, Done, PutOptions, WriteDone } from './clien
 
 export function createClient(connection: Connection, options: ClientOptions): Client {
   const { as = null, guarantees = [], read, timeoutMs = 10_000, seed = 0 } = options;
-  const { region = null, waitMs } = options;
+  const { region = null, showEpoch = false, waitMs } = options;
   const withinMs = waitable(timeoutMs);
   const session = openSession(connection, {
     as,
@@ -22,6 +22,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       guarantees.length === 0 ? [] : keptGuarantees(parseGuarantees(guarantees.join(',')), connection),
     ...(read === undefined ? {} : { read: policyFor(read, connection) }),
     region,
+    showEpoch,
     chance: createChance(seed),
     ...(waitMs === undefined ? {} : { waitMs: waitable(waitMs) }),
   });

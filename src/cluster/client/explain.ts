@@ -76,6 +76,7 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
   if (code === 'not-replicated' && holders === undefined) return silentReplicaFacts;
   if (code === 'not-replicated' || ofReplicas.includes(code))
     return (snapshot, from) => ({ ...suspectTrouble(facts, snapshot, from) });
+  if (code === 'no-quorum' && typeof node === 'string') return (snapshot) => quorumFacts(node, snapshot);
   // A `wait` names the node that it waited for.
   if (code === 'timeout' && typeof awaited === 'string')
     return (snapshot, from) => ({ ...troubleOf(awaited, snapshot, otherThan(awaited, snapshot) ?? from) });
@@ -173,6 +174,13 @@ function candidateFacts({ health }: Snapshot): Facts {
   const next = health.shards[0]?.findings.find((one) => one.next?.startsWith('promote ') === true)?.next;
   const candidate = next?.split(' ')[1];
   return candidate === undefined ? {} : { candidate };
+}
+
+/** The reason why other nodes do not answer `node`, and the node that has replaced it as the writer, if one has. */
+function quorumFacts(node: string, snapshot: Snapshot): Facts {
+  const others = snapshot.nodes.filter(({ id }) => id !== node);
+  const [trouble] = others.flatMap(({ id }) => troubleOf(id, snapshot, node) ?? []);
+  return { ...trouble, writer: otherThan(node, snapshot) };
 }
 
 /** The trouble of the first follower that cannot acknowledge writes. */

@@ -7,6 +7,7 @@ import { unreachable } from '../../lib/assert.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
+import { awaitWriter, type Attempt } from './await-writer.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, type ClientTarget } from './cluster-view.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
@@ -87,11 +88,24 @@ class LinkedClient implements KeyValueClient {
     this.#speeches.clear();
   }
 
-  async write(op: WriteOp, { at, withinMs, parts }: WriteOptions): Promise<Answered> {
-    const end = performance.now() + withinMs;
+  write(op: WriteOp, options: WriteOptions): Promise<Answered> {
+    const end = performance.now() + options.withinMs;
+    if (options.at !== null) return this.#write(op, options, { end, isFirst: true });
+    return awaitWriter(this.#cluster, end, (attempt) => this.#write(op, options, attempt));
+  }
+
+  read(op: ClientRead, options: ReadOptions): Promise<Answered> {
+    const end = performance.now() + options.withinMs;
+    if (options.at !== 'writer') return this.#read(op, options, { end, isFirst: true });
+    return awaitWriter(this.#cluster, end, (attempt) => this.#read(op, options, attempt));
+  }
+
+  async #write(op: WriteOp, options: WriteOptions, { end, isFirst }: Attempt): Promise<Answered> {
+    const { at, withinMs, parts } = options;
     const shard = this.#shardOf(op);
     const snapshot = ofShard(await this.#cluster.recentSnapshot(), shard);
-    const writers = at === null ? this.#writers(snapshot) : [await this.#targetOf(at, snapshot)];
+    const known = isFirst ? this.#writers(snapshot) : [];
+    const writers = at === null ? known : [await this.#targetOf(at, snapshot)];
     /** Why a node refused the write for now. It is the error if no other node takes the write. */
     let refusal: ReplabError | null = null;
     let named: ClientTarget | null = null;
@@ -115,17 +129,18 @@ class LinkedClient implements KeyValueClient {
     }
   }
 
-  async read(op: ClientRead, { at, withinMs, parts, snapshot }: ReadOptions): Promise<Answered> {
-    const end = performance.now() + withinMs;
+  async #read(op: ClientRead, options: ReadOptions, attempt: Attempt): Promise<Answered> {
+    const { at, withinMs, parts, snapshot } = options;
     const shard = this.#shardOf(op);
     const seen = ofShard(snapshot ?? (await this.#cluster.recentSnapshot()), shard);
     const targets =
-      at === 'writer' ? this.#writersToRead(seen, shard, withinMs) : [await this.#targetOf(at, seen)];
+      at === 'writer' ? this.#writersToRead(seen, shard, attempt) : [await this.#targetOf(at, seen)];
     let failure = this.#notTaken(shard, { reads: true });
     for await (const target of targets) {
-      // The node was behind just now, and no other node leads a newer epoch.
-      if (failure.code === 'not-seen-yet' && failure.facts['node'] === target.node) break;
-      const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
+      // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
+      if (['not-seen-yet', 'no-quorum'].includes(failure.code) && failure.facts['node'] === target.node)
+        break;
+      const exchange = await this.#ask(target, op, { ...parts, shard }, attempt.end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
       failure = errorOfRead(
         exchange,
@@ -141,9 +156,9 @@ class LinkedClient implements KeyValueClient {
   /**
    * The nodes to ask, in order, for a read at the writer. The snapshot is nearly always right, so its nodes come first.
    */
-  async *#writersToRead(snapshot: Snapshot, shard: number, withinMs: number): AsyncGenerator<ClientTarget> {
-    yield* this.#writers(snapshot);
-    const found = await this.#findWriter(shard, withinMs);
+  async *#writersToRead(snapshot: Snapshot, shard: number, attempt: Attempt): AsyncGenerator<ClientTarget> {
+    if (attempt.isFirst) yield* this.#writers(snapshot);
+    const found = await this.#findWriter(shard, attempt.end - performance.now());
     if (found !== null) yield found;
   }
 
@@ -226,7 +241,7 @@ function writersOf({ health }: Snapshot): readonly NodeId[] {
 }
 
 /** The codes of a node that lacks something which it may have later, such as the entries that a session has seen. */
-const forNow: readonly RefusedCode[] = ['behind', 'unavailable'];
+const forNow: readonly RefusedCode[] = ['behind', 'unavailable', 'no-quorum'];
 
 function isRefusedForNow(exchange: Exchange): boolean {
   if (exchange.type !== 'answer' || exchange.outcome.type !== 'refused') return false;
@@ -256,7 +271,7 @@ function errorOfRead(
   facts: Facts & { readonly node: NodeId },
   withinMs: number,
 ): ReplabError {
-  if (exchange.type === 'answer') return errorOfFailure(exchange.outcome, facts);
+  if (exchange.type === 'answer') return errorOfFailure(exchange.outcome, { ...facts, reads: true });
   if (exchange.type !== 'silent' && exchange.type !== 'late')
     return new ReplabError('node-down', { ...facts, state: null });
   const what = `Reading from ${facts.node}`;

@@ -3,6 +3,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
+import type { ErrorCode } from '../control/error-table.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
@@ -51,6 +52,8 @@ export interface WriterRules {
   missing(facts: Facts): ReplabError;
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
+  /** Clients get `errors` while another node takes over. They wait for it if that is possible without an operator. */
+  readonly succession: { readonly errors: readonly ErrorCode[]; isPossible(snapshot: Snapshot): boolean };
   /** A warning if the writer has newer data than the answer to a read; else null. */
   ahead(answered: Answered, snapshot: Snapshot): string | null;
 }

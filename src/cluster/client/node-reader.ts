@@ -63,7 +63,7 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
   return {
     node: id,
     async page(after, limit) {
-      const exchange = await speech.ask({ kind: 'scan', after, limit }, { shard }, answerMs);
+      const exchange = await speech.ask({ kind: 'scan', after, limit }, { shard, local: true }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
       const { pairs, more } = resultAs('page', exchange.outcome);
       return { at: exchange.outcome.at, pairs, more };

@@ -4,7 +4,7 @@ import type { RespValue } from '../../node/process/resp-value.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { Entry } from '../../replication/entry.ts';
-import { parsePosition } from '../../replication/position.ts';
+import { formatEpoch, parsePosition } from '../../replication/position.ts';
 import { isWrite, type Outcome, type Result, type Version } from '../../replication/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
 import { formatShards } from '../../replication/token.ts';
@@ -33,6 +33,7 @@ export function openNodeSpeech(address: string): NodeSpeech {
   const connection = openResp(address);
   /** The node knows a session of this connection, and applies it to all commands until the next `RL.SESSION`. */
   let hasSession = false;
+  let readsLocally = false;
   const tell = async <T>(
     words: readonly (string | number)[],
     withinMs: number,
@@ -47,10 +48,16 @@ export function openNodeSpeech(address: string): NodeSpeech {
     async ask(op, parts, withinMs) {
       const command = commandOf(op, parts);
       if (command === null) return noSuchForm;
+      // Nothing is sent then, so the state of the connection must not change.
+      if (withinMs <= 0) return { type: 'late' };
       const isOfSession = parts.client !== undefined || parts.after !== undefined;
-      const preface = isOfSession || hasSession ? sessionOf(parts) : null;
+      const prefaces = isOfSession || hasSession ? [sessionOf(parts)] : [];
       hasSession = isOfSession;
-      const exchange = await connection.ask(command, withinMs, preface);
+      if (!isWrite(op) && readsLocally !== (parts.local === true)) {
+        readsLocally = !readsLocally;
+        prefaces.push([readsLocally ? 'READONLY' : 'READWRITE']);
+      }
+      const exchange = await connection.ask(command, withinMs, prefaces);
       if (exchange.type !== 'reply') return exchange;
       if (exchange.value.kind === 'error') return answerOfError(exchange.value.text);
       return { type: 'answer', outcome: readOutcome(op, exchange.value), writerAddress: null };
@@ -77,12 +84,20 @@ export function openNodeSpeech(address: string): NodeSpeech {
   };
 }
 
-function sessionOf({ client, seq, after, waitMs = 0, shard = 0 }: RequestParts): readonly string[] {
+function sessionOf({
+  client,
+  seq,
+  epochSeen,
+  after,
+  waitMs = 0,
+  shard = 0,
+}: RequestParts): readonly string[] {
   if (client === undefined && after === undefined) return ['RL.SESSION'];
   return [
     'RL.SESSION',
     client ?? 'anonymous',
     ...(seq === undefined ? [] : ['SEQ', String(seq)]),
+    ...(epochSeen === undefined ? [] : ['EPOCH', `${shard}=${formatEpoch(epochSeen)}`]),
     ...(after === undefined ? [] : ['AFTER', formatShards({ [shard]: after }), 'WAIT', String(waitMs)]),
   ];
 }

@@ -10,10 +10,14 @@ export type RespExchange = { readonly type: 'reply'; readonly value: RespValue }
 export interface RespConnection {
   /**
    * Never rejects. If no answer comes in `withinMs`, the connection ends with RST, so that a late answer reaches no
-   * client. `preface`: a command that is sent just before this one, such as RL.SESSION. It must be answered without an
-   * error.
+   * client. `prefaces`: commands that are sent just before this one, such as RL.SESSION. They must be answered without
+   * an error.
    */
-  ask(args: readonly string[], withinMs: number, preface?: readonly string[] | null): Promise<RespExchange>;
+  ask(
+    args: readonly string[],
+    withinMs: number,
+    prefaces?: readonly (readonly string[])[],
+  ): Promise<RespExchange>;
   /** Ends the connection. Commands that still wait for an answer end as `lost`. */
   close(): void;
 }
@@ -71,14 +75,14 @@ export function openResp(address: string): RespConnection {
   });
 
   return {
-    ask: (args, withinMs, preface = null) =>
+    ask: (args, withinMs, prefaces = []) =>
       new Promise((resolve) => {
         if (withinMs <= 0) return resolve({ type: 'late' });
         if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
         // Whichever timer fires, the node is silent about the oldest open command.
         const timer = setTimeout(() => end('silent', 'no answer in time'), withinMs);
-        open.push({ prefaces: preface === null ? 0 : 1, settle: resolve, timer });
-        socket.write((preface === null ? '' : encodeCommand(preface)) + encodeCommand(args));
+        open.push({ prefaces: prefaces.length, settle: resolve, timer });
+        socket.write([...prefaces, args].map((words) => encodeCommand(words)).join(''));
       }),
     close: () => end('lost', 'closed'),
   };

@@ -21,8 +21,15 @@ import type {
   SessionWriteOptions,
 } from './session/contract.ts';
 import { lossIn, withSessionFacts } from './session/failures.ts';
-import { defaultPolicy, readOrder, type ReadOrder, type ReadPolicy } from './session/read-policy.ts';
+import {
+  defaultPolicy,
+  readOrder,
+  readsOwnState,
+  type ReadOrder,
+  type ReadPolicy,
+} from './session/read-policy.ts';
 import { readInOrder, type Moved, type ReadWait } from './session/read-in-order.ts';
+import { describeSession } from './session/request-parts.ts';
 import { readCovering, SessionContexts } from './session/session-contexts.ts';
 import { counted, firstState, type SessionCounts, type SessionState } from './session/state.ts';
 import {
@@ -38,7 +45,7 @@ import {
   type SeenKind,
   type SessionToken,
 } from './session/token.ts';
-import { keysOf, shardOfOp, type ClientOp, type ClientRead, type RequestParts } from './speech.ts';
+import { keysOf, shardOfOp, type ClientOp, type ClientRead } from './speech.ts';
 
 const defaultWaitMs = 1000;
 
@@ -104,10 +111,12 @@ class ClusterSession implements Session {
     if (options.repeat === undefined) this.#change({ nextSeq: seq + 1 });
     this.#keep(false);
     const { at = null, withinMs } = options;
+    const shard = shardOfOp(op, this.#cluster.spec.shards);
     let done: SessionWrite;
     try {
       const { answered, lost } = await this.#unlessLost('write', op, (after) => {
-        const parts = { ...this.#contexts.partsFor(op), ...options.parts, ...this.#identity(after, 0, seq) };
+        const own = describeSession(this.#options, this.#state, { shard, after, seq });
+        const parts = { ...this.#contexts.partsFor(op), ...options.parts, ...own };
         return this.#client.write(op, { at, withinMs, parts });
       });
       const keys = keysOf(op);
@@ -158,7 +167,9 @@ class ClusterSession implements Session {
           // After the first attempt the snapshot may be old.
           const seen = asked === null ? { snapshot } : {};
           asked = node;
-          const parts = { ...options.parts, ...this.#identity(after, waitMs) };
+          const isLocal = this.#rules.writer !== null && node !== 'writer' && readsOwnState(policy);
+          const own = describeSession(this.#options, this.#state, { shard, after, waitMs, isLocal });
+          const parts = { ...options.parts, ...own };
           return this.#ask(op, { at: node, withinMs, parts, ...seen });
         },
       }),
@@ -248,16 +259,6 @@ class ClusterSession implements Session {
     const order = readOrder(policy, reader, snapshot);
     if (order.turned) this.#change({ turn: reader.turn + 1 });
     return order;
-  }
-
-  /** An anonymous session that has seen nothing sends nothing about itself. */
-  #identity(after: readonly Position[], waitMs: number, seq: number | null = null): RequestParts {
-    if (this.as === null && after.length === 0) return {};
-    return {
-      client: this.#state.client,
-      ...(this.as === null || seq === null ? {} : { seq }),
-      ...(after.length === 0 ? {} : { after, waitMs: Math.round(waitMs) }),
-    };
   }
 
   /**

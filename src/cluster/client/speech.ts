@@ -24,7 +24,7 @@ export type ClientOp = WriteOp | ClientRead;
 /** The parts of a request besides the operation. */
 export interface RequestParts extends Pick<
   Request,
-  'client' | 'seq' | 'after' | 'waitMs' | 'level' | 'replicas' | 'context'
+  'client' | 'seq' | 'epochSeen' | 'local' | 'after' | 'waitMs' | 'level' | 'replicas' | 'context'
 > {
   /** The shard of an operation without a key, and of the positions in `after`; 0 if absent. */
   readonly shard?: number;

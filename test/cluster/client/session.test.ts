@@ -126,7 +126,7 @@ describe('a read that a replica cannot serve yet', () => {
     const { session, asked } = await three([holding(9), holding(5), holding(5)], { read: node('n3') });
     session.learn(token(seen(['1@n1/7'])));
     expect(await session.read(get, within)).toMatchObject({ node: 'n3', moved: [] });
-    expect(asked(2)[0]).toEqual({ op: { kind: 'get', key: 'x' } });
+    expect(asked(2)[0]).toEqual({ op: { kind: 'get', key: 'x' }, local: true });
     expect(session.token().shards['0']).toEqual({ wrote: ['1@n1/7'], read: ['1@n1/5'] });
   });
 });

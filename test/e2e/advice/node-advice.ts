@@ -21,7 +21,7 @@ async function depose(user: User): Promise<void> {
   const { nodes } = JSON.parse(await user.ok('status --json')) as SingleLeaderSnapshot;
   const n1 = openResp(nodes[0]!.address.direct!);
   const preface = ['RL.SESSION', 'alice', 'EPOCH', nodes[1]!.epoch!.text];
-  await n1.ask(['RL.PUT', 'x', '2'], 5000, preface);
+  await n1.ask(['RL.PUT', 'x', '2'], 5000, [preface]);
   n1.close();
 }
 

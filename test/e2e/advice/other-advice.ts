@@ -82,7 +82,7 @@ async function writeApart(user: User): Promise<void> {
   for (const line of leaderless) await user.ok(line);
   const { nodes } = JSON.parse(await user.ok('status --json')) as Snapshot;
   const n1 = openResp(nodes[0]!.address.direct!);
-  for (let i = 0; i < 64; i += 1) await n1.ask(['RL.PUT', 'x', `${i}`], 5000, ['RL.SESSION', `user${i}`]);
+  for (let i = 0; i < 64; i += 1) await n1.ask(['RL.PUT', 'x', `${i}`], 5000, [['RL.SESSION', `user${i}`]]);
   n1.close();
 }
 

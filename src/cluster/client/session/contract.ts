@@ -37,6 +37,8 @@ export interface SessionOptions {
    * has no leader.
    */
   readonly read?: ReadPolicy;
+  /** The session shows nodes the highest epoch that it has seen, which fences the leader of an older one. */
+  readonly showEpoch?: boolean;
   /** The region of the client. If left out, the client is beside the nodes. */
   readonly region?: string | null;
   /**

@@ -15,7 +15,8 @@ export type ReadPolicy =
   | { readonly kind: 'leader' | 'follower' | 'any' | 'nearest' | 'sticky' }
   /** Reads at the leader for `ms` after the session's own last write, and otherwise at a follower. */
   | { readonly kind: 'leader-for'; readonly ms: number }
-  | { readonly kind: 'node'; readonly selector: string };
+  /** `keepsLevel`: the node answers only if the cluster's read level lets it. */
+  | { readonly kind: 'node'; readonly selector: string; readonly keepsLevel?: true };
 
 /** The policies in the form that people type. */
 export const policyWords = ['leader', 'follower', 'any', 'nearest', 'sticky', 'leader-for:1m'] as const;
@@ -45,6 +46,11 @@ export function parseReadPolicy(text: string): ReadPolicy {
 /** True if the node that takes writes answers, so there is nothing to choose. */
 export function asksWriter({ kind }: ReadPolicy): boolean {
   return kind === 'leader';
+}
+
+/** True if a node that the policy chooses answers from its own state, whatever the cluster's read level is. */
+export function readsOwnState(policy: ReadPolicy): boolean {
+  return policy.kind !== 'node' || (policy.keepsLevel !== true && policy.selector !== '@leader');
 }
 
 /** True if the policy depends on the user, or on the last write of this user. */

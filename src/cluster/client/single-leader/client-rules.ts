@@ -1,6 +1,7 @@
 import { ReplabError } from '../../control/errors.ts';
 import type { ClientRules } from '../modes.ts';
 import { diffLogs } from './diff-logs.ts';
+import { canElect, errorsDuringElection } from './elections.ts';
 import { findWriter } from './find-writer.ts';
 import { listLost, lossesSince } from './losses.ts';
 import { writerAhead } from './writer-ahead.ts';
@@ -13,6 +14,7 @@ export const singleLeaderClient: ClientRules = {
     find: findWriter,
     missing: (facts) => new ReplabError('no-leader', facts),
     refusals: ['no-leader', 'fenced', 'stale-leader'],
+    succession: { errors: errorsDuringElection, isPossible: canElect },
     ahead: writerAhead,
   },
   losses: { since: lossesSince, list: listLost },

@@ -5,9 +5,10 @@ import { lookFirst } from '../node-errors.ts';
 
 const { refused, unknown } = exitCodes;
 
-/** The advice for a write that was sent to one node only. */
-function leaveOutAt({ writer }: Facts): string {
+/** The advice for an operation that was sent to one node only. */
+function leaveOutAt({ writer, reads }: Facts): string {
   const leads = typeof writer === 'string' ? `, ${writer}` : '';
+  if (reads === true) return `Read without \`--at\`: the read then goes to the leader${leads}.`;
   return `Write without \`--at\`: the write then goes to the leader${leads}.`;
 }
 
@@ -23,6 +24,10 @@ function findLeader(facts: Facts): string {
 function readElsewhere({ reads, candidate }: Facts): string {
   if (reads !== true || typeof candidate !== 'string') return '';
   return ` Or read the value that ${candidate} has, which may be old: \`--read ${candidate}\`.`;
+}
+
+function refusedKind({ reads }: Facts): string {
+  return reads === true ? 'reads at this read level' : 'writes';
 }
 
 function inShard({ shard }: Facts): string {
@@ -81,13 +86,13 @@ export const leaderErrors = {
   ),
   'not-leader': row(
     refused,
-    (f) => `${f.node ?? 'This node'} does not accept writes.`,
+    (f) => `${f.node ?? 'This node'} does not accept ${refusedKind(f)}.`,
     (f) => `It is a follower${f.writer ? `; the leader is ${f.writer}` : ''}.`,
     leaveOutAt,
   ),
   'leader-unknown': row(
     refused,
-    (f) => `${f.node} does not accept writes, and knows no leader.`,
+    (f) => `${f.node} does not accept ${refusedKind(f)}, and knows no leader.`,
     (f) =>
       f.writer
         ? `The leader is ${f.writer}, but ${f.node} hears nothing from it${f.because ? `: ${f.because}` : ''}.`
@@ -108,7 +113,7 @@ export const leaderErrors = {
   ),
   fenced: row(
     refused,
-    (f) => `${f.node ?? 'This node'} no longer accepts writes.`,
+    (f) => `${f.node ?? 'This node'} no longer accepts ${refusedKind(f)}.`,
     'It learned of a newer leader and stepped down.',
     leaveOutAt,
   ),
@@ -121,8 +126,9 @@ export const leaderErrors = {
   'no-quorum': row(
     refused,
     (f) => `${f.node ?? 'The leader'} cannot confirm that it still leads.`,
-    (f) => because(f, detail(f, 'Too few followers answer it.')),
-    (f) => endCause(f, seeStatus(f)),
+    (f) =>
+      `Too few followers answer it${f.because ? `: ${f.because}` : ''}. ${f.writer ? `${f.writer} has` : 'Another node may have'} replaced it.`,
+    (f) => (f.writer ? leaveOutAt(f) : endCause(f, seeStatus(f))),
   ),
   rewinding: row(
     refused,

@@ -70,6 +70,8 @@ export interface ConnectionSession {
   /** The positions that the client has seen. Its reads wait up to `waitMs` until the log contains them. */
   after: ShardPositions | null;
   waitMs: number;
+  /** READONLY: reads show the node's own state, whatever the cluster's read level is. */
+  readsLocally: boolean;
   /** MULTI was refused, and so are all commands until EXEC or DISCARD. */
   inMulti: boolean;
   /** The last write of this connection whose position is known. */

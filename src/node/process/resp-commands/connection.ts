@@ -54,6 +54,24 @@ export const connectionCommands: readonly RespCommand[] = [
     run: ([subcommand, ...args], { session }) => runClient(subcommand!, args, session),
   },
   {
+    name: 'READONLY',
+    usage: 'READONLY',
+    summary: 'Lets this connection read the state of this node, whatever --read-level says.',
+    arity: [0, 0],
+    kind: 'connection',
+    keys: 'none',
+    run: (_, { session }) => setLocalReads(session, true),
+  },
+  {
+    name: 'READWRITE',
+    usage: 'READWRITE',
+    summary: 'Ends READONLY.',
+    arity: [0, 0],
+    kind: 'connection',
+    keys: 'none',
+    run: (_, { session }) => setLocalReads(session, false),
+  },
+  {
     name: 'QUIT',
     usage: 'QUIT',
     summary: 'Closes the connection.',
@@ -65,6 +83,11 @@ export const connectionCommands: readonly RespCommand[] = [
     run: () => ok,
   },
 ];
+
+function setLocalReads(session: ConnectionSession, isOn: boolean): RespValue {
+  session.readsLocally = isOn;
+  return ok;
+}
 
 function runHello(
   [versionText, ...options]: readonly string[],

@@ -16,6 +16,7 @@ export function newSession(id: number, socket: Socket): ConnectionSession {
     epochsSeen: {},
     after: null,
     waitMs: 0,
+    readsLocally: false,
     inMulti: false,
     last: null,
   };
@@ -31,6 +32,7 @@ export function requestOf({ op, parts }: Ask, shard: number, session: Connection
     request.after = after;
     request.waitMs = session.waitMs;
   }
+  if (session.readsLocally && !isWrite(op)) request.local = true;
   if (!isWrite(op) || session.client === null) return request;
   request.client = session.client;
   if (session.nextSeq !== null) {

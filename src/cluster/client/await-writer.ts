@@ -1,0 +1,37 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { ReplabError } from '../control/errors.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
+import { clientRules } from './modes.ts';
+
+const firstPauseMs = 25;
+const longestPauseMs = 200;
+/** No attempt begins with less time than this, because it would turn a definite refusal into an unknown outcome. */
+const shortestAttemptMs = 100;
+
+export interface Attempt {
+  readonly end: number;
+  /** Later attempts ask the nodes for the writer, because the snapshot may still show the one that has failed. */
+  readonly isFirst: boolean;
+}
+
+/**
+ * Repeats an operation at the writer while the cluster chooses another writer by itself, until `end` on the clock of
+ * `performance.now`. It repeats only after errors that say that the operation did not happen.
+ */
+export async function awaitWriter<T>(
+  cluster: ClusterConnection,
+  end: number,
+  attempt: (state: Attempt) => Promise<T>,
+): Promise<T> {
+  const succession = clientRules(cluster.spec.mode).writer?.succession;
+  for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+    try {
+      return await attempt({ end, isFirst: pauseMs === firstPauseMs });
+    } catch (error) {
+      if (!(error instanceof ReplabError) || succession?.errors.includes(error.code) !== true) throw error;
+      if (performance.now() + pauseMs + shortestAttemptMs > end) throw error;
+      if (!succession.isPossible(await cluster.recentSnapshot())) throw error;
+    }
+    await wait(pauseMs);
+  }
+}
