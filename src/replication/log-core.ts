@@ -3,14 +3,15 @@ import { seal, zeroChain, type Entry, type IdentifiedWrite, type Sealed } from '
 import { containedIn, forkWith, receivable } from './log-rules.ts';
 import { compareEpochs, sameEpoch, type Position } from './position.ts';
 import type { Log } from './store.ts';
-import type { Measure, Medium } from './store-medium.ts';
+import type { Head, Measure, Medium } from './store-medium.ts';
 
 /** A log that also knows the changes of the current turn. */
 export interface TurnLog extends Log {
-  /** Called when a turn begins, and after a rollback. */
+  /** Called when a turn begins, after a rollback, and after the install of a snapshot. */
   startTurn(): void;
   /** The entries that this turn appended or received and did not cut again. */
   fresh(): readonly Entry[];
+  measureAt(index: number): Measure;
 }
 
 /** The log of a store, on any medium. */
@@ -20,6 +21,8 @@ export function logOf(medium: Medium): TurnLog {
   const log: TurnLog = {
     startTurn: end.startTurn,
     fresh: end.fresh,
+    measureAt: end.measureAt,
+    findTrimIndex: (keepBytes, stepBytes) => findTrimIndex(head(), end, keepBytes, stepBytes),
     base: () => head().base,
     last: () => head().last,
     epochs: () => head().epochs,
@@ -81,6 +84,24 @@ export function logOf(medium: Medium): TurnLog {
     },
   };
   return log;
+}
+
+function findTrimIndex(
+  { base, baseTotal, last, lastTotal }: Head,
+  end: LogEnd,
+  keepBytes: number,
+  stepBytes: number,
+): number {
+  if (lastTotal - baseTotal <= keepBytes) return base.index;
+  const stepTotal = Math.max(baseTotal + stepBytes, end.measureAt(base.index + 1).total);
+  const total = Math.min(stepTotal, lastTotal - keepBytes);
+  let [low, high] = [base.index, last.index];
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if (end.measureAt(middle).total <= total) low = middle;
+    else high = middle - 1;
+  }
+  return low;
 }
 
 /** Moves the two ends of a log, both in the medium and in its head. */
@@ -152,8 +173,8 @@ function logEnd({ head, write, log, dedupe, keepPromise }: Medium): LogEnd {
       const measure = measureAt(position.index);
       const now = head();
       write();
-      log.trimTo(position, measure);
       dedupe.trim(position.index);
+      log.trimTo(position, measure);
       now.base = position;
       now.baseChain = measure.chain;
       now.baseTotal = measure.total;

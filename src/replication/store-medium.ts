@@ -4,6 +4,7 @@ import type { DiskId } from './node-id.ts';
 import type { Epoch, EpochStart, Position } from './position.ts';
 import type { Pair } from './read-answer.ts';
 import type { Result } from './request.ts';
+import type { RememberedWrite, SnapshotHeader } from './snapshots.ts';
 import type { VersionRow } from './versions.ts';
 
 /**
@@ -21,6 +22,7 @@ export interface Medium {
   readonly kv: KvTable;
   readonly log: LogTable;
   readonly dedupe: DedupeTable;
+  readonly copies: CopyTables;
   readonly versions: VersionTable;
   disk(): DiskId;
   /** Called before the log loses its newest epoch, so that the promise does not fall with it. */
@@ -86,6 +88,7 @@ export interface LogTable {
   newest(kind: BodyKind): Entry | null;
   /** Removes the entries after `index` and returns them, newest first. Also removes the epochs that began there. */
   cutAfter(index: number): readonly Entry[];
+  /** The newest config entry up to the base stays, for `newest` alone. */
   trimTo(base: Position, measure: Measure): void;
 }
 
@@ -99,8 +102,37 @@ export interface DedupeTable {
   find(client: string, seq: number): { readonly index: number; readonly result: Result } | null;
   add(entry: Entry): void;
   remove(entry: Entry): void;
-  /** Called when the log loses its entries up to `base`. */
+  /** Called before the log loses its entries up to `base`. */
   trim(base: number): void;
+}
+
+/** The two ends of a snapshot. `snapshots.ts` has the rules. */
+export interface CopyTables {
+  /** Null if this turn has written. */
+  freeze(base: number): FrozenTables | null;
+  stage(): StagedTables;
+  sweep(): boolean;
+}
+
+/** The tables as they were at one moment. */
+export interface FrozenTables {
+  /** The newest config entry up to the base. */
+  readonly config: Entry | null;
+  readonly pairs: Iterator<Pair>;
+  /** The window of each client, as it was at the base. */
+  readonly writes: Iterator<RememberedWrite>;
+  /** The entries after the base. */
+  readonly entries: Iterator<Entry>;
+  release(): void;
+}
+
+/** A second set of tables, which no read sees before `install`. */
+export interface StagedTables {
+  addPair(key: string, value: string): void;
+  addWrite(write: RememberedWrite): void;
+  addEntry(sealed: Sealed, total: number): void;
+  install(header: SnapshotHeader): void;
+  cancel(): void;
 }
 
 /** Versions by key, and the facts of each partition. Keys and texts are well-formed. */

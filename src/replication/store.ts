@@ -4,6 +4,7 @@ import type { EntryBody, BodyKind, Entry, IdentifiedWrite } from './entry.ts';
 import type { DiskId } from './node-id.ts';
 import type { Epoch, Containment, EpochStart, Position } from './position.ts';
 import type { RefusedCode, Result, StateReadOp, WriteOp } from './request.ts';
+import type { Snapshots } from './snapshots.ts';
 import type { Versions } from './versions.ts';
 
 /**
@@ -15,6 +16,7 @@ export interface Store {
   readonly local: Local;
   readonly log: Log;
   readonly state: State;
+  readonly snapshots: Snapshots;
   readonly versions: Versions;
 }
 
@@ -109,7 +111,7 @@ export interface Log {
    * `maxBytes`.
    */
   read(after: Position, maxBytes: number): readonly Entry[];
-  /** The newest entry of a kind, including those of the current turn. */
+  /** The newest entry of a kind, including those of the current turn. Trimming never removes the newest config. */
   newest(kind: BodyKind): Entry | null;
   /**
    * The highest position that this log has in common with a log of this history (KIP-101). Below the base, a snapshot
@@ -118,7 +120,9 @@ export interface Log {
   fork(epochs: readonly EpochStart[], last: Position): Position | 'below-base';
   /** Removes the entries after `position` and returns them, newest first. The state must have undone them before. */
   cutAfter(position: Position): readonly Entry[];
-  /** Removes the entries up to and including `position`. No mode calls this, because there are no snapshots yet. */
+  /** The index for the next step of trimming: at least `keepBytes` stay, and about `stepBytes` go at most. */
+  findTrimIndex(keepBytes: number, stepBytes: number): number;
+  /** Removes the entries up to and including `position`. */
   trimTo(position: Position): void;
 }
 

@@ -57,8 +57,10 @@ function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | nu
   const kept = sql.prepare('select result from replab_dedupe where client = ? and seq = ? and idx = ?');
   let [index, chain, total, identified] = [base.index, baseChain, baseTotal, 0];
   const rows = sql
-    .prepare('select idx, number, disk, chain, total, wall, writes, body from replab_log order by idx')
-    .iterate();
+    .prepare(
+      'select idx, number, disk, chain, total, wall, writes, body from replab_log where idx > ? order by idx',
+    )
+    .iterate(base.index);
   for (const row of rows as Iterable<unknown> as Iterable<LogRow>) {
     index += 1;
     if (row.idx !== index) return `entry ${index} of its log is missing`;

@@ -11,12 +11,15 @@ import type { Durability } from '../../model/spec.ts';
 import { logOf, type TurnLog } from '../../replication/log-core.ts';
 import type { DiskId } from '../../replication/node-id.ts';
 import type { Epoch } from '../../replication/position.ts';
+import { snapshotsOf } from '../../replication/snapshots-core.ts';
+import type { Snapshots } from '../../replication/snapshots.ts';
 import { storeStateOf } from '../../replication/state-core.ts';
 import { versionsOf } from '../../replication/versions-core.ts';
 import type { Versions } from '../../replication/versions.ts';
 import type { State } from '../../replication/store.ts';
 import type { Head, Medium, TurnState } from '../../replication/store-medium.ts';
 import { captureOf, type Capture } from './capture.ts';
+import { SqliteCopyTables } from './copy-tables.ts';
 import { createSchema, withStoreErrors, openDatabase } from './database.ts';
 import { dedupeRows, dedupeSchema } from './dedupe-rows.ts';
 import { headSchema, headWriter, loadHead } from './head.ts';
@@ -30,6 +33,7 @@ import { versionRows, versionSchema } from './version-rows.ts';
 export interface DataFile {
   readonly state: State;
   readonly log: TurnLog;
+  readonly snapshots: Snapshots;
   readonly versions: Versions;
   readonly transaction: Transaction;
   /** Writes the applied position and the digests. Call it right before the commit. */
@@ -91,6 +95,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const transaction = transactionOf(sql, turn, state);
   const capture = captureOf(sql, head);
   const versions = versionRows(sql, transaction.read);
+  const copies = new SqliteCopyTables(sql, file, transaction, capture);
   const medium: Medium = {
     turn,
     head,
@@ -99,6 +104,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     kv: kvRows(sql, capture, transaction.read),
     log: logRows(sql),
     dedupe: dedupeRows(sql),
+    copies,
     versions,
     disk: () => disk,
     keepPromise,
@@ -109,6 +115,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   return {
     log,
     state: storeStateOf(medium, log),
+    snapshots: snapshotsOf(medium, log),
     versions: versionsOf(medium),
     transaction,
     saveHead() {
@@ -119,12 +126,16 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
       current = loadHead(sql, file);
       versions.reload();
       capture.reset();
+      copies.reset();
       log.startTurn();
     },
     limitPages: (pages) => sql.exec(`pragma max_page_count = ${pages ?? sqliteMaxPages}`),
     fileVersion: () => (version.get() as { readonly data_version: number }).data_version,
     disableSyncs: () => sql.exec('pragma synchronous = off'),
-    close: () => sql.close(),
+    close() {
+      copies.reset();
+      sql.close();
+    },
   };
 }
 

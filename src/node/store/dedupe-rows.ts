@@ -1,6 +1,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { dedupeWindow } from '../../replication/limits.ts';
 import type { Result } from '../../replication/request.ts';
+import type { RememberedWrite } from '../../replication/snapshots.ts';
 import type { DedupeTable } from '../../replication/store-medium.ts';
 
 export const dedupeSchema = `
@@ -21,11 +22,13 @@ export function dedupeRows(sql: DatabaseSync): DedupeTable {
     from replab_dedupe where client = ?1 and seq = ?2 order by idx desc limit 1`);
   const add = sql.prepare('insert into replab_dedupe values (?, ?, ?, ?)');
   const remove = sql.prepare('delete from replab_dedupe where client = ? and seq = ? and idx = ?');
-  const trim = sql.prepare(`
-    with trimmed as materialized (
-      select client, max(seq) as newest from replab_dedupe where idx <= ? group by client)
-    delete from replab_dedupe where seq <= (
-      select newest - ${dedupeWindow} from trimmed where trimmed.client = replab_dedupe.client)`);
+  // Only the clients of the trimmed entries can lose rows, so a step does not read the whole table.
+  const trimmedClients = sql.prepare(`
+    select one.value ->> 'client' as client, max(one.value ->> 'seq') as newest
+    from replab_log, json_each(writes) as one where idx <= ? group by 1`);
+  const trim = sql.prepare(
+    `delete from replab_dedupe where client = ? and seq <= ? - ${dedupeWindow} and idx <= ?`,
+  );
   return {
     find(client, seq) {
       const row = find.get(client, seq) as unknown as Row | undefined;
@@ -38,6 +41,34 @@ export function dedupeRows(sql: DatabaseSync): DedupeTable {
     remove({ at, writes = [] }) {
       for (const { client, seq } of writes) remove.run(client, seq, at.index);
     },
-    trim: (base) => void trim.run(base),
+    trim(base) {
+      for (const { client, newest } of trimmedClients.all(base)) trim.run(client!, newest!, base);
+    },
   };
+}
+
+export function rememberedWriter(sql: DatabaseSync, table: string): (write: RememberedWrite) => void {
+  const add = sql.prepare(`insert or replace into ${table} values (?, ?, ?, ?)`);
+  return ({ client, seq, index, result }) => void add.run(client, seq, index, JSON.stringify(result));
+}
+
+/** The window of each client as it was at `base`. It skips the older rows without reading them. */
+export function* readWritesUpTo(sql: DatabaseSync, base: number): Generator<RememberedWrite> {
+  const nextClient = sql.prepare('select min(client) as client from replab_dedupe where client > ?');
+  const window = sql.prepare(`
+    select seq, idx, result from replab_dedupe where client = ?1 and idx <= ?2 and seq > (
+      select seq - ${dedupeWindow} from replab_dedupe where client = ?1 and idx <= ?2 order by seq desc limit 1)`);
+  for (
+    let client: string | null = '';
+    client !== null;
+    client = nextClient.get(client)!['client'] as string | null
+  ) {
+    for (const { seq, idx, result } of window.all(client, base))
+      yield {
+        client,
+        seq: seq as number,
+        index: idx as number,
+        result: JSON.parse(result as string) as Result,
+      };
+  }
 }

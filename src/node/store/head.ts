@@ -7,7 +7,7 @@ import {
   type EpochStart,
   type Position,
 } from '../../replication/position.ts';
-import type { Head } from '../../replication/store-medium.ts';
+import type { Head, Measure } from '../../replication/store-medium.ts';
 import { corruptStore } from './store-error.ts';
 
 export const headSchema = `
@@ -51,8 +51,8 @@ export function loadHead(sql: DatabaseSync, file: string): Head {
   const { applied, digest, keys, base_chain: baseChain, base_total: baseTotal } = row;
   const base: Position = { epoch: { number: row.base_number, disk: row.base_disk }, index: row.base };
   const newest = sql
-    .prepare('select idx, number, disk, chain, total from replab_log order by idx desc limit 1')
-    .get() as LastRow | undefined;
+    .prepare('select idx, number, disk, chain, total from replab_log where idx > ? order by idx desc limit 1')
+    .get(base.index) as LastRow | undefined;
   const last =
     newest === undefined ? base : { epoch: { number: newest.number, disk: newest.disk }, index: newest.idx };
   const lastChain = newest?.chain ?? baseChain;
@@ -95,4 +95,23 @@ function checkHead({ base, last, epochs, applied }: Head, file: string): void {
 export function headWriter(sql: DatabaseSync): (head: Head) => void {
   const update = sql.prepare('update replab_head set applied = ?, digest = ?, keys = ?');
   return ({ applied, digest, keys }) => void update.run(applied, digest, keys);
+}
+
+export function saveBase(sql: DatabaseSync, { epoch, index }: Position, { chain, total }: Measure): void {
+  sql
+    .prepare(
+      'update replab_head set base = ?, base_number = ?, base_disk = ?, base_chain = ?, base_total = ?',
+    )
+    .run(index, epoch.number, epoch.disk, chain, total);
+}
+
+export function saveEpoch(sql: DatabaseSync, { epoch, firstIndex }: EpochStart): void {
+  sql.prepare('insert into replab_epoch values (?, ?, ?)').run(firstIndex, epoch.number, epoch.disk);
+}
+
+/** Writes the base and the epochs of a snapshot. */
+export function replaceHistory(sql: DatabaseSync, { base, baseChain, baseTotal, epochs }: Head): void {
+  saveBase(sql, base, { chain: baseChain, total: baseTotal });
+  sql.exec('delete from replab_epoch');
+  for (const start of epochs) saveEpoch(sql, start);
 }

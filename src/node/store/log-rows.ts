@@ -1,7 +1,8 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hash48 } from '../../lib/hash.ts';
-import type { EntryBody, Entry, IdentifiedWrite } from '../../replication/entry.ts';
+import type { EntryBody, Entry, IdentifiedWrite, Sealed } from '../../replication/entry.ts';
 import type { LogTable, Measure } from '../../replication/store-medium.ts';
+import { saveBase, saveEpoch } from './head.ts';
 
 /**
  * Each entry has a row. `total` is the size of all entries up to this one, so that a read finds its last entry before
@@ -27,10 +28,9 @@ interface LogRow {
 }
 
 const columns = 'idx, number, disk, chain, wall, writes, body';
+const configIndexUpTo = `select max(idx) from replab_log where kind <> 'rows' and kind = 'config' and idx <= ?1`;
 
 export function logRows(sql: DatabaseSync): LogTable {
-  const add = sql.prepare('insert into replab_log values (?, ?, ?, ?, ?, ?, ?, ?, ?)');
-  const addEpoch = sql.prepare('insert into replab_epoch values (?, ?, ?)');
   const measure = sql.prepare('select chain, total from replab_log where idx = ?');
   const firstBeyond = sql.prepare(
     'select idx from replab_log where idx > ? and idx <= ? and total > ? order by idx limit 1',
@@ -46,17 +46,10 @@ export function logRows(sql: DatabaseSync): LogTable {
   const after = sql.prepare(`select ${columns} from replab_log where idx > ? order by idx desc`);
   const cut = sql.prepare('delete from replab_log where idx > ?');
   const cutEpochs = sql.prepare('delete from replab_epoch where first > ?');
-  const trim = sql.prepare('delete from replab_log where idx <= ?');
-  const setBase = sql.prepare(
-    'update replab_head set base = ?, base_number = ?, base_disk = ?, base_chain = ?, base_total = ?',
-  );
+  const trim = sql.prepare(`delete from replab_log where idx <= ?1 and idx is not (${configIndexUpTo})`);
   return {
-    add({ entry, body, writes }, total) {
-      const { at, chain, wall } = entry;
-      const { number, disk } = at.epoch;
-      add.run(at.index, number, disk, chain, total, wall, entry.body.kind, writes, body);
-    },
-    addEpoch: ({ epoch, firstIndex }) => void addEpoch.run(firstIndex, epoch.number, epoch.disk),
+    add: entryWriter(sql, 'replab_log'),
+    addEpoch: (start) => saveEpoch(sql, start),
     measureAt: (index) => measure.get(index) as unknown as Measure | undefined,
     page(from, to, total) {
       const beyond = (firstBeyond.get(from + 1, to, total) as { idx: number } | undefined)?.idx;
@@ -72,11 +65,33 @@ export function logRows(sql: DatabaseSync): LogTable {
       cutEpochs.run(index);
       return entries;
     },
-    trimTo({ epoch, index }, { chain, total }) {
-      trim.run(index);
-      setBase.run(index, epoch.number, epoch.disk, chain, total);
+    trimTo(base, atBase) {
+      trim.run(base.index);
+      saveBase(sql, base, atBase);
     },
   };
+}
+
+export function entryWriter(
+  sql: DatabaseSync,
+  table: string,
+): (sealed: Omit<Sealed, 'bytes'>, total: number) => void {
+  const add = sql.prepare(`insert into ${table} values (?, ?, ?, ?, ?, ?, ?, ?, ?)`);
+  return ({ entry, body, writes }, total) => {
+    const { at, chain, wall } = entry;
+    const { number, disk } = at.epoch;
+    add.run(at.index, number, disk, chain, total, wall, entry.body.kind, writes, body);
+  };
+}
+
+export function readConfigUpTo(sql: DatabaseSync, index: number): Entry | null {
+  const rows = sql.prepare(`select ${columns} from replab_log where idx = (${configIndexUpTo})`).all(index);
+  return entriesOf(rows)[0] ?? null;
+}
+
+export function* readEntriesAfter(sql: DatabaseSync, index: number): Generator<Entry> {
+  const after = sql.prepare(`select ${columns} from replab_log where idx > ? order by idx`);
+  for (const row of after.iterate(index)) yield entryOf(row as unknown as LogRow);
 }
 
 function entriesOf(rows: readonly unknown[]): readonly Entry[] {

@@ -1,5 +1,6 @@
 import { assert } from '../../lib/assert.ts';
 import type { Entry } from '../../replication/entry.ts';
+import type { Snapshots } from '../../replication/snapshots.ts';
 import type { HostStore, Local, Log, State } from '../../replication/store.ts';
 import type { TurnState } from '../../replication/store-medium.ts';
 import type { Versions } from '../../replication/versions.ts';
@@ -31,7 +32,7 @@ export function openDisk(options: DiskOptions): readonly SqliteStore[] {
   return files.turns.map((_, shard) => new ShardStore(files, shard));
 }
 
-/** Do not keep `local`, `log`, `state` and `versions` across a call of `recover`, which may open the files again. */
+/** Do not keep `local`, `log` and the other parts across a call of `recover`, which may open the files again. */
 class ShardStore implements SqliteStore {
   readonly #files: DiskFiles;
   readonly #shard: number;
@@ -59,6 +60,10 @@ class ShardStore implements SqliteStore {
 
   get state(): State {
     return this.#openData.state;
+  }
+
+  get snapshots(): Snapshots {
+    return this.#openData.snapshots;
   }
 
   get versions(): Versions {

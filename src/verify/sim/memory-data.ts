@@ -1,30 +1,21 @@
 import { logOf, type TurnLog } from '../../replication/log-core.ts';
 import type { DiskId } from '../../replication/node-id.ts';
 import type { Epoch } from '../../replication/position.ts';
+import { snapshotsOf } from '../../replication/snapshots-core.ts';
+import type { Snapshots } from '../../replication/snapshots.ts';
 import { storeStateOf } from '../../replication/state-core.ts';
 import type { Head, Medium, TurnState } from '../../replication/store-medium.ts';
 import type { State } from '../../replication/store.ts';
 import { versionsOf } from '../../replication/versions-core.ts';
 import type { Versions } from '../../replication/versions.ts';
+import { memoryCopies, type TablesCopy } from './memory-copies.ts';
 import type { Journal } from './memory-journal.ts';
-import {
-  emptyHead,
-  memoryDedupe,
-  memoryKv,
-  memoryLog,
-  type RememberedWrites,
-  type Copied,
-  type MeasuredEntry,
-  type Values,
-} from './memory-tables.ts';
+import { emptyHead, memoryDedupe, memoryKv, memoryLog, type Copied } from './memory-tables.ts';
 import { memoryVersions, type VersionsCopy } from './memory-versions.ts';
 
 /** A copy of data.db. */
-export interface DataCopy {
+export interface DataCopy extends TablesCopy {
   readonly head: Head;
-  readonly values: Values;
-  readonly rows: readonly MeasuredEntry[];
-  readonly clients: RememberedWrites;
   readonly versions: VersionsCopy;
 }
 
@@ -32,6 +23,7 @@ export interface DataCopy {
 export interface MemoryData extends Copied<DataCopy> {
   readonly log: TurnLog;
   readonly state: State;
+  readonly snapshots: Snapshots;
   readonly versions: Versions;
   /** Undoes the changes of this turn. */
   rollback(): void;
@@ -49,6 +41,14 @@ export function memoryData(
   const table = memoryLog(journal, head);
   const dedupe = memoryDedupe(journal);
   const versions = memoryVersions(journal);
+  const tables: Copied<TablesCopy> = {
+    copy: () => ({ values: kv.copy(), log: table.copy(), clients: dedupe.copy() }),
+    load(copy) {
+      kv.load(copy.values);
+      table.load(copy.log);
+      dedupe.load(copy.clients);
+    },
+  };
   const medium: Medium = {
     turn,
     head: () => head,
@@ -70,6 +70,7 @@ export function memoryData(
     kv,
     log: table,
     dedupe,
+    copies: memoryCopies(journal, tables),
     versions,
     disk,
     keepPromise,
@@ -78,6 +79,7 @@ export function memoryData(
   return {
     log,
     state: storeStateOf(medium, log),
+    snapshots: snapshotsOf(medium, log),
     versions: versionsOf(medium),
     rollback() {
       journal.rollback();
@@ -89,17 +91,9 @@ export function memoryData(
       kv.takeChanges();
       log.startTurn();
     },
-    copy: () => ({
-      head: { ...head },
-      values: kv.copy(),
-      rows: table.copy(),
-      clients: dedupe.copy(),
-      versions: versions.copy(),
-    }),
+    copy: () => ({ ...tables.copy(), head: { ...head }, versions: versions.copy() }),
     load(copy) {
-      kv.load(copy.values);
-      table.load(copy.rows);
-      dedupe.load(copy.clients);
+      tables.load(copy);
       versions.load(copy.versions);
       Object.assign(head, copy.head);
       log.startTurn();

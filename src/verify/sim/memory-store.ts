@@ -74,6 +74,7 @@ export function createMemoryStore(disk: DiskId): MemoryStore {
     local: node.local,
     log: data.log,
     state: data.state,
+    snapshots: data.snapshots,
     versions: data.versions,
     ...turnsOf(life, turn, { log: data.log, files, dropTurn }),
     close: crash,

@@ -14,7 +14,7 @@ import type { Journal } from './memory-journal.ts';
 /** A part of a store that can be copied, and can take over the contents of such a copy. */
 export interface Copied<T> {
   copy(): T;
-  /** Called only between two turns. */
+  /** The journal does not record it. */
   load(copy: T): void;
 }
 
@@ -83,6 +83,8 @@ export function memoryKv(journal: Journal, head: Head): KvTable & Copied<Values>
     },
     copy: () => new Map(values),
     load(copy) {
+      values.clear();
+      sorted = null;
       for (const [key, value] of copy) set(key, value);
     },
   };
@@ -93,13 +95,26 @@ export interface MeasuredEntry {
   readonly total: number;
 }
 
-export function memoryLog(journal: Journal, head: Head): LogTable & Copied<readonly MeasuredEntry[]> {
+export interface LogCopy {
+  readonly rows: readonly MeasuredEntry[];
+  /** The newest config entry up to the base. */
+  readonly config: Entry | null;
+}
+
+export function configUpTo({ rows, config }: LogCopy, index: number): Entry | null {
+  return (
+    rows.findLast(({ entry }) => entry.body.kind === 'config' && entry.at.index <= index)?.entry ?? config
+  );
+}
+
+export function memoryLog(journal: Journal, head: Head): LogTable & Copied<LogCopy> {
   /** The entries after the base, in order. */
   let rows: MeasuredEntry[] = [];
+  let config: Entry | null = null;
   const rowAt = (index: number): MeasuredEntry | undefined => rows[index - head.base.index - 1];
   const replace = (by: MeasuredEntry[]): void => {
-    const before = rows;
-    journal.write(() => void (rows = before));
+    const before = { rows, config };
+    journal.write(() => void ({ rows, config } = before));
     rows = by;
   };
   return {
@@ -125,16 +140,24 @@ export function memoryLog(journal: Journal, head: Head): LogTable & Copied<reado
       }
       return entries;
     },
-    newest: (kind) => rows.findLast(({ entry }) => entry.body.kind === kind)?.entry ?? null,
+    newest: (kind) =>
+      rows.findLast(({ entry }) => entry.body.kind === kind)?.entry ?? (kind === 'config' ? config : null),
     cutAfter(index) {
       const keep = index - head.base.index;
       const cut = rows.slice(keep);
       replace(rows.slice(0, keep));
       return cut.map(({ entry }) => entry).toReversed();
     },
-    trimTo: ({ index }) => replace(rows.slice(index - head.base.index)),
-    copy: () => [...rows],
-    load: (copy) => void (rows = [...copy]),
+    trimTo({ index }) {
+      const kept = configUpTo({ rows, config }, index);
+      replace(rows.slice(index - head.base.index));
+      config = kept;
+    },
+    copy: () => ({ rows: [...rows], config }),
+    load(copy) {
+      rows = [...copy.rows];
+      ({ config } = copy);
+    },
   };
 }
 
@@ -167,7 +190,7 @@ export function memoryDedupe(journal: Journal): DedupeTable & Copied<RememberedW
       for (const { client, seq, result } of writes) {
         const rows = rowsOf(client);
         const newest = Math.max(seq, rows.at(-1)?.newest ?? seq);
-        journal.write(() => void rows.pop());
+        journal.write(() => void rowsOf(client).pop());
         rows.push({ seq, index: at.index, result, newest });
       }
     },
@@ -176,7 +199,7 @@ export function memoryDedupe(journal: Journal): DedupeTable & Copied<RememberedW
         const rows = rowsOf(client);
         const removed = rows.at(-1);
         assert(removed?.index === at.index, 'only the entry that was applied last is undone', { at });
-        journal.write(() => void rows.push(removed));
+        journal.write(() => void rowsOf(client).push(removed));
         rows.pop();
       }
     },
@@ -194,6 +217,7 @@ export function memoryDedupe(journal: Journal): DedupeTable & Copied<RememberedW
     },
     copy: () => new Map([...clients].map(([client, rows]) => [client, [...rows]])),
     load(copy) {
+      clients.clear();
       for (const [client, rows] of copy) clients.set(client, [...rows]);
     },
   };

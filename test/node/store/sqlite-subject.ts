@@ -55,6 +55,9 @@ function subjectOf(make: () => readonly SqliteStore[], shard: number) {
     get state() {
       return current().state;
     },
+    get snapshots() {
+      return current().snapshots;
+    },
     get versions() {
       return current().versions;
     },

@@ -1,0 +1,74 @@
+import { compareText } from '../../lib/text.ts';
+import { dedupeWindow } from '../../replication/limits.ts';
+import type { RememberedWrite } from '../../replication/snapshots.ts';
+import type { CopyTables } from '../../replication/store-medium.ts';
+import type { Journal } from './memory-journal.ts';
+import {
+  configUpTo,
+  type Copied,
+  type LogCopy,
+  type MeasuredEntry,
+  type Remembered,
+  type RememberedWrites,
+  type Values,
+} from './memory-tables.ts';
+
+/** The tables that a snapshot replaces. */
+export interface TablesCopy {
+  readonly values: Values;
+  readonly log: LogCopy;
+  readonly clients: RememberedWrites;
+}
+
+export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): CopyTables {
+  return {
+    freeze(base) {
+      if (journal.begun) return null;
+      const { values, log, clients } = tables.copy();
+      return {
+        config: configUpTo(log, base),
+        pairs: [...values].toSorted(([a], [b]) => compareText(a, b)).values(),
+        writes: writesUpTo(clients, base).values(),
+        entries: log.rows.flatMap(({ entry }) => (entry.at.index > base ? [entry] : [])).values(),
+        release: () => undefined,
+      };
+    },
+    stage() {
+      const values = new Map<string, string>();
+      const writes: RememberedWrite[] = [];
+      const rows: MeasuredEntry[] = [];
+      return {
+        addPair: (key, value) => void values.set(key, value),
+        addWrite: (write) => void writes.push(write),
+        addEntry: ({ entry }, total) => void rows.push({ entry, total }),
+        install({ config }) {
+          const before = tables.copy();
+          journal.write(() => tables.load(before));
+          tables.load({ values, log: { rows, config }, clients: groupByClient(writes) });
+        },
+        cancel: () => undefined,
+      };
+    },
+    // The garbage collector removes the leftovers.
+    sweep: () => false,
+  };
+}
+
+function writesUpTo(clients: RememberedWrites, base: number): readonly RememberedWrite[] {
+  return [...clients].flatMap(([client, all]) => {
+    const rows = all.filter(({ index }) => index <= base);
+    return rows
+      .filter(({ seq }) => seq > rows.at(-1)!.newest - dedupeWindow)
+      .map(({ seq, index, result }) => ({ client, seq, index, result }));
+  });
+}
+
+function groupByClient(writes: readonly RememberedWrite[]): RememberedWrites {
+  const clients = new Map<string, Remembered[]>();
+  for (const { client, seq, index, result } of writes.toSorted((a, b) => a.index - b.index)) {
+    const rows = clients.get(client) ?? [];
+    rows.push({ seq, index, result, newest: Math.max(seq, rows.at(-1)?.newest ?? seq) });
+    clients.set(client, rows);
+  }
+  return clients;
+}

@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { expect, test } from 'vitest';
+import type { HostStore } from '../../../src/replication/store.ts';
+import { fillSender, receiveSnapshot } from './cases-snapshot.ts';
+import { at, contents, memorySubject, turn } from './kit.ts';
+import { sqliteSubject } from './sqlite-subject.ts';
+
+function listTables(dir: string): readonly unknown[] {
+  const sql = new DatabaseSync(join(dir, 'data.db'), { readOnly: true });
+  const tables = sql.prepare('select type, tbl_name from sqlite_schema order by 1, 2').all();
+  sql.close();
+  return tables;
+}
+
+function sweepAll(store: HostStore): void {
+  store.begin();
+  while (store.snapshots.sweep());
+  store.commit();
+}
+
+test('sweeps remove old tables and interrupted copies, but not the running copy; the audit finds nothing', () => {
+  const { store, dir, restart, sqlite } = sqliteSubject();
+  const tables = listTables(dir);
+  const sender = fillSender(memorySubject().store);
+  receiveSnapshot(store, sender.snapshots.take(at(190))!);
+  restart();
+  for (const base of [at(100), at(190)]) {
+    const { install } = receiveSnapshot(store, sender.snapshots.take(base)!);
+    sweepAll(store);
+    turn(store, install);
+  }
+  expect(listTables(dir)).not.toEqual(tables);
+  sweepAll(store);
+  expect(listTables(dir)).toEqual(tables);
+  expect(contents(store)).toEqual(contents(sender));
+  const audit = sqlite().audit();
+  let step = audit.next();
+  while (step.done !== true) step = audit.next();
+  expect(step.value).toBeNull();
+});
