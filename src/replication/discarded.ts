@@ -7,6 +7,10 @@ import { sameEpoch, type Epoch } from './position.ts';
  */
 export interface DiscardedEntry extends Entry {
   readonly acknowledged?: boolean;
+  /** If that is not known: the write was not acknowledged unless this many disks had it. The default is 1. */
+  readonly needs?: number;
+  /** The entry was set aside, so that the user can write it back. */
+  readonly kept?: true;
 }
 
 /** Writes with consecutive indexes that were cut off a log. `acknowledged` is null if it is not known. */
@@ -15,6 +19,7 @@ export interface DiscardedRun {
   readonly from: number;
   readonly to: number;
   readonly acknowledged: boolean | null;
+  readonly needs?: number;
 }
 
 /**
@@ -23,16 +28,24 @@ export interface DiscardedRun {
  */
 export function runsOf(entries: readonly DiscardedEntry[]): readonly DiscardedRun[] {
   const runs: DiscardedRun[] = [];
-  for (const { at, body, acknowledged = null } of entries) {
+  for (const { at, body, needs, acknowledged = null } of entries) {
     if (body.kind !== 'rows') continue;
     const run = runs.at(-1);
     const continuesRun =
       run !== undefined &&
       run.to + 1 === at.index &&
       run.acknowledged === acknowledged &&
+      run.needs === needs &&
       sameEpoch(run.epoch, at.epoch);
     if (continuesRun) runs[runs.length - 1] = { ...run, to: at.index };
-    else runs.push({ epoch: at.epoch, from: at.index, to: at.index, acknowledged });
+    else
+      runs.push({
+        epoch: at.epoch,
+        from: at.index,
+        to: at.index,
+        acknowledged,
+        ...(needs !== undefined && { needs }),
+      });
   }
   return runs;
 }

@@ -1,6 +1,6 @@
 import type { ValueShape } from '../lib/shape.ts';
 import type { DiskId, NodeId } from './node-id.ts';
-import type { ModeOptions, ReplicaStatus } from './protocol.ts';
+import type { ModeOptions, ReplicaStatus, TraceEvent } from './protocol.ts';
 
 /**
  * Judges the health of a cluster for the supervisor, once for each round of probes. Each mode has its own observer. The
@@ -9,11 +9,21 @@ import type { ModeOptions, ReplicaStatus } from './protocol.ts';
 export interface Observer<S extends ReplicaStatus = ReplicaStatus> {
   /** Takes the answers of a round. */
   note(answers: readonly ProbeAnswer<S>[]): void;
+  /** Takes each event of the cluster, because some states begin and end between two rounds. */
+  noteEvent?(event: SeenEvent): void;
   /** True if replicas change, or lack data that others have. The next round then comes sooner. */
   isMoving(): boolean;
   /** Called after all data were removed. Everything that was remembered about them is then out of date. */
   forget(): void;
   report(nodes: readonly SeenNode<S>[], nowMs: number): ClusterReport;
+}
+
+/** An event of a replica or of the supervisor. `tMs` is the time since `up`. */
+export interface SeenEvent {
+  readonly tMs: number;
+  readonly node: NodeId | null;
+  readonly name: string;
+  readonly fields: TraceEvent['fields'];
 }
 
 /** The answer of a node to a probe. */
@@ -116,6 +126,12 @@ export interface ReplicaReport extends ReplicaStatus {
 export interface ModeFields {
   readonly cluster: Readonly<Record<string, ValueShape>>;
   readonly replica: readonly ReplicaField[];
+  /** The few options that screens name, the most important first: `sync 1`. */
+  briefOptions?(options: ClusterReport['options']): readonly string[];
+  /** Lines for `status` about the past of the cluster, from the fields in `cluster`. */
+  recount?(snapshot: object): readonly string[];
+  /** The fields of an event in words; null if names and values are clear enough. */
+  describeEvent?(event: SeenEvent): string | null;
 }
 
 export interface ReplicaField {

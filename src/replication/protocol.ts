@@ -116,6 +116,7 @@ export type TraceName =
   | 'split-brain-seen'
   | 'safety-catch'
   | 'members'
+  | 'kept-out'
   | 'following'
   | 'subscribed'
   | 'suspected'

@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import { foldWords } from '../../lib/fold.ts';
+import { replicationModes } from '../../replication/modes.ts';
 import type { Style } from './style.ts';
 
 /** `#12  +5.4s  n1  promoted  epoch=1@n1`. */
@@ -14,7 +15,8 @@ export function eventLine(event: ClusterEvent, style: Style, columns = Infinity)
 export function eventsLine(events: readonly ClusterEvent[], style: Style, columns = Infinity): string {
   const [first, last] = [events[0]!, events.at(-1)!];
   const names = [...new Set(events.flatMap(({ fields }) => Object.keys(fields)))];
-  const fields = names.map((name) => `${name}=${valuesText(events, name)}`);
+  const words = first === last ? eventInWords(first) : null;
+  const fields = words?.split(' ') ?? names.map((name) => `${name}=${valuesText(events, name)}`);
   const numbers = first === last ? `#${first.seq}` : `#${first.seq}-${last.seq}`;
   const since = `+${(first.tMs / 1000).toFixed(2)}s`.padStart(9);
   const when = `${numbers.padEnd(5)} ${since}`;
@@ -22,15 +24,20 @@ export function eventsLine(events: readonly ClusterEvent[], style: Style, column
   const times = first === last ? [] : [`${events.length} times`];
   const said = [first.name, ...fields, ...times];
   const indent = when.length + node.length;
-  const line = said.join('  ');
+  const line = words === null ? said.join('  ') : `${first.name}  ${words}`;
   const text =
     indent + line.length <= columns ? line : foldWords(said, columns, indent).join('\n').trimStart();
   return `${style.dim(when)}${node}${text.replace(first.name, style.bold(first.name))}`;
 }
 
-/** True if both events have the same node and name. Their fields may differ. */
+/** The fields of an event in the words of its mode; null if no mode has words for it. */
+export function eventInWords(event: ClusterEvent): string | null {
+  return replicationModes.flatMap(({ fields }) => fields.describeEvent?.(event) ?? [])[0] ?? null;
+}
+
+/** True if both events can share a line: they have the same node and name. Their fields may differ. */
 export function repeats(event: ClusterEvent, before: ClusterEvent): boolean {
-  return event.name === before.name && event.node === before.node;
+  return event.name === before.name && event.node === before.node && eventInWords(event) === null;
 }
 
 const mostValues = 4;

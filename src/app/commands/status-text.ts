@@ -4,6 +4,7 @@ import { eachShard, shardCount } from '../../model/shard-view.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
+import { findMode } from '../../replication/modes.ts';
 import { faultTable } from './fault-text.ts';
 import { columnsOf } from './replica-columns.ts';
 import { isReplaced, leads } from './replica-state.ts';
@@ -19,6 +20,8 @@ export function statusText(snapshot: Snapshot, style: Style, columns = Infinity)
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
     nodeTable(snapshot, style),
   ];
+  const past = findMode(snapshot.mode)?.fields.recount?.(snapshot) ?? [];
+  if (past.length > 0) parts.push(past.map(folded).join('\n'));
   const { notes } = snapshot.health;
   if (notes.length > 0) parts.push(notes.map((line) => style.caution(folded(line))).join('\n'));
   const burdens = snapshot.nodes.flatMap(burdenLine);
@@ -44,12 +47,11 @@ function burdenLine({ id, clockErrorMs, waiting }: NodeView): readonly string[] 
 function aboutLine(snapshot: Snapshot): string {
   const { mode, nodes, options, tMs, divergence, events } = snapshot;
   const shards = shardCount(snapshot);
-  const sync = options['sync'] === undefined ? [] : [`sync ${options['sync'] ?? '?'}`];
   return [
     mode,
     count(nodes.length, 'node'),
     ...(shards === 1 ? [] : [count(shards, 'shard')]),
-    ...sync,
+    ...(findMode(mode)?.fields.briefOptions?.(options) ?? []),
     `up ${upTime(tMs)}`,
     // The verdict already names the nodes that are behind.
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),

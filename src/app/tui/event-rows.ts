@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import { count } from '../../lib/text.ts';
+import { eventInWords } from '../commands/event-text.ts';
 import { safe } from './line.ts';
 import { passes } from './selection.ts';
 
@@ -99,10 +100,10 @@ const lanes: Readonly<Record<string, LaneState>> = {
 const told: ReadonlySet<string> = new Set(['subscribed', 'suspected', 'rewound', 'discarded', 'recovered']);
 
 /** The fields as in the event log, but the field `text` without its name. */
-function fieldsOf({ fields }: ClusterEvent, ascii: boolean): string {
-  const parts = Object.entries(fields).flatMap(([name, value]) => {
+function fieldsOf(event: ClusterEvent, ascii: boolean): string {
+  const parts = Object.entries(event.fields).flatMap(([name, value]) => {
     if (value === null || value === '') return [];
     return [name === 'text' ? String(value) : `${name}=${String(value)}`];
   });
-  return safe(parts.join(' '), ascii);
+  return safe(eventInWords(event) ?? parts.join(' '), ascii);
 }

@@ -1,5 +1,6 @@
 import { screenColumnsOf } from '../commands/replica-columns.ts';
 import { viewNames } from '../commands/watch.ts';
+import { findMode } from '../../replication/modes.ts';
 import { count } from '../../lib/text.ts';
 import { headline } from './headline.ts';
 import { writesPerSecond } from './history.ts';
@@ -76,13 +77,15 @@ function banner(line: Line, columns: number, { glyphs }: Scene): Line {
 
 function about(scene: Scene, columns: number): Line {
   const { snapshot, nowMs, history, glyphs } = scene;
-  const sync = snapshot.options['sync'];
+  const options = findMode(snapshot.mode)?.fields.briefOptions?.(snapshot.options) ?? [];
+  const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
   const facts = [
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
-    ...(sync === undefined ? [] : [`sync ${sync ?? '?'}`]),
+    ...options.slice(0, 2),
     `${Math.round(writes)} writes/s`,
+    ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
     // The first line already names the nodes that are behind.
     ...(snapshot.divergence.state === 'behind' ? [] : [`contents ${snapshot.divergence.state}`]),
     snapshot.mode,

@@ -8,6 +8,7 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import { errorsWithoutWriter } from '../control/single-leader/errors.ts';
 import { isDown } from './cluster-view.ts';
 import { suspectsIn } from '../../replication/leaderless/suspicion.ts';
+import { findElectionTrouble } from './single-leader/election-trouble.ts';
 import { diskTrouble, troubleOf, type Trouble } from './trouble.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
@@ -111,6 +112,8 @@ function writerFacts(snapshot: Snapshot, node: Facts[string], from: ClientPlace)
     const isThere = snapshot.nodes.some(({ id, state }) => id === writer && state === 'running');
     return { ...(isThere ? { writer } : candidateFacts(snapshot)), ...trouble };
   }
+  const election = findElectionTrouble(snapshot);
+  if (election !== null) return { ...election };
   const last = lastWriterOf(snapshot);
   const trouble = last === null ? nobodyTells(snapshot, from) : troubleOf(last, snapshot, from);
   return { ...candidateFacts(snapshot), ...trouble };

@@ -2,6 +2,7 @@ import { isClientPlace, type Place } from '../../model/place.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { HealthFinding } from '../../replication/observer.ts';
 
 /** The reason why a node does not do its part, and the command that ends it. */
 export interface Trouble {
@@ -16,6 +17,13 @@ export function troubleOf(id: NodeId, snapshot: Snapshot, from: Place): Trouble 
   const node = snapshot.nodes.find((one) => one.id === id);
   if (node === undefined) return null;
   return processTrouble(node, snapshot) ?? linkTrouble(id, snapshot, from) ?? replicaTrouble(node, snapshot);
+}
+
+/** A finding of the supervisor as a trouble; null if no command ends it. */
+export function troubleIn({ text, next }: HealthFinding, { cluster }: Snapshot): Trouble | null {
+  return next === null
+    ? null
+    : { because: text, remedy: `replab ${next.replace(/^\S+/, `$& -c ${cluster}`)}` };
 }
 
 function processTrouble({ id, state, endedBy }: NodeView, { cluster }: Snapshot): Trouble | null {
@@ -67,7 +75,7 @@ function faultsOn(id: NodeId, { faults }: Snapshot, kinds: readonly string[]): S
   });
 }
 
-function faultTrouble(faults: Snapshot['faults'], snapshot: Snapshot): Trouble | null {
+export function faultTrouble(faults: Snapshot['faults'], snapshot: Snapshot): Trouble | null {
   if (faults.length === 0) return null;
   const named = faults.map((one) => `${one.id} (${one.text})`).join(' and ');
   return {
@@ -81,9 +89,11 @@ function between(id: NodeId, other: NodeId, snapshot: Snapshot): readonly string
   return [...wires.cutBy(other, id), ...wires.cutBy(id, other)];
 }
 
-function replicaTrouble({ id, role }: NodeView, { cluster }: Snapshot): Trouble | null {
-  if (role !== null) return null;
-  return { because: `${id} does not answer`, remedy: waitUntilRunning(id, cluster) };
+function replicaTrouble({ id, role }: NodeView, snapshot: Snapshot): Trouble | null {
+  if (role === null)
+    return { because: `${id} does not answer`, remedy: waitUntilRunning(id, snapshot.cluster) };
+  const finding = snapshot.health.shards[0]?.findings.find(({ node }) => node === id);
+  return finding === undefined ? null : troubleIn(finding, snapshot);
 }
 
 function waitUntilRunning(id: NodeId, cluster: string): string {

@@ -66,6 +66,7 @@ const verbs: Readonly<Record<string, string>> = {
   heal: 'End the fault',
   wait: 'Wait until it answers',
   promote: 'Make it lead',
+  set: 'Change the setting',
   kill: 'Kill the leader',
   diff: 'Only reads repair old replicas. Read the keys that differ with `get KEY --r all`. This lists them',
 };
@@ -74,6 +75,9 @@ const verbs: Readonly<Record<string, string>> = {
 export function endCause(facts: Facts, otherwise: string): string {
   const line = remedy(facts);
   if (line === null) return otherwise;
+  if (String(facts.remedy).endsWith(' leader')) return `Wait for the failover: ${line}.`;
+  if (String(facts.remedy).endsWith(' --force'))
+    return `Go on with the disks that are left, which may lose writes: ${line}.`;
   const verb = verbs[line.split(' ')[1]!] ?? 'Do this';
   return `${line.endsWith(' all`') || line.includes(',') ? verb.replace(' it', ' them') : verb}: ${line}.`;
 }

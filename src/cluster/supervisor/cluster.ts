@@ -75,6 +75,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   const { shards, options } = spec;
   const replaced = replacedDisks(events.after(0), record.now.nodes);
   const observer = mode.observe({ shards, options, replaced });
+  events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards, mode, observer });
   const faults = createFaultControl({
     cluster: spec.name,

@@ -1,5 +1,5 @@
 import type { LogReplicaReport } from '../../replication/single-leader/replica-view.ts';
-import type { LagView, LeaderView, LostView } from '../../replication/single-leader/view.ts';
+import type { FailoversView, LagView, LeaderView, LostView } from '../../replication/single-leader/view.ts';
 import type { NodeView, Snapshot } from '../snapshot.ts';
 
 /** A snapshot of a cluster with one leader for each shard. */
@@ -7,6 +7,7 @@ export interface SingleLeaderSnapshot extends Snapshot {
   /** The leaders, sorted by shard. If a shard has several, the newest comes first. */
   readonly leaders: readonly LeaderView[];
   readonly lost: LostView;
+  readonly failovers: FailoversView;
   readonly nodes: readonly SingleLeaderNode[];
 }
 

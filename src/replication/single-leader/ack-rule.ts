@@ -52,6 +52,11 @@ export function copiesRequired(sync: SyncRule, members: number): Copies {
   }
 }
 
+/** The least number of disks that have a write when it is acknowledged, including the leader's. */
+export function leastCopies({ sync, onSyncLost }: SingleLeaderSettings, members: number): number {
+  return onSyncLost === 'degrade' ? 1 : 1 + copiesRequired(sync, members).count;
+}
+
 function heldByRule({ sync }: SingleLeaderSettings, facts: AckFacts): number {
   const { count, node } = copiesRequired(sync, facts.members.length);
   if (node !== null && node !== facts.self) {

@@ -160,13 +160,8 @@ export class Core {
     if (sameEpoch(answerable.epoch, this.promised)) this.acknowledged.markUpTo(answerable);
   }
 
-  /** Keeps the entries that a rewind is about to cut and, where it is known, whether they were acknowledged. */
-  discard(entries: readonly Entry[]): void {
-    const kept = entries.map((entry): DiscardedEntry => {
-      const acknowledged = this.acknowledged.wasAcknowledged(entry);
-      return acknowledged === undefined ? entry : { ...entry, acknowledged };
-    });
-    this.store.local.discard(kept);
+  discard(entries: readonly DiscardedEntry[]): void {
+    this.store.local.discard(entries);
     this.#discarded = null;
   }
 

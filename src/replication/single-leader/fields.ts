@@ -3,7 +3,8 @@ import { objectShape, scalar, type ValueShape } from '../../lib/shape.ts';
 import { count } from '../../lib/text.ts';
 import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from '../observer.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';
-import type { LagView } from './view.ts';
+import type { FailoversView, LagView } from './view.ts';
+import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
 
 const [text, number, flag] = [scalar('string'), scalar('number'), scalar('boolean')];
 const epoch = { number, node: text, disk: number, text };
@@ -13,12 +14,31 @@ const receivedMeans = 'the last entry in the log of the node; in brackets if the
 
 /** The fields of snapshots for a cluster with one leader, and their form in tables. */
 export const singleLeaderFields: ModeFields = {
+  briefOptions: briefSettings,
+  describeEvent: describeLeaderEvent,
+  recount: ({ failovers }: { readonly failovers: FailoversView }) => recountFailovers(failovers),
   cluster: {
+    failovers: objectShape({
+      count: number,
+      unnecessary: number,
+      list: objectShape({
+        shard: number,
+        from: text,
+        to: text,
+        epoch: text,
+        by: scalar('string', ['naive', 'quorum']),
+        detectionMs: number,
+        choiceMs: number,
+        reconfigurationMs: number,
+        unnecessary: flag,
+      }),
+    }),
     leaders: objectShape({ id: text, shard: number, epoch: objectShape(epoch), newest: flag }),
     lost: objectShape({
       acknowledged: number,
       perhaps: number,
       unseen: text,
+      former: text,
       atRisk: objectShape({ node: text, shard: number, entries: number }),
       unreadable: objectShape({ disk: text, shard: number, first: text, count: number, acknowledged: flag }),
       upTo: text,
@@ -65,6 +85,11 @@ export const singleLeaderFields: ModeFields = {
     field('digest', objectShape({ kind: scalar('string', ['rows']), at: text, value: text }), {
       cell: ({ digest }) => digest?.value ?? '?',
     }),
+    field('candidate', flag),
+    field('established', flag),
+    field('lease', flag),
+    field('rival', text),
+    field('keptOut', flag),
     field('rewinding', flag),
     field('degraded', flag),
   ],

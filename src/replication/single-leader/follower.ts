@@ -7,6 +7,7 @@ import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import type { Append, Heartbeat, Reject, StreamId } from './message.ts';
+import { Rejoin } from './rejoin.ts';
 import { rewind } from './rewind.ts';
 
 export interface FollowerStart {
@@ -33,6 +34,7 @@ const streamsPerBoot = 2 ** 36;
  */
 export class Follower {
   stopped: string | null;
+  readonly rejoin: Rejoin;
   readonly #core: Core;
   readonly #deposed: boolean;
   readonly #watch: LeaderWatch;
@@ -45,6 +47,7 @@ export class Follower {
 
   constructor(core: Core, start: FollowerStart) {
     this.#core = core;
+    this.rejoin = new Rejoin(core);
     this.#watch = new LeaderWatch(core);
     this.#deposed = start.deposed;
     this.stopped = start.stopped;
@@ -63,6 +66,7 @@ export class Follower {
 
   onHeartbeat(input: MessageInput, message: Heartbeat): void {
     if (!this.#watch.hear(input, message)) return;
+    this.rejoin.setting = message.rejoin;
     if (this.#stream === null && this.stopped === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
     this.#updateCommitted(message.committed);
@@ -188,7 +192,8 @@ export class Follower {
     // The other entries of this turn are not committed yet, so they cannot be read back. The next subscription gets
     // this reject again.
     if (!samePosition(this.#core.durable, this.#core.store.log.last())) return;
-    if (rewind(this.#core, fork)) this.#newStream();
+    if (!this.rejoin.admit(fork)) return;
+    if (rewind(this.#core, fork, this.rejoin)) this.#newStream();
     else this.#stop(needsSnapshot);
   }
 

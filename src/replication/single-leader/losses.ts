@@ -1,6 +1,18 @@
 import type { DiscardedRun } from '../discarded.ts';
-import { diskName, type DiskId, type NodeId } from '../node-id.ts';
-import { containsAt, forkOf, formatEpoch, formatPosition, sameEpoch, type Position } from '../position.ts';
+import { diskName, nodeOfDisk, type DiskId, type NodeId } from '../node-id.ts';
+import {
+  containsAt,
+  epochAt,
+  forkOf,
+  formatEpoch,
+  formatPosition,
+  sameEpoch,
+  type Epoch,
+  type Position,
+} from '../position.ts';
+import { leastCopies } from './ack-rule.ts';
+import { fullMembersOf } from './membership.ts';
+import { readSettings, singleLeaderOptions } from './settings.ts';
 import type { SingleLeaderStatus } from './status.ts';
 import { newestLeader } from './promotion.ts';
 import type { LostView } from './view.ts';
@@ -43,12 +55,13 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
     const of = ({ replicas }: DiskReport): SingleLeaderStatus => replicas[shard]!;
     const logs = heard.filter(({ answers }) => answers).map((one) => logOf(of(one)));
     const silent = heard.filter(({ answers }) => !answers);
+    const unread = [...silent.map(({ disk }) => disk), ...never, ...replaced];
     const runs = heard.flatMap((one) => {
       const { disk, answers } = one;
       const own = [...of(one).discarded, ...(answers ? [] : writesIn(of(one)))];
       return own.map((run) => ({ ...run, disk, answers }));
     });
-    for (const { count, at, isTold, disk, isReadable } of piecesOf(runs, told, logs)) {
+    for (const { count, at, isTold, disk, isReadable } of piecesOf(runs, told, logs, unread)) {
       if (isTold === false || survivalOf(at, logs, all) !== 'lost') continue;
       if (!isReadable) {
         unreadable.push({
@@ -62,7 +75,7 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
       if (isTold === true) acknowledged += count;
       else perhaps += count;
     }
-    for (const one of silent) if (mayHoldMore(of(one), logs)) unseen.add(diskName(one.disk));
+    for (const one of silent) if (mayHoldMore(of(one), logs, unread.length)) unseen.add(diskName(one.disk));
     atRisk.push(...overruled(heard, of).map((one) => ({ ...one, shard })));
     upTo.push(...told.map((position) => formatPlace(shard, position)));
   }
@@ -71,6 +84,9 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
     acknowledged: acknowledged > 0 || (perhaps === 0 && isAllSeen) ? acknowledged : null,
     perhaps: perhaps > 0 || isAllSeen ? perhaps : null,
     unseen: [...unseen].toSorted(),
+    former: [...heard.map(({ disk }) => disk), ...replaced]
+      .filter((disk) => !nodes.some((node) => node.disk === disk))
+      .map(diskName),
     atRisk,
     unreadable,
     upTo,
@@ -98,17 +114,25 @@ function logOf({ epochs, received }: SingleLeaderStatus): LogHistory {
 
 /**
  * Whether a disk that does not answer may have had writes that no answering log has. A leader may have acknowledged
- * more since its last report. A follower has nothing that its leader lacks.
+ * more since its last report, unless that needs more copies than the `unread` disks can have. A follower has nothing
+ * that its leader lacks.
  */
-function mayHoldMore({ role, received }: SingleLeaderStatus, logs: readonly LogHistory[]): boolean {
-  return role === 'leader' || !logs.some(({ epochs, last }) => containsAt(epochs, last, received) === 'yes');
+function mayHoldMore(status: SingleLeaderStatus, logs: readonly LogHistory[], unread: number): boolean {
+  const { role, received, settingsAt: index } = status;
+  const isHeld = (at: Position): boolean =>
+    logs.some(({ epochs, last }) => containsAt(epochs, last, at) === 'yes');
+  if (copiesNeededBy(status) > unread && isHeld({ epoch: epochAt(status.epochs, index), index }))
+    return false;
+  return role === 'leader' || !isHeld(received);
 }
 
 /**
  * The entries of a log that may be writes. The first entry of an epoch is not a write, and neither is the newest one
  * with settings.
  */
-function writesIn({ epochs, received, settingsAt }: SingleLeaderStatus): readonly DiscardedRun[] {
+function writesIn(status: SingleLeaderStatus): readonly DiscardedRun[] {
+  const { epochs, received, settingsAt } = status;
+  const needs = copiesNeededBy(status);
   return epochs.flatMap(({ epoch, firstIndex }, i): readonly DiscardedRun[] => {
     const [from, to] = [firstIndex + 1, endOf(epochs, i, received)];
     const inside = settingsAt >= from && settingsAt <= to;
@@ -116,9 +140,43 @@ function writesIn({ epochs, received, settingsAt }: SingleLeaderStatus): readonl
       ? [[from, settingsAt - 1] as const, [settingsAt + 1, to] as const]
       : [[from, to] as const];
     return parts.flatMap(([first, last]) =>
-      first > last ? [] : [{ epoch, from: first, to: last, acknowledged: null }],
+      first > last
+        ? []
+        : [{ epoch, from: first, to: last, acknowledged: null, needs: first > settingsAt ? needs : 1 }],
     );
   });
+}
+
+/** How many disks have a write that is acknowledged under the settings of a config entry. */
+export function copiesNeededBy({
+  settings,
+  membership,
+}: Pick<SingleLeaderStatus, 'settings' | 'membership'>): number {
+  const defaults = Object.fromEntries(singleLeaderOptions.map(({ name, fallback }) => [name, fallback]));
+  return leastCopies(readSettings({ ...defaults, ...settings }), fullMembersOf(membership).length);
+}
+
+/** The knowledge of one disk about a lost write that it had. */
+export interface LossWitness {
+  readonly disk: DiskId;
+  readonly acknowledged?: boolean | null;
+  readonly needs?: number;
+}
+
+/**
+ * Whether a lost write of an epoch was acknowledged; null if it may have been. If no disk knows, the number of copies
+ * can still rule it out. The `unread` disks count as copies. Only the leader's disk has all settings of its epoch.
+ */
+export function judgeAcknowledged(
+  epoch: Epoch,
+  having: readonly LossWitness[],
+  unread: readonly DiskId[],
+): boolean | null {
+  const known = having.map(({ acknowledged }) => acknowledged);
+  if (known.includes(true)) return true;
+  const needs = having.find(({ disk }) => disk === epoch.disk)?.needs ?? 1;
+  const holders = new Set([...having.map(({ disk }) => disk), ...unread].map(nodeOfDisk));
+  return known.includes(false) || holders.size < needs ? false : null;
 }
 
 function endOf(epochs: LogHistory['epochs'], i: number, last: Position): number {
@@ -149,6 +207,7 @@ function piecesOf(
   runs: readonly Run[],
   told: readonly Position[],
   logs: readonly LogHistory[],
+  unread: readonly DiskId[],
 ): readonly Piece[] {
   return [...Map.groupBy(runs, ({ epoch }) => formatEpoch(epoch)).values()].flatMap((own) => {
     const { epoch } = own[0]!;
@@ -162,8 +221,7 @@ function piecesOf(
       const having = own.filter(({ from, to }) => from <= index && index <= to);
       const [one] = having;
       if (one === undefined) return [];
-      const known = having.map((run) => run.acknowledged);
-      const isTold = index <= upTo || known.includes(true) ? true : known.includes(false) ? false : null;
+      const isTold = index <= upTo ? true : judgeAcknowledged(epoch, having, unread);
       const isReadable = having.some(({ answers }) => answers);
       const count = places[i + 1]! - index;
       return [{ at: { epoch, index }, count, isTold, disk: one.disk, isReadable }];

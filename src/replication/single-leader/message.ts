@@ -1,6 +1,7 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { Entry } from '../entry.ts';
 import type { Epoch, EpochStart, Position } from '../position.ts';
+import type { FailoverSettings } from './failover-options.ts';
 
 /**
  * Identifies one subscription of a follower to a leader. The follower draws the ids, ascending over its disk's life.
@@ -21,6 +22,8 @@ export interface Heartbeat {
   readonly sentAt: number;
   /** Whether fencing is on in the sender's log. */
   readonly fences: boolean;
+  /** A node that returns has the settings of its own old log, but the leader's setting decides. */
+  readonly rejoin: FailoverSettings['rejoin'];
 }
 
 /** Names a heartbeat that a follower has heard. */

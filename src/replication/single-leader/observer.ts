@@ -3,6 +3,7 @@ import type {
   ClusterReport,
   ObservedCluster,
   Observer,
+  SeenEvent,
   SeenNode,
   ShardReport,
 } from '../observer.ts';
@@ -10,6 +11,7 @@ import type { DiskId, NodeId } from '../node-id.ts';
 import { formatEpoch, type Position } from '../position.ts';
 import { shardsOf } from '../shard.ts';
 import { withSeen } from '../token.ts';
+import { FailoverLog } from './failover-log.ts';
 import { addSample, isCaughtUp, type LeaderHistory } from './lag.ts';
 import { lossLines } from './loss-lines.ts';
 import { lostOf, type DiskReport } from './losses.ts';
@@ -35,6 +37,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   /** For each shard, where its newest leader's log ended in the last round. */
   #ends: readonly (number | null)[];
   #isMoving = false;
+  readonly #failovers = new FailoverLog();
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -68,12 +71,17 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#ends = leaders.map((leader) => leader?.status.received.index ?? null);
   }
 
+  noteEvent(event: SeenEvent): void {
+    this.#failovers.note(event);
+  }
+
   isMoving(): boolean {
     return this.#isMoving;
   }
 
   forget(): void {
     this.#heard.clear();
+    this.#failovers.forget();
     this.#replaced = [];
     this.#histories = this.#shards.map(() => []);
     this.#acknowledged = this.#shards.map(() => []);
@@ -101,10 +109,11 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
       };
     });
     const [leaders, lost] = [shards.flatMap(leadersOf), this.#lost(nodes)];
+    const failovers = this.#failovers.view;
     const reports = shards.map(reportShard);
     return {
-      cluster: { leaders, lost },
-      facts: factsOf(shards, lost),
+      cluster: { leaders, lost, failovers },
+      facts: { ...factsOf(shards, lost), ...(failovers.count > 0 && { failovers: String(failovers.count) }) },
       notes: lossLines({ nodes, leaders, lost }),
       options: optionsOf(this.#cluster.options, shards),
       summary: summaryOf(shards, reports),

@@ -66,6 +66,7 @@ export class Peers {
         seq,
         sentAt: now,
         fences,
+        rejoin: settings.rejoin,
       });
       peer.unansweredSinceMs ??= now;
     }

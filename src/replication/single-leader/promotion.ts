@@ -1,4 +1,4 @@
-import { compareNodes, type NodeId } from '../node-id.ts';
+import { compareNodes, nodeOfDisk, noDisk, type NodeId } from '../node-id.ts';
 import { compareEpochs, comparePositions, samePosition } from '../position.ts';
 import type { SingleLeaderStatus } from './status.ts';
 
@@ -56,6 +56,12 @@ export function currentLeader(answered: readonly AnsweredNode[]): AnsweredNode |
   const furthest = furthestOf(answered);
   if (leader === null || furthest === null) return null;
   return compareEpochs(furthest.status.received.epoch, leader.status.epoch) > 0 ? null : leader;
+}
+
+/** The node that led the highest epoch that any node knows of. */
+export function lastLeaderOf(answered: readonly AnsweredNode[]): NodeId | null {
+  const [newest] = answered.map(({ status }) => status.epoch).toSorted((a, b) => compareEpochs(b, a));
+  return newest === undefined || newest.disk === noDisk ? null : nodeOfDisk(newest.disk);
 }
 
 /**

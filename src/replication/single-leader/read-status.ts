@@ -34,6 +34,7 @@ export function statusOf(
     suspects: role.suspects,
     stopped: leading ? null : role.stopped,
     rewinding: leading ? false : role.rewinding,
+    keptOut: !leading && role.rejoin.isKeptOut,
     settings: formatSettings(settings),
     settingsAt: configIndex,
     pending: leading ? role.pendingCount : 0,

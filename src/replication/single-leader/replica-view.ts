@@ -1,7 +1,7 @@
 import { formatHash } from '../../lib/hash.ts';
 import type { ReplicaReport } from '../observer.ts';
 import { epochView, positionView, type EpochView, type PositionView } from '../position-view.ts';
-import { formatPosition } from '../position.ts';
+import { formatEpoch, formatPosition } from '../position.ts';
 import type { NodeId } from '../node-id.ts';
 import type { Role, SingleLeaderStatus } from './status.ts';
 import type { LagView } from './view.ts';
@@ -17,6 +17,11 @@ export interface LogReplicaReport extends ReplicaReport {
   readonly committed: PositionView;
   readonly lag: LagView;
   readonly digest: { readonly kind: 'rows'; readonly at: string; readonly value: string } | null;
+  readonly candidate: boolean;
+  readonly established: boolean;
+  readonly lease: boolean | null;
+  readonly rival: string | null;
+  readonly keptOut: boolean;
   readonly rewinding: boolean;
   readonly degraded: boolean;
 }
@@ -41,6 +46,8 @@ export function replicaView(
     role: status.role,
     behind,
     troubles: [
+      ...(status.candidate ? ['candidate'] : []),
+      ...(status.keptOut ? ['kept-out'] : []),
       ...(status.rewinding ? ['rewinding'] : []),
       ...(lag.forked === true ? ['forked'] : []),
       ...(status.degraded ? ['degraded'] : []),
@@ -58,6 +65,11 @@ export function replicaView(
     keys: status.keys,
     suspects: status.suspects,
     stopped: status.stopped,
+    candidate: status.candidate,
+    established: status.established,
+    lease: status.lease,
+    rival: status.rival === null ? null : formatEpoch(status.rival),
+    keptOut: status.keptOut,
     rewinding: status.rewinding,
     pending: status.pending,
     degraded: status.degraded,

@@ -2,20 +2,21 @@ import { writersOf, type Entry } from '../entry.ts';
 import { formatPosition, samePosition, type Position } from '../position.ts';
 import { asKeyChange } from '../rows.ts';
 import type { Core } from './core.ts';
+import type { Rejoin } from './rejoin.ts';
 
 /**
  * Undoes the entries of this log after `fork`, newest first, by the old values that each entry has. Entries that are
  * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen. False if an entry
  * cannot be undone; nothing has changed then.
  */
-export function rewind(core: Core, fork: Position): boolean {
+export function rewind(core: Core, fork: Position, rejoin: Rejoin): boolean {
   const { log, state } = core.store;
   const cut = entriesAfter(core, fork);
   if (!cut.every(canUndo)) return false;
   for (const entry of cut.toReversed()) {
     if (entry.at.index <= state.applied().index) state.undo(entry);
   }
-  core.discard(cut);
+  rejoin.discard(cut);
   log.cutAfter(fork);
   core.durable = log.last();
   if (core.committed.index > fork.index) core.committed = fork;

@@ -1,6 +1,6 @@
 import { count } from '../../lib/text.ts';
 import type { Agreement, HealthFinding, ReplicaReport, SeenNode, ShardReport } from '../observer.ts';
-import { compareNodes, nodeOfDisk, noDisk, type NodeId } from '../node-id.ts';
+import { compareNodes, type NodeId } from '../node-id.ts';
 import { epochView } from '../position-view.ts';
 import {
   compareEpochs,
@@ -11,7 +11,8 @@ import {
   samePosition,
 } from '../position.ts';
 import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
-import { aheadOf, furthestOf, successorOf, type AnsweredNode } from './promotion.ts';
+import { furthestOf, lastLeaderOf, type AnsweredNode } from './promotion.ts';
+import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
 import { replicaView, unknownLag } from './replica-view.ts';
 import type { SingleLeaderStatus } from './status.ts';
 import type { LagView, LeaderView } from './view.ts';
@@ -66,7 +67,7 @@ export function reportShard(seen: SeenShard): ShardReport {
   const minority = Math.floor((ids.length - 1) / 2);
   return {
     summary: `${leadsText(leader)}, ${followersText(ids.length, contents === 'behind')}`,
-    findings: findingsOf(seen, leaders, contents, lags),
+    findings: findingsOf(seen, contents, lags),
     missing: missingIn(seen),
     contents,
     difference: differenceIn(answered),
@@ -95,12 +96,6 @@ export function reportShard(seen: SeenShard): ShardReport {
   };
 }
 
-/** The node that led the highest epoch that any node knows of. */
-function lastLeaderOf(answered: readonly AnsweredNode[]): NodeId | null {
-  const [newest] = answered.map(({ status }) => status.epoch).toSorted((a, b) => compareEpochs(b, a));
-  return newest === undefined || newest.disk === noDisk ? null : nodeOfDisk(newest.disk);
-}
-
 function idsOf(answered: readonly AnsweredNode[]): readonly NodeId[] {
   return answered.map(({ id }) => id).toSorted(compareNodes);
 }
@@ -113,17 +108,6 @@ function lagFor(status: SingleLeaderStatus, { leader, history, nowMs }: SeenShar
 function behindOf(status: SingleLeaderStatus, { leader, answered, nowMs }: SeenShard): number | null {
   const standard = leader ?? furthestOf(answered);
   return standard === null ? null : lagOf(status, standard.status, [], nowMs).entries;
-}
-
-/**
- * Describes the entries that a promotion would lose. There may be more, because a silent node may have written since
- * its last answer.
- */
-function aheadText(heir: AnsweredNode, silent: readonly AnsweredNode[]): string | null {
-  const ahead = aheadOf(heir, silent);
-  if (ahead === null) return null;
-  const entries = lagOf(heir.status, ahead.status, [], 0).entries ?? 0;
-  return `${ahead.id} had at least ${count(entries, 'entry')} that ${heir.id} lacks`;
 }
 
 function leadsText(leader: AnsweredReplica | null): string {
@@ -141,11 +125,10 @@ export function followersText(nodes: number, isBehind: boolean): string {
 
 function findingsOf(
   seen: SeenShard,
-  leaders: readonly LeaderView[],
   contents: Agreement,
   lags: ReadonlyMap<NodeId, LagView>,
 ): readonly HealthFinding[] {
-  const found: HealthFinding[] = [];
+  const found = [...judgeLeadership(seen)];
   const add = (
     level: HealthFinding['level'],
     node: NodeId | null,
@@ -153,28 +136,12 @@ function findingsOf(
     next: string | null = null,
   ) => void found.push({ level, node, text, next });
   const { answered, leader } = seen;
-  if (leader === null) {
-    const heir = successorOf(answered);
-    add(
-      'bad',
-      null,
-      'no leader: writes are refused',
-      heir === null ? null : `promote ${heir.id}${seen.shards === 1 ? '' : ` --shard ${seen.shard}`}`,
-    );
-    const lacks = heir === null ? null : aheadText(heir, seen.silent);
-    if (lacks !== null) add('caution', null, lacks);
-  }
-  const old = leaders.filter(({ newest }) => !newest);
-  if (leader !== null && old.length > 0) {
-    const names = old.map(({ id, epoch }) => `${id} (${epoch.text})`).join(', ');
-    const has = old.length === 1 ? 'has' : 'have';
-    const newest = `${leader.id} (${formatEpoch(leader.status.epoch)})`;
-    add('bad', null, `${leaders.length} leaders: ${names} ${has} not heard of ${newest}`);
-  }
   if (contents === 'diverged') add('bad', null, 'diverged');
   for (const { id, status } of answered) {
     const trouble = troubleOf(status, lags.get(id)!, leader);
-    if (trouble !== null) add('caution', id, trouble);
+    if (status.keptOut)
+      add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
+    else if (trouble !== null) add('caution', id, trouble);
   }
   if (leader !== null) add('good', null, leadsText(leader));
   return found;
@@ -198,6 +165,9 @@ function missingIn({ nodes, answered, leader }: SeenShard): string | null {
   const silent = nodes.filter(({ id }) => !answered.some((one) => one.id === id)).map(({ id }) => id);
   if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
   if (leader === null) return 'waiting for a leader';
+  // Waiting ends neither a split brain nor a refusal to rejoin.
+  if (answered.some(({ status }) => status.rival !== null || status.keptOut)) return null;
+  if (whyNotServing(leader.status) !== null) return `waiting for a majority to follow ${leader.id}`;
   const behind = answered.filter(
     ({ status }) => status.stopped === null && !isCaughtUp(status, leader.status),
   );

@@ -41,6 +41,8 @@ export interface SingleLeaderStatus extends ReplicaStatus {
    * undone.
    */
   readonly rewinding: boolean;
+  /** True while it has writes that the leader lacks, and the setting `rejoin` does not let it discard them. */
+  readonly keptOut: boolean;
   /** The live settings in force, as text. */
   readonly settings: Readonly<Record<string, string>>;
   /**

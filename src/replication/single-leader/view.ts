@@ -13,6 +13,8 @@ export interface LostView {
   readonly perhaps: number | null;
   /** Nodes that do not answer, and former disks, if they may have had acknowledged writes that no other log has. */
   readonly unseen: readonly string[];
+  /** Disks that no node has any more. */
+  readonly former: readonly string[];
   /** Entries of answering nodes that the newest leader lacks. A node discards them when it follows that leader. */
   readonly atRisk: readonly { readonly node: NodeId; readonly shard: number; readonly entries: number }[];
   /** Lost writes whose values no answering node has: runs of positions, each with a disk that had them. */
@@ -29,6 +31,29 @@ export interface UnreadableView {
   readonly count: number;
   /** Null: the writes may have been acknowledged. */
   readonly acknowledged: true | null;
+}
+
+/** The automatic failovers since `up` or `reset`. */
+export interface FailoversView {
+  readonly count: number;
+  readonly unnecessary: number;
+  /** The newest ones, the oldest of them first. */
+  readonly list: readonly FailoverView[];
+}
+
+/** A phase is null if the new leader has not reported its end. */
+export interface FailoverView {
+  readonly shard: number;
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly epoch: string;
+  /** The setting `failover` at that time. */
+  readonly by: string;
+  readonly detectionMs: number | null;
+  readonly choiceMs: number;
+  readonly reconfigurationMs: number | null;
+  /** True if the old leader's process was alive all the time: it was only slow, paused or cut off. */
+  readonly unnecessary: boolean;
 }
 
 export interface LeaderView {

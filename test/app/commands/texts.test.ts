@@ -30,10 +30,7 @@ describe('an entry of the log, for people', () => {
     ],
     [entry(rows(keyChange('x', null, 'a\n"b"'))), '1@n1/3        x = "a\\n\\"b\\""'],
     [entry({ kind: 'epochStart' }), '1@n1/3        epoch 1@n1 begins'],
-    [
-      entry({ kind: 'config', config: { sync: '1', ack: 'durable' } }),
-      '1@n1/3        settings sync=1 ack=durable',
-    ],
+    [entry({ kind: 'config', config: { sync: '1', ack: 'durable' } }), '1@n1/3        settings sync=1'],
     [
       entry(rows(keyChange('x', null, '1')), {
         writes: [{ client: 'alice', seq: 7, result: { kind: 'written' } }],

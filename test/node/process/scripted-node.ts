@@ -146,6 +146,7 @@ const idleStatus: SingleLeaderStatus = {
   suspects: [],
   stopped: null,
   rewinding: false,
+  keptOut: false,
   settings: {},
   settingsAt: 0,
   pending: 0,

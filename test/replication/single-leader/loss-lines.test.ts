@@ -11,6 +11,7 @@ const none: LostView = {
   acknowledged: 0,
   perhaps: 0,
   unseen: [],
+  former: [],
   atRisk: [],
   unreadable: [],
   upTo: ['1@n1/3'],

@@ -24,12 +24,18 @@ function heard(
           [one, first],
           [two, first + more],
         ];
-  return { node, disk: diskOf(node), answers, replicas: [statusOf(shape, over)] };
+  return {
+    node,
+    disk: diskOf(node),
+    answers,
+    replicas: [statusOf(shape, { settings: { sync: 'none' }, ...over })],
+  };
 }
 
 const gaveUp = (from: number, to: number, acknowledged: boolean | null) => ({
   discarded: [{ epoch: one, from, to, acknowledged }],
 });
+const semiSync = { role: 'leader', settings: { sync: '1' } } as const;
 const upTo = (index: number) => ({ acknowledged: [{ epoch: one, index }] });
 
 describe('writes that no log contains any more', () => {
@@ -96,6 +102,29 @@ describe('writes that no log contains any more', () => {
       'given up, and no node that answers knows whether they were acknowledged',
       [heard('n1', '5+3', gaveUp(6, 8, null)), heard('n2', '5+3'), heard('n3', '5+3', { role: 'leader' })],
       { acknowledged: null, perhaps: 3, unseen: [] },
+    ],
+    [
+      'under sync 1, a dead leader has not acknowledged the writes that only it has',
+      [heard('n1', '10', semiSync, false), heard('n2', '5+3'), heard('n3', '5+3', { role: 'leader' })],
+      { acknowledged: 0, perhaps: 0, unseen: [] },
+    ],
+    [
+      'but a silent follower may have them too',
+      [
+        heard('n1', '10', semiSync, false),
+        heard('n2', '5', {}, false),
+        heard('n3', '5+3', { role: 'leader' }),
+      ],
+      { acknowledged: null, perhaps: 5, unseen: ['n1'] },
+    ],
+    [
+      'and the setting says nothing about writes before its entry',
+      [
+        heard('n1', '10', { ...semiSync, settingsAt: 8 }, false),
+        heard('n2', '5+3'),
+        heard('n3', '5+3', { role: 'leader' }),
+      ],
+      { acknowledged: null, perhaps: 2, unseen: ['n1'] },
     ],
     [
       'a node that was never heard',

@@ -41,6 +41,7 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     suspects: [],
     stopped: null,
     rewinding: false,
+    keptOut: false,
     settings: { sync: '1' },
     settingsAt: index === 0 ? 0 : 2,
     pending: 0,

@@ -1,6 +1,8 @@
 import { keyChanges } from '../../../cluster/client/single-leader/key-changes.ts';
 import { writersOf, type Entry } from '../../../replication/entry.ts';
 import { formatEpoch, formatPosition } from '../../../replication/position.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import { describeConfig } from '../../../replication/single-leader/wording.ts';
 import { quoted } from '../quoted.ts';
 import type { Style } from '../style.ts';
 
@@ -17,7 +19,7 @@ function bodyText(entry: Entry): string {
     case 'epochStart':
       return `epoch ${formatEpoch(entry.at.epoch)} begins`;
     case 'config':
-      return `settings ${configText(body.config)}`;
+      return `settings ${describeConfig(body.config as ModeOptions)}`;
     case 'rows':
       return keyChanges(entry).map(changeText).join(', ');
   }
@@ -30,11 +32,4 @@ function changeText(change: {
 }): string {
   const was = change.old === null ? '' : `  (was ${quoted(change.old)})`;
   return change.new === null ? `del ${change.key}${was}` : `${change.key} = ${quoted(change.new)}${was}`;
-}
-
-function configText(config: unknown): string {
-  if (typeof config !== 'object' || config === null) return JSON.stringify(config);
-  return Object.entries(config)
-    .map(([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`)
-    .join(' ');
 }

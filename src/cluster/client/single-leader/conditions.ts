@@ -1,6 +1,7 @@
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
+import { whyNotServing } from '../../../replication/single-leader/leadership-findings.ts';
 import {
   chosen,
   firstMissing,
@@ -18,9 +19,8 @@ export const leaderConditions = {
       'every node has all entries that the leader had when the wait began; nodes that are down do not count',
     create: (nodes) => inEveryShard(() => caughtUp(nodes)),
   },
-  // No node takes over or steps down by itself, so more time does not help.
   leader: {
-    summary: 'every shard has a leader; or the node that you name leads a shard',
+    summary: 'every shard has a leader that can take writes; or the node that you name leads a shard',
     create: leader,
     remedy: ({ cluster, node, shard }) =>
       node === null
@@ -54,6 +54,7 @@ function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
   if (node.applied === null || node.lag.forked === null)
     return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
   if (node.stopped !== null) return `stopped: ${node.stopped}`;
+  if (node.keptOut === true) return 'stays out with writes that the leader lacks';
   if (node.rewinding === true) return 'waits for the leader, to compare logs';
   if (node.lag.forked) return 'has entries that the leader lacks';
   return node.applied.index >= mark.index
@@ -62,16 +63,16 @@ function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
 }
 
 function leader(nodes: readonly NodeId[]): Condition {
-  const oneLeads = ofLeaders(({ leaders }) => (leaders.some(({ newest }) => newest) ? null : noneLeads));
-  if (nodes.length === 0) return inEveryShard(() => oneLeads);
-  return ofLeaders(({ leaders }) => {
-    const leading = leaders.filter(({ newest }) => newest).map(({ id }) => id);
-    if (leading.length === 0) return noneLeads;
-    return leading.some((id) => nodes.includes(id)) ? null : `${leading.join(' and ')} leads`;
+  const oneLeads = ofLeaders((snapshot) => {
+    const leading = snapshot.leaders.filter(({ newest }) => newest);
+    if (leading.length === 0) return 'there is no leader';
+    const meant = leading.find(({ id }) => nodes.length === 0 || nodes.includes(id));
+    if (meant === undefined) return `${leading.map(({ id }) => id).join(' and ')} leads`;
+    const why = whyNotServing(snapshot.nodes.find(({ id }) => id === meant.id)!.replicas[meant.shard]!);
+    return why === null ? null : `${meant.id} ${why}`;
   });
+  return nodes.length === 0 ? inEveryShard(() => oneLeads) : oneLeads;
 }
-
-const noneLeads = 'there is no leader';
 
 const noLeader = ofLeaders(({ leaders }) =>
   leaders.length === 0 ? null : `${leaders.map(({ id }) => id).join(' and ')} leads`,

@@ -69,13 +69,15 @@ function sumOf({ acknowledged, perhaps }: LostView): number {
  * True while a node is about to discard entries: the newest leader lacks some of its entries, or it does not know this
  * leader yet, and the two nodes reach each other.
  */
-function isGivingUp({ leaders, nodes, links, lost: { atRisk } }: SingleLeaderSnapshot): boolean {
+function isGivingUp({ leaders, nodes, links, options, lost: { atRisk } }: SingleLeaderSnapshot): boolean {
   return leaders.some((leader) => {
     if (!leader.newest) return false;
     const passes = (from: string, to: string): boolean =>
       links.some((link) => link.from === from && link.to === to && ['ok', 'slow'].includes(link.state));
     return nodes.some(({ id, replicas }) => {
       const here = { id, shard: leader.shard };
+      const { keptOut, role } = replicas[here.shard]!;
+      if (keptOut === true || (role === 'leader' && options['fencing'] === 'off')) return false;
       const isTorn =
         atRisk.some(({ node, shard }) => node === here.id && shard === here.shard) ||
         leaders.some((old) => !old.newest && old.id === here.id && old.shard === here.shard) ||

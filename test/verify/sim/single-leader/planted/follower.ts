@@ -64,7 +64,7 @@ export const follower: readonly Planted[] = [
     edits: [
       [
         following,
-        'if (rewind(this.#core, fork)) this.#newStream();',
+        'if (rewind(this.#core, fork, this.rejoin)) this.#newStream();',
         'if (fork.index >= 0) this.#newStream();',
       ],
     ],
@@ -94,7 +94,7 @@ export const follower: readonly Planted[] = [
   },
   {
     bug: 'what a rewind cuts is not kept',
-    edits: [[rewinding, '  core.discard(cut);\n', '']],
+    edits: [[rewinding, '  rejoin.discard(cut);\n', '']],
     caughtBy: ['what was durable leaves a log only into the discarded'],
   },
   {
