@@ -43,6 +43,8 @@ export interface CheckedClaim {
   /** The noun for these observations. */
   readonly of: string;
   readonly figures: Figures | null;
+  /** Each acknowledged write that is gone; null unless the claim is about these, and violated. */
+  readonly lost: readonly ListedWrite[] | null;
   readonly witness: {
     readonly anomaly: string | null;
     readonly why: readonly string[];
@@ -57,6 +59,12 @@ export interface CheckedClaim {
     }[];
   } | null;
   readonly ms: number;
+}
+
+/** `endMs` is the time of the acknowledgement, on the clock of the history. */
+interface ListedWrite extends Pick<Operation, 'line' | 'key' | 'session' | 'node' | 'endMs'> {
+  readonly value: Value;
+  readonly at: string | null;
 }
 
 export interface CheckReport {
@@ -196,9 +204,14 @@ function claimOf(
     seen,
     of: nounFor(seen ?? 0, of),
     figures: finding.figures ?? null,
+    lost: finding.verdict === 'violated' ? (finding.lost?.map(listWrite) ?? null) : null,
     witness: finding.verdict === 'violated' ? witnessOf(finding.witness) : null,
     ms: Math.round(now() - begun),
   };
+}
+
+function listWrite({ line, key, input, session, node, at, endMs }: Operation): ListedWrite {
+  return { line, key, value: input, session, node, at: at ?? null, endMs };
 }
 
 /**

@@ -1,8 +1,10 @@
 import { formatDuration } from '../../lib/duration.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
+import { formatValue } from '../../verify/history/value.ts';
 import { isUnpromised, standingOf, type CheckedClaim, type CheckReport } from './check-report.ts';
 import { count } from '../../lib/text.ts';
 import type { Style } from './style.ts';
+import { table } from './table.ts';
 
 const paints = {
   valid: 'good',
@@ -63,9 +65,20 @@ export function checkText(report: CheckReport, style: Style): string {
     ...several,
     ...apart,
     ...allowed,
-    ...(isUnpromised(report.claims) ? ['', unpromisedText(report)] : []),
+    ...(isUnpromised(report.claims) ? ['', unpromisedText(report)] : explainUndecided(report)),
     ...hint,
   ].join('\n');
+}
+
+/** Explains exit 2 of a load whose few promises are all undecided. */
+function explainUndecided({ claims }: CheckReport): readonly string[] {
+  const promised = claims.filter(({ promise }) => promise?.state !== 'allowed');
+  if (promised.length === claims.length || promised.some(({ verdict }) => verdict !== 'unknown')) return [];
+  const names = promised.map(({ name }) => name).join(', ');
+  return [
+    '',
+    `The exit code is 2, because the cluster promised only ${names}, which the history does not decide. To require a claim, name it with --as.`,
+  ];
 }
 
 /** Explains why a load that was promised nothing ends with exit 0 or 2. */
@@ -107,6 +120,7 @@ function claimLines(claim: CheckedClaim, width: number, style: Style): readonly 
     `${style[paints[standing]](standing.padEnd(8))}  ${nameOf(claim).padEnd(width)}  ${short}`.trimEnd();
   const lines = [`${first}${time}`];
   if (figures !== null) lines.push(style.dim(`          ${figuresText(figures)}`));
+  lines.push(...listLostWrites(claim, style).map((line) => `          ${line}`));
   if (witness === null || standing === 'allowed') return lines;
   const all = witness.operations.length;
   return [
@@ -118,6 +132,27 @@ function claimLines(claim: CheckedClaim, width: number, style: Style): readonly 
     ...witness.lanes.map((lane) => `            ${lane}`),
     ...(witness.drawn < all ? ['', `            (the last ${witness.drawn} of ${all})`] : []),
     '',
+  ];
+}
+
+/** More lines than these would push the verdicts far off the screen. */
+const mostListed = 100;
+
+function listLostWrites({ lost }: CheckedClaim, style: Style): readonly string[] {
+  if (lost === null || lost.length === 0) return [];
+  const rows = lost
+    .slice(0, mostListed)
+    .map(({ key, value, session, endMs, at }) => [
+      key ?? '-',
+      formatValue(value),
+      session,
+      endMs === null ? '-' : formatDuration(Math.round(endMs)),
+      at ?? '-',
+    ]);
+  const rest = lost.length - rows.length;
+  return [
+    ...table(['LOST KEY', 'VALUE', 'CLIENT', 'TIME', 'POSITION'], rows, style).split('\n'),
+    ...(rest === 0 ? [] : [`and ${rest} more; --json lists all`]),
   ];
 }
 

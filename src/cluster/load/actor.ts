@@ -27,6 +27,8 @@ export interface Actor {
 
 interface CallResult {
   readonly node: NodeId;
+  /** The role in which the node answered a read. The latest snapshot may not show a new role yet. */
+  readonly role?: string;
   /** The answer to a read. For a write it is null, or the values that the write left if there are several. */
   readonly answer: Answer;
   /** The position of a write in the replication log. */
@@ -89,13 +91,18 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed }: Acto
           const shown = await session.read({ kind: 'get', key: call.key }, { withinMs });
           const values = siblingsIn(shown);
           const answer = values === null ? valueIn(shown) : registerValue(values);
-          return { node: shown.node, answer, at: null };
+          return { node: shown.node, role: shown.role, answer, at: null };
         }
         case 'scan': {
           const { prefix, limit } = call;
           const page = await session.read({ kind: 'scan', after: prefix, limit }, { withinMs });
           const keys = resultAs('page', page).pairs.map(([key]) => key);
-          return { node: page.node, answer: keys.filter((key) => key.startsWith(prefix)), at: null };
+          return {
+            node: page.node,
+            role: page.role,
+            answer: keys.filter((key) => key.startsWith(prefix)),
+            at: null,
+          };
         }
         case 'put':
           return writeResult(await sendWrite({ kind: 'put', key: call.key, value: call.value }));

@@ -206,9 +206,10 @@ async function runOperation(
     return { operation, dueMs, tookMs: nowMs() - dueMs, isRead, code, role };
   };
   try {
-    const { node, answer, at } = await actor.call(call);
+    const { node, role, answer, at } = await actor.call(call);
     const output = isRead ? workload.shown(answer) : (answer ?? value);
-    return over(begun.ended('ok', node, output, at), null, live.roleOf(node, key));
+    const seenRole = live.roleOf(node, key);
+    return over(begun.ended('ok', node, output, at), null, seenRole === null ? null : (role ?? seenRole));
   } catch (thrown) {
     const { code, facts, definite } = clusterErrorOf(thrown);
     const node = typeof facts.node === 'string' ? facts.node : null;

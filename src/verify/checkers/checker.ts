@@ -22,7 +22,13 @@ export type Finding =
    * the words of `minimum` do not fit this kind of history.
    */
   | { readonly verdict: 'valid'; readonly seen: number; readonly of?: string; readonly figures?: Figures }
-  | { readonly verdict: 'violated'; readonly witness: Witness; readonly figures?: Figures }
+  /** `lost`: all acknowledged writes that are gone, if the claim is about these. */
+  | {
+      readonly verdict: 'violated';
+      readonly witness: Witness;
+      readonly figures?: Figures;
+      readonly lost?: readonly Operation[];
+    }
   | { readonly verdict: 'unknown'; readonly reason: string; readonly figures?: Figures };
 
 /** A claim about a history, and how it is decided. One file each; the table is `checkers.ts`. */

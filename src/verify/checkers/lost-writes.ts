@@ -34,8 +34,11 @@ export const lostWrites: Checker = {
       registerTally === null ? tallyOf(key, taken, subject, places) : registerTally(key, taken),
     );
     const figures = sum(collections ? zero : zeroOfRegister, tallies);
-    const lost = tallies.find(({ finding }) => finding !== null)?.finding;
-    if (lost !== undefined && lost !== null) return { ...lost, figures };
+    const first = tallies.find(({ finding }) => finding !== null)?.finding;
+    if (first?.verdict === 'violated') {
+      const lost = tallies.flatMap((tally) => tally.lost).toSorted((a, b) => a.end - b.end);
+      return { ...first, figures, lost };
+    }
     if (figures.neverRead > 0) {
       const reason = collections
         ? `no ${subject.marksFinal ? 'final read' : 'read'} began after ${figures.neverRead} of ${figures.acknowledged} acknowledged writes`
@@ -113,6 +116,7 @@ function tallyOf(
   const all = taken.filter(({ step }) => step.kind === 'read');
   const ends = marksFinal ? all.filter(({ operation }) => operation.final) : all;
   const figures = { ...zero };
+  const lost: Operation[] = [];
   let finding: Finding | null = null;
   const reads = ends.map(({ operation: read, step }) => {
     const counts = new Map<string, number>();
@@ -154,13 +158,14 @@ function tallyOf(
       figures[fate] += 1;
       if (fate === 'stale') figures.survivors += 1;
       if (fate !== 'lost') continue;
+      lost.push(write);
       finding ??=
         survival === 'lost'
           ? describeLostPosition(write, places!)
           : describeLostElement(key, copy, write, shown, bound ?? fates.lastRead!);
     }
   }
-  return { figures, judged: figures.acknowledged, finding };
+  return { figures, lost, judged: figures.acknowledged, finding };
 }
 
 /**

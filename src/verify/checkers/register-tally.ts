@@ -13,6 +13,7 @@ export const zeroOfRegister = { total: 0, acknowledged: 0, lost: 0, neverRead: 0
 
 export type WriteTally = {
   readonly figures: TallyCounts;
+  readonly lost: readonly Operation[];
   /** The number of acknowledged writes whose loss would show. */
   readonly judged: number;
   readonly finding: Finding | null;
@@ -67,6 +68,7 @@ function registerTally(
   const [first] = gone;
   return {
     figures,
+    lost: [...lost],
     judged: older?.judged ?? acknowledged.length,
     finding: first === undefined ? (older?.finding ?? null) : describeLostPosition(first, places!),
   };
