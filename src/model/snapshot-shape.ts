@@ -3,6 +3,7 @@ import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
 import { replicationModes } from '../replication/modes.ts';
 import type { HealthFinding } from '../replication/observer.ts';
 import type {
+  AddressView,
   FaultView,
   HealthView,
   HitView,
@@ -110,6 +111,8 @@ const own: Omit<Fields<Snapshot>, 'nodes'> = {
   phase: scalar('string', ['starting', 'ready', 'stopping']),
   events: number,
   options: { kind: 'record', of: text },
+  address: text,
+  addresses: objectShape({ shard: number, region: text, address: text } satisfies Fields<AddressView>),
   links: objectShape(link),
   faults: objectShape(fault),
   divergence: objectShape({ state: contents }),

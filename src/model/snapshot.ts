@@ -20,6 +20,9 @@ export interface Snapshot {
   readonly events: number;
   /** The options in force. Null: the value is not known, or not the same everywhere. */
   readonly options: Readonly<Record<string, string | null>>;
+  /** The cluster address for clients beside the nodes. Null: there are several shards, and each has its own. */
+  readonly address: string | null;
+  readonly addresses: readonly AddressView[];
   readonly nodes: readonly NodeView[];
   readonly links: readonly LinkView[];
   readonly faults: readonly FaultView[];
@@ -27,6 +30,14 @@ export interface Snapshot {
   readonly divergence: { readonly state: Agreement };
   /** The supervisor's judgement. */
   readonly health: HealthView;
+}
+
+/** A cluster address: it always leads to a node that takes the writes of the shard. */
+export interface AddressView {
+  readonly shard: number;
+  /** The region of the clients that use it; null: they are beside the nodes. */
+  readonly region: string | null;
+  readonly address: string;
 }
 
 export interface HealthView {

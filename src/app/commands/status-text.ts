@@ -15,7 +15,7 @@ import { verdictLine } from './verdict.ts';
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
 export function statusText(snapshot: Snapshot, style: Style, columns = Infinity): string {
   const folded = (line: string): string => fold(line, columns).join('\n');
-  const about = [aboutLine(snapshot), ...distanceLine(snapshot)];
+  const about = [aboutLine(snapshot), ...distanceLine(snapshot), ...addressLine(snapshot)];
   const parts = [
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
     nodeTable(snapshot, style),
@@ -57,6 +57,15 @@ function aboutLine(snapshot: Snapshot): string {
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
     `event ${events}`,
   ].join(' · ');
+}
+
+/** `cluster address 127.0.0.1:41000`. Only `--json` has the addresses for clients in regions. */
+function addressLine({ address, addresses }: Snapshot): readonly string[] {
+  if (address !== null) return [`cluster address ${address}`];
+  const each = addresses
+    .filter(({ region }) => region === null)
+    .map((one) => `shard ${one.shard} ${one.address}`);
+  return each.length === 0 ? [] : [`cluster addresses: ${each.join(', ')}`];
 }
 
 /** `round trips: us-eu 80ms, us-ap 216ms`; nothing without regions. */

@@ -110,6 +110,18 @@ export class Cluster implements AsyncDisposable {
     return this.#connection.freshSnapshot();
   }
 
+  /** The address for any Redis client that always leads to the current leader, such as `127.0.0.1:41000`. */
+  async address({
+    shard = 0,
+    region,
+  }: { readonly shard?: number; readonly region?: string } = {}): Promise<string> {
+    const { addresses } = await this.#connection.recentSnapshot();
+    const found = addresses.find((one) => one.shard === shard && one.region === (region ?? null));
+    if (found !== undefined) return found.address;
+    const where = region === undefined ? '' : ` in the region ${region}`;
+    throw new ReplabError('usage', { message: `${this.name} has no address for shard ${shard}${where}.` });
+  }
+
   /**
    * The address of each node for any Redis client: `{ n1: '127.0.0.1:41001', … }`. Network faults affect these
    * connections.

@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
+import type { ClientPlace } from '../../model/place.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type {
   FaultsSet,
@@ -24,6 +25,13 @@ export interface Proxy {
    * closed.
    */
   open(links: readonly OpenLink[], mostClients?: number): Promise<Readonly<Record<string, number>>>;
+  /**
+   * Binds a listener for each of these places, which passes connections on to the links from there. Returns the ports.
+   * A connection waits at most `waitMs` for a route.
+   */
+  openEntrances(places: readonly ClientPlace[], waitMs: number): Promise<readonly number[]>;
+  /** Sets the nodes that each entrance leads to, the best first. */
+  route(routes: readonly (readonly NodeId[])[]): Promise<void>;
   /** Sets where `node` listens from now on. Null: the node is down, and the proxy refuses new connections to it. */
   upstream(node: NodeId, ports: UpstreamPorts | null): Promise<void>;
   /** Replaces the faults in force by these, in one step for all links. Open connections follow too. */
@@ -83,6 +91,8 @@ export async function startProxy({
   await ready.promise;
   return {
     open: (links, mostClients = 10_000) => ask('open', { links, mostClients }),
+    openEntrances: (places, waitMs) => ask('openEntrances', { places, waitMs }),
+    route: async (routes) => void (await ask('route', routes)),
     upstream: async (node, ports) => void (await ask('upstream', { node, ports })),
     setFaults: (faults) => ask('setFaults', faults),
     discard: (node) => ask('discard', node),

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { isClientPlace, linkName, regionOfClient, type LinkId } from '../../model/place.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { Flow } from '../../faults/fault.ts';
 import type { Judgement } from '../../faults/faults.ts';
 import { distanceShape, longestDelayMs } from '../../faults/shape.ts';
-import type { Crowd } from '../../lib/crowd.ts';
+import type { Crowd, Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ProxyConnection, type ConnectionLink } from './connection.ts';
 import { FrameScanner } from './frame-scanner.ts';
@@ -28,6 +28,8 @@ export interface Link {
   readonly connections: ReadonlySet<ProxyConnection>;
   /** Binds the listener and returns its port, which the kernel chooses. */
   listen(): Promise<number>;
+  /** Takes a connection from another listener, as if it had come to the link's own port. */
+  accept(socket: Socket): ProxyConnection;
   view(): Omit<LinkView, 'roundTripMs'>;
   discard(node: NodeId): LostInFlight;
   close(): Promise<void>;
@@ -36,7 +38,7 @@ export interface Link {
 /** Dependencies that all links share. */
 export interface LinkDependencies {
   readonly timers: TimerQueue;
-  readonly clients: Crowd<ProxyConnection>;
+  readonly clients: Crowd<Guest>;
   upstreamOf(node: NodeId): UpstreamPorts | null;
 }
 
@@ -72,17 +74,20 @@ export function createLink(
       clients.leave(connection);
     },
   };
-  // There is no `error` listener on purpose: a failure to accept ends the proxy, and the host reports that.
-  const server = createServer(socketOptions, (socket) => {
+  const accept = (socket: Socket): ProxyConnection => {
     const connection = new ProxyConnection(shared, socket);
     connections.add(connection);
     if (isClientPlace(from)) clients.join(connection);
-  });
+    return connection;
+  };
+  // There is no `error` listener on purpose: a failure to accept ends the proxy, and the host reports that.
+  const server = createServer(socketOptions, accept);
   return {
     id,
     forward,
     back,
     connections,
+    accept,
     async listen() {
       server.listen({ host: '127.0.0.1', port: 0 });
       await once(server, 'listening');

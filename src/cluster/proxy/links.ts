@@ -3,11 +3,11 @@ import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { countsOf, judgeFlow } from '../../faults/faults.ts';
 import { assert } from '../../lib/assert.ts';
-import { Crowd } from '../../lib/crowd.ts';
+import { Crowd, type Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { Hit } from './hit.ts';
 import { TimerQueue } from './timer-queue.ts';
-import type { ProxyConnection } from './connection.ts';
+import { Entrance } from './entrance.ts';
 import { createLink, delayMsOf, setJudgement, type Link } from './link.ts';
 import type {
   FaultsSet,
@@ -24,6 +24,8 @@ import type {
  */
 export interface Links {
   open(params: ProxyMethods['open']['params']): Promise<Readonly<Record<string, number>>>;
+  openEntrances(params: ProxyMethods['openEntrances']['params']): Promise<readonly number[]>;
+  route(routes: ProxyMethods['route']['params']): void;
   upstream(node: NodeId, ports: UpstreamPorts | null): void;
   setFaults(faults: readonly ActiveFault[]): FaultsSet;
   discard(node: NodeId): LostInFlight;
@@ -33,9 +35,11 @@ export interface Links {
 
 export function createLinks(): Links {
   const links = new Map<string, Link>();
+  const entrances: Entrance[] = [];
   const timers = new TimerQueue();
   const upstreams = new Map<NodeId, UpstreamPorts>();
   const upstreamOf = (node: NodeId): UpstreamPorts | null => upstreams.get(node) ?? null;
+  let clients: Crowd<Guest> | null = null;
   let faults: readonly ActiveFault[] = [];
   let hits: ReadonlyMap<string, Hit> = new Map();
 
@@ -58,7 +62,8 @@ export function createLinks(): Links {
 
   return {
     async open({ links: ids, mostClients }) {
-      const shared = { timers, clients: new Crowd<ProxyConnection>(mostClients), upstreamOf };
+      clients ??= new Crowd(mostClients);
+      const shared = { timers, clients, upstreamOf };
       const again = ids.map(linkName).find((name) => links.has(name));
       assert(again === undefined, 'a link is opened once', { again });
       const opened = ids.map((id) => createLink(id, shared));
@@ -68,6 +73,20 @@ export function createLinks(): Links {
       }
       const ports = await Promise.all(opened.map((link) => link.listen()));
       return Object.fromEntries(opened.map((link, at) => [linkName(link.id), ports[at] as number]));
+    },
+
+    openEntrances({ places, waitMs }) {
+      assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
+      for (const from of places) {
+        const linkTo = (to: NodeId): Link | null =>
+          upstreams.has(to) ? (links.get(linkName({ from, to })) ?? null) : null;
+        entrances.push(new Entrance({ waitMs, clients, linkTo }));
+      }
+      return Promise.all(entrances.map((entrance) => entrance.listen()));
+    },
+
+    route(routes) {
+      for (const [i, entrance] of entrances.entries()) entrance.route(routes[i]!);
     },
 
     upstream(node, ports) {
@@ -108,7 +127,7 @@ export function createLinks(): Links {
 
     async close() {
       timers.close();
-      await Promise.all([...links.values()].map((link) => link.close()));
+      await Promise.all([...entrances.splice(0), ...links.values()].map((one) => one.close()));
       links.clear();
     },
   };

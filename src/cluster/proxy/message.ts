@@ -1,4 +1,4 @@
-import type { LinkId } from '../../model/place.ts';
+import type { ClientPlace, LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -58,6 +58,11 @@ export interface ProxyMethods {
     params: { readonly links: readonly OpenLink[]; readonly mostClients: number };
     result: Readonly<Record<string, number>>;
   };
+  openEntrances: {
+    params: { readonly places: readonly ClientPlace[]; readonly waitMs: number };
+    result: readonly number[];
+  };
+  route: { params: readonly (readonly NodeId[])[]; result: null };
   upstream: { params: { readonly node: NodeId; readonly ports: UpstreamPorts | null }; result: null };
   setFaults: { params: readonly ActiveFault[]; result: FaultsSet };
   discard: { params: NodeId; result: LostInFlight };

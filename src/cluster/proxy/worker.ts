@@ -19,6 +19,11 @@ type Handlers = {
 
 const handlers: Handlers = {
   open: links.open,
+  openEntrances: links.openEntrances,
+  route(routes) {
+    links.route(routes);
+    return null;
+  },
   upstream({ node, ports }) {
     links.upstream(node, ports);
     return null;

@@ -1,6 +1,7 @@
 import { clientAt, clientPlace, linkName, linksOf, type ClientPlace } from '../../model/place.ts';
 import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
+import type { AddressView } from '../../model/snapshot.ts';
 import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
@@ -13,6 +14,7 @@ import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { OpenLink } from '../proxy/message.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
+import { openClusterAddresses } from './cluster-addresses.ts';
 import { createFaultControl, type FaultControl } from './fault-control.ts';
 import { createOperator, type ClusterOperator } from './operator.ts';
 import { Loads } from './loads.ts';
@@ -39,6 +41,7 @@ export interface RunningCluster {
   readonly faults: FaultControl;
   readonly observer: Observer;
   readonly operator: ClusterOperator;
+  readonly addresses: readonly AddressView[];
   readonly loads: Loads;
   /** The time since `up`. */
   nowMs(): number;
@@ -102,6 +105,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     faults,
     observer,
     operator,
+    addresses: await openClusterAddresses(proxy, { spec, nodes, sampler, observer, events }),
     loads,
     nowMs,
   };

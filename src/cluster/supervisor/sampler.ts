@@ -46,6 +46,7 @@ export class Sampler {
   #next: Promise<Round> | null = null;
   #timer: NodeJS.Timeout | null = null;
   readonly #watchers = new Set<() => void>();
+  readonly #listeners: ((round: Round) => void)[] = [];
 
   constructor(options: SamplerOptions) {
     this.#options = options;
@@ -79,6 +80,11 @@ export class Sampler {
   watch(watcher: () => void): () => void {
     this.#watchers.add(watcher);
     return () => void this.#watchers.delete(watcher);
+  }
+
+  /** Calls `listener` at the end of every round, before its callers get it. This does not change the pace. */
+  onRound(listener: (round: Round) => void): void {
+    this.#listeners.push(listener);
   }
 
   /** Forgets all earlier answers, because the nodes have new data. Call it after a reset. */
@@ -146,7 +152,10 @@ export class Sampler {
     this.#references = this.#findReferences(answers);
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
     this.#latest = { seq: this.#latest.seq + 1, reports };
-    if (beginnings === this.#beginnings) observer.note([...answers].map(answerOf));
+    if (beginnings === this.#beginnings) {
+      observer.note([...answers].map(answerOf));
+      for (const listener of this.#listeners) listener(this.#latest);
+    }
     return this.#latest;
   }
 

@@ -21,6 +21,7 @@ export interface Observations {
   /** The judgement of the mode's observer. */
   readonly report: ClusterReport;
   readonly fields: ModeFields;
+  readonly addresses: Snapshot['addresses'];
   readonly links: readonly LinkView[];
   readonly faults: readonly FaultView[];
 }
@@ -68,6 +69,9 @@ export function buildSnapshot(seen: Observations): Snapshot {
     options: report.options,
     health: judgeHealth(report, { phase, nodes, faults }),
     ...report.cluster,
+    address:
+      seen.addresses.find(({ region }) => region === null && report.shards.length === 1)?.address ?? null,
+    addresses: seen.addresses,
     nodes,
     links: seen.links,
     faults,

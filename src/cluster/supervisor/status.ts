@@ -22,6 +22,7 @@ export interface StatusDependencies {
   readonly events: EventLog;
   /** The port of every link, by the name of the link. */
   readonly ports: Readonly<Record<string, number>>;
+  readonly addresses: Snapshot['addresses'];
   nowMs(): number;
   phase(): Snapshot['phase'];
 }
@@ -46,6 +47,7 @@ export async function takeSnapshot(world: StatusDependencies, fresh: boolean): P
     nodes: world.nodes.map((node) => observe(node, round, world)),
     report: judgeRound(world, round),
     fields: findMode(spec.mode)!.fields,
+    addresses: world.addresses,
     links: counters.links,
     faults: world.faults.views(counters.hits),
   });

@@ -86,6 +86,7 @@ export function observations(
       1000,
     ),
     fields: mode.fields,
+    addresses: [],
     links: [],
     faults: [],
     ...over,

@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import { clientPlace, linkName } from '../../../src/model/place.ts';
+import { until } from '../../support/until.ts';
+import { dial, startNet, type End } from './support.ts';
+
+async function startEntrance(waitMs = 60_000, mostClients = 100) {
+  const net = await startNet(['n1', 'n2'], { mostClients });
+  const [port] = await net.proxy.openEntrances([clientPlace], waitMs);
+  const textAt = (node: string): string => net.nodes.get(node)!.client.text();
+  return {
+    ...net,
+    textAt,
+    awaitText: (node: string, text: string) => until(`${text} at ${node}`, () => textAt(node) === text),
+    async send(text: string): Promise<End> {
+      const end = await dial(port!);
+      end.socket.write(text);
+      return end;
+    },
+  };
+}
+
+test('a connection stays open without a successor, and ends when there is one', async () => {
+  const { proxy, send, awaitText } = await startEntrance();
+  await proxy.route([['n1']]);
+  const old = await send('a');
+  await awaitText('n1', 'a');
+  await proxy.route([[]]);
+  await send('waited');
+  old.socket.write('b');
+  await awaitText('n1', 'ab');
+  await proxy.route([['n2']]);
+  await awaitText('n2', 'waited');
+  await until('the reset', () => old.error === 'ECONNRESET');
+});
+
+test('a node that is down is skipped, and the faults of the chosen link apply', async () => {
+  const { proxy, send, faults, link, textAt, awaitText } = await startEntrance();
+  await proxy.route([['n1', 'n2']]);
+  await proxy.upstream('n1', null);
+  await faults('cut client:n2');
+  await send('abc');
+  await until(
+    'held bytes',
+    async () => (await link(linkName({ from: clientPlace, to: 'n2' }))).held.forward === 3,
+  );
+  expect(textAt('n2')).toBe('');
+  await faults();
+  await awaitText('n2', 'abc');
+});
+
+test('after the longest wait a connection is refused, and no node ever gets its bytes', async () => {
+  const { proxy, send, awaitText } = await startEntrance(300);
+  const refused = await send('late');
+  await until('the end of the answer', () => refused.ended);
+  expect(refused.received().toString()).toBe('-CLUSTERDOWN no node took writes within 300ms\r\n');
+  await proxy.route([['n1']]);
+  await send('next');
+  await awaitText('n1', 'next');
+});
+
+test('waiting connections count for the limit on clients, and end with the proxy', async () => {
+  const { proxy, send } = await startEntrance(60_000, 1);
+  const [first, second] = [await send('a'), await send('b')];
+  await until('the first to give way', () => first.closed);
+  expect(second.closed).toBe(false);
+  await proxy.close();
+  await until('the end of the second', () => second.closed);
+});

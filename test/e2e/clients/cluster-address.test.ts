@@ -1,0 +1,86 @@
+import { Redis } from 'ioredis';
+import { createClient } from 'redis';
+import { expect, onTestFinished, test } from 'vitest';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { dial, type End } from '../../cluster/proxy/support.ts';
+import { until } from '../../support/until.ts';
+import { cluster } from '../replab.ts';
+
+const dialAddress = (address: string): Promise<End> => dial(Number(address.split(':')[1]));
+
+/** Sends a command over a plain socket, and returns the answer. */
+async function ask({ socket, received }: End, line: string): Promise<string> {
+  const before = received().length;
+  const answer = (): string => received().subarray(before).toString();
+  socket.write(`${line}\r\n`);
+  await until(`the answer to ${line}`, () => answer().endsWith('\r\n'), { deadlineMs: 30_000 });
+  return answer();
+}
+
+test('ioredis, node-redis and a plain socket follow a killed leader, and then an isolated one', async () => {
+  const { ok, json } = await cluster('--preset', 'consensus');
+  const address = (await json<Snapshot>('status')).address!;
+  expect(await ok('status')).toContain(`cluster address ${address}\n`);
+  const io = new Redis(`redis://${address}`);
+  const redis = createClient({ url: `redis://${address}` });
+  // Both clients report each lost connection.
+  io.on('error', () => undefined);
+  redis.on('error', () => undefined);
+  onTestFinished(() => {
+    io.disconnect();
+    redis.destroy();
+  });
+  await redis.connect();
+  let plain = await dialAddress(address);
+  const countAll = async () => [await ask(plain, 'INCR n'), await io.incr('n'), await redis.incr('n')];
+  const replaceLeader = async (fault: string): Promise<void> => {
+    const noticed = [io, redis].map(
+      (client) => new Promise((resolve) => client.once('reconnecting', resolve)),
+    );
+    await ok(fault, '@leader');
+    await Promise.all(noticed);
+    await until('the end of the plain connection', () => plain.closed || plain.ended);
+    plain = await dialAddress(address);
+  };
+
+  expect(await countAll()).toEqual([':1\r\n', 2, 3]);
+  await replaceLeader('kill');
+  expect(await countAll()).toEqual([':4\r\n', 5, 6]);
+  await ok('start', 'all');
+  await ok('wait', 'caught-up');
+  await replaceLeader('isolate');
+  expect(await countAll()).toEqual([':7\r\n', 8, 9]);
+});
+
+test('each shard has an address for each region, which uses the link from there to its leader', async () => {
+  const { ok, json } = await cluster(
+    '--nodes',
+    '2',
+    '--shards',
+    '2',
+    '--regions',
+    'eu,us',
+    '--latency',
+    '2ms',
+  );
+  const { address, addresses } = await json<Snapshot>('status');
+  expect([address, addresses.length]).toEqual([null, 6]);
+  const own = addresses.find(({ shard, region }) => shard === 1 && region === 'eu')!.address;
+  const findLinks = async (): Promise<readonly string[]> => {
+    await ask(await dialAddress(own), 'PING');
+    const { links } = await json<Snapshot>('status');
+    const used = links.filter(({ from, connections }) => from.startsWith('client') && connections > 0);
+    return used.map(({ from, to }) => `${from}:${to}`);
+  };
+  expect(await findLinks()).toEqual(['client@eu:n2']);
+  await ok('promote', 'n1', '--shard', '1');
+  expect(await findLinks()).toEqual(['client@eu:n1']);
+});
+
+test('without a leader, the address leads to a node that runs', async () => {
+  const { ok, json } = await cluster('--mode', 'leaderless');
+  const address = (await json<Snapshot>('status')).address!;
+  expect(await ask(await dialAddress(address), 'SET x 1')).toBe('+OK\r\n');
+  await ok('kill', 'n1');
+  expect(await ask(await dialAddress(address), 'GET x')).toBe('$1\r\n1\r\n');
+});
