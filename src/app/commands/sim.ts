@@ -18,6 +18,7 @@ export const simCommand = defineCommand({
   summary: 'simulate the protocol in virtual time with random faults from a seed; exit 1 if it breaks a rule',
   notes: [
     'The simulation runs the same protocol code as the real nodes, on a simulated network, disk and clock. It checks all invariants after every step. At the end it heals all faults, and all replicas must become equal.',
+    'Weak settings allow lost writes or a split brain. These break no rule, and the report counts the seeds that showed them.',
     'It prints the seed and its random choices before the first step. After a failure it prints the command that repeats the run.',
   ],
   args: {},
@@ -85,7 +86,7 @@ function endItem(report: SimReport): StreamItem {
 
 function endText(report: SimReport, style: Style): string {
   const { failure, replay } = report;
-  const lines = [`  ${tally(report)}; hash ${report.hash}`];
+  const lines = [`  ${tally(report)}; hash ${report.hash}`, ...anomalyLines(Object.keys(report.anomalies))];
   if (failure === null) return [style.good('held'), ...lines].join('\n');
   return [
     `${style.bad('violated')} after step ${failure.step}: ${failure.invariant}`,
@@ -98,7 +99,8 @@ function endText(report: SimReport, style: Style): string {
 
 /** The totals of all seeds, without the fields that describe only the last seed. */
 function sumItem(sum: SimReport): StreamItem {
-  const { mode, seeds, steps, virtualMs, messages, operations, faults, marks, verdict, failure } = sum;
+  const { mode, seeds, steps, virtualMs, messages, operations, faults, marks, anomalies, verdict, failure } =
+    sum;
   return {
     json: {
       schema: 'replab.sim-sum/1',
@@ -110,6 +112,7 @@ function sumItem(sum: SimReport): StreamItem {
       operations,
       faults,
       marks,
+      anomalies,
       verdict,
       failedSeed: failure === null ? null : sum.seed,
     },
@@ -118,9 +121,14 @@ function sumItem(sum: SimReport): StreamItem {
         failure === null
           ? style.good(`${count(seeds, 'seed')} held`)
           : style.bad(`seed ${sum.seed} did not hold, the first of ${count(seeds, 'seed')} run`);
-      return `${held}: ${tally(sum)}`;
+      const shown = Object.entries(anomalies).map(([name, runs]) => `${name} in ${count(runs, 'seed')}`);
+      return [`${held}: ${tally(sum)}`, ...anomalyLines(shown)].join('\n');
     },
   };
+}
+
+function anomalyLines(shown: readonly string[]): readonly string[] {
+  return shown.length === 0 ? [] : [`  found where no promise forbids it: ${shown.toSorted().join(', ')}`];
 }
 
 function tally({ steps, virtualMs, operations, faults }: SimReport): string {

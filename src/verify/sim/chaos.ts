@@ -35,6 +35,7 @@ export class Chaos {
     this.#operator = operator;
     this.#options = options;
     this.#rng = world.rng.fork('chaos');
+    world.watchers.push({ shutDown: ({ id }) => this.#startLater(id) });
   }
 
   start(): void {
@@ -115,7 +116,7 @@ export class Chaos {
   }
 
   get #nodes(): readonly NodeId[] {
-    return this.#world.options.nodes;
+    return this.#world.ids;
   }
 
   #victim(): NodeId {
@@ -243,6 +244,7 @@ export class Chaos {
     if (!world.node(id).isSaved || this.#rng.chance(0.7)) world.save(id);
     const keep = this.#rng.chance(0.5);
     this.#later(() => {
+      if (!world.nodes.has(id)) return;
       if (world.node(id).state !== 'down') {
         world.kill(id, keep);
         this.#startLater(id);

@@ -5,7 +5,7 @@ import type { FrameStatus, Sender } from './connection.ts';
 import type { Turn } from './turn.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { SimWords } from './words.ts';
-import type { Watcher } from './world.ts';
+import type { Watcher } from './watcher.ts';
 
 const width = 78;
 

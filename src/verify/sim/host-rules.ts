@@ -3,7 +3,7 @@ import type { RequestId } from '../../replication/request.ts';
 import { must } from './must.ts';
 import type { SimNode } from './node.ts';
 import type { Turn } from './turn.ts';
-import type { Watcher } from './world.ts';
+import type { Watcher } from './watcher.ts';
 
 /** The rules of turns and requests, which are the same in every mode. */
 export class HostRules implements Watcher {

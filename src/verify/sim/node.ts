@@ -281,6 +281,7 @@ export class SimNode<S extends ReplicaStatus = ReplicaStatus> {
       this.#hooks.send(sender, effect);
     } else if (effect.type === 'reply') this.#hooks.reply(this.id, effect.id, effect.outcome);
     else if (effect.type === 'timer') this.#timers.set(effect.name, effect.at);
+    else if (effect.type === 'shut-down') this.#hooks.shutDown(effect);
   }
 }
 

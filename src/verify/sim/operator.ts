@@ -24,12 +24,12 @@ export class Operator {
 
   /** The node that the next fault hits. */
   victim(rng: Rng): NodeId {
-    return rng.pick(this.#world.options.nodes);
+    return rng.pick(this.#world.ids);
   }
 
   /** The node that gets the last write, when the cluster is whole. */
   writer(): NodeId {
-    return this.#world.options.nodes[0]!;
+    return this.#world.ids[0]!;
   }
 
   /**

@@ -5,7 +5,7 @@ import type { FrameStatus, Sender } from './connection.ts';
 import type { Turn } from './turn.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Trial } from './trial.ts';
-import type { Watcher } from './world.ts';
+import type { Watcher } from './watcher.ts';
 
 const tailLines = 80;
 

@@ -27,6 +27,8 @@ export interface SimReport {
   readonly faults: Readonly<Record<string, number>>;
   /** The number of times that each coverage mark was set. */
   readonly marks: Readonly<Record<string, number>>;
+  /** The number of seeds that showed each kind of harm that their settings allow, such as `lost writes`. */
+  readonly anomalies: Readonly<Record<string, number>>;
   /** A hash of all events. It is equal for two runs of one seed. */
   readonly hash: string;
   readonly verdict: 'held' | 'violated';
@@ -46,6 +48,7 @@ export function addReports(sum: SimReport, next: SimReport): SimReport {
     operations: addCounts(sum.operations, next.operations),
     faults: addCounts(sum.faults, next.faults),
     marks: addCounts(sum.marks, next.marks),
+    anomalies: addCounts(sum.anomalies, next.anomalies),
   };
 }
 

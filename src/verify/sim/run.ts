@@ -70,6 +70,7 @@ export function runSeed(request: SimRequest, seed: number, parts: Partial<WorldP
     operations: run.clients.tally,
     faults: run.chaos.hits,
     marks: run.recorder.marks,
+    anomalies: Object.fromEntries([...(run.own.judge.anomalies ?? [])].map((name) => [name, 1])),
     hash: formatHash(run.recorder.hash),
     verdict: failure === null ? 'held' : 'violated',
     failure,
@@ -82,17 +83,15 @@ class Run {
   readonly recorder: Recorder;
   readonly clients: Clients;
   readonly chaos: Chaos;
+  readonly own: TrialRun;
   readonly #world: World;
   readonly #options: SimOptions;
-  readonly #judge: TrialRun['judge'];
-  readonly #operator: TrialRun['operator'];
 
   constructor(trial: Trial, world: World, options: SimOptions) {
     this.#world = world;
     this.#options = options;
     const own = trial.enter(world, options);
-    this.#judge = own.judge;
-    this.#operator = own.operator;
+    this.own = own;
     this.recorder = new Recorder(world.clock, trial);
     world.watchers.push(this.recorder, this.host, own.judge);
     this.clients = new Clients(world, options.workload, (name, rng) => own.createClient(name, rng));
@@ -116,7 +115,7 @@ class Run {
   #faultyPart(steps: number): void {
     const { nodes, faultsMs } = this.#options;
     for (const id of nodes) this.#world.start(id);
-    this.#operator.begin();
+    this.own.operator.begin();
     this.#world.run(500);
     this.clients.start();
     this.chaos.start();
@@ -131,15 +130,16 @@ class Run {
     world.run(world.clock.now + restMs);
     this.clients.stop();
     this.#rest();
+    if (this.own.outlastFault?.() === true) this.#rest();
     let answer = this.#lastWrite();
     for (let i = 0; i < armedFailures && answer?.type !== 'ok'; i += 1) answer = this.#lastWrite();
     must(answer?.type === 'ok', 'a whole cluster takes a write', { answer });
     this.host.conclude();
-    this.#judge.conclude();
+    this.own.judge.conclude();
   }
 
   #lastWrite(): Outcome | null {
-    const node = this.#operator.writer();
+    const node = this.own.operator.writer();
     let outcome: Outcome | null = null;
     const id = this.#world.expectReply(node, (answer) => void (outcome = answer));
     this.#world.node(node).request(id, { op: { kind: 'put', key: 'last', value: `last.${id}` } });
@@ -151,16 +151,16 @@ class Run {
     const { clock } = this.#world;
     const deadline = clock.now + settleWithinMs;
     let since = clock.now;
-    let mark = this.#judge.restMark();
+    let mark = this.own.judge.restMark();
     let unrest: string | null = null;
     while (clock.now - since < restMs) {
       must(clock.now < deadline, 'after the heal the cluster becomes whole and stays so', { unrest });
       this.#world.run(clock.now + lookMs);
-      unrest = this.clients.busy > 0 ? 'operations are under way' : this.#judge.unrest();
-      const newMark = this.#judge.restMark();
+      unrest = this.clients.busy > 0 ? 'operations are under way' : this.own.judge.unrest();
+      const newMark = this.own.judge.restMark();
       if (unrest !== null || newMark !== mark) since = clock.now;
       mark = newMark;
-      this.#operator.mend();
+      this.own.operator.mend();
     }
   }
 }

@@ -11,6 +11,8 @@ import type { Trial, TrialJudge } from './trial.ts';
 import { operationWords } from './words.ts';
 import { World } from './world.ts';
 
+const longestWaitMs = 20_000;
+
 /** The cluster that a scenario begins with. */
 export interface ScenarioCluster {
   readonly name: string;
@@ -69,6 +71,13 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
     this.#world.run(this.#world.clock.now + ms);
   }
 
+  /** Lets virtual time pass until the status of a node meets a condition. */
+  runUntil(node: NodeId, isMet: (status: S) => boolean): void {
+    const isDone = (): boolean => this.status(node) !== null && isMet(this.status(node)!);
+    this.#world.run(this.#world.clock.now + longestWaitMs, isDone);
+    if (!isDone()) throw new InvariantError('the scenario goes as it is told', { node });
+  }
+
   put(node: NodeId, key: string, value: string): void {
     this.request(node, { op: { kind: 'put', key, value } });
   }
@@ -98,6 +107,10 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
 
   kill(node: NodeId): void {
     this.#world.kill(node);
+  }
+
+  wipe(node: NodeId): void {
+    this.#world.wipe(node);
   }
 
   save(node: NodeId): void {

@@ -6,7 +6,8 @@ import type { Outcome, Request } from '../../replication/request.ts';
 import type { Operator } from './operator.ts';
 import type { SimOptions } from './options.ts';
 import type { SimWords } from './words.ts';
-import type { Watcher, World } from './world.ts';
+import type { Watcher } from './watcher.ts';
+import type { World } from './world.ts';
 
 /**
  * The part of the simulator that a replication mode provides. `S`: the status of its replicas. `O`: everything that a
@@ -37,6 +38,8 @@ export interface TrialRun<S extends ReplicaStatus = ReplicaStatus> {
   readonly operator: Operator;
   /** `rng` is the client's own: the simulator draws its pauses and delays from it as well. */
   createClient(name: string, rng: Rng): TrialClient;
+  /** Called once the cluster is whole. Checks that it recovers while a fault lasts; false if this run has no such fault. */
+  outlastFault?(): boolean;
 }
 
 /**
@@ -50,6 +53,8 @@ export interface TrialJudge<S extends ReplicaStatus = ReplicaStatus> extends Wat
   restMark(): number;
   /** Called at the end, when the cluster is whole and at rest. Checks the rules about the whole run. */
   conclude(): void;
+  /** Harm that the run has shown and that its settings allow, such as `lost writes`. */
+  readonly anomalies?: ReadonlySet<string>;
 }
 
 export interface TrialClient {

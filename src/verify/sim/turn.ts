@@ -24,6 +24,7 @@ export interface NodeHooks<S extends ReplicaStatus = ReplicaStatus> {
   replica(node: NodeId, store: MemoryStore, rng: Rng): Replica<S>;
   send(sender: Sender, effect: Extract<Effect, { type: 'send' }>): void;
   reply(node: NodeId, id: RequestId, outcome: Outcome): void;
+  shutDown(order: Extract<Effect, { type: 'shut-down' }>): void;
   /** Called after the commit, before any effect has left the node. */
   turned(turn: Turn<S>): void;
 }

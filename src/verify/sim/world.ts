@@ -6,15 +6,16 @@ import { receiverOf, senderOf } from '../../faults/flow.ts';
 import { distanceShape } from '../../faults/shape.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Mode } from '../../replication/mode.ts';
-import type { Effect, Message, ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
+import type { Effect, ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
-import type { FrameStatus, Sender } from './connection.ts';
+import type { Sender } from './connection.ts';
 import { Network, type NetworkOptions } from './network.ts';
 import type { CommitFailure, MemoryStore } from './memory-store.ts';
 import { calendarStart } from './machine.ts';
 import { SimNode } from './node.ts';
-import type { NodeOptions, Turn } from './turn.ts';
+import type { NodeOptions } from './turn.ts';
 import { Scheduler } from './scheduler.ts';
+import type { Watcher } from './watcher.ts';
 
 export interface WorldOptions {
   readonly seed: number | string;
@@ -32,19 +33,6 @@ export interface WorldParts<S extends ReplicaStatus = ReplicaStatus> {
   disk(disk: DiskId): MemoryStore;
 }
 
-/** Judges, counts or reports the events of a world. All watchers are called in the order of events. */
-export interface Watcher<S extends ReplicaStatus = ReplicaStatus> {
-  /** Called after the commit of each turn, before any of its effects has left the node. */
-  turned?(turn: Turn<S>): void;
-  started?(node: SimNode<S>): void;
-  downed?(node: SimNode<S>): void;
-  /** The node has another disk: an empty one, an older copy, or the old one after a power failure. */
-  wiped?(node: SimNode<S>): void;
-  told?(fate: FrameStatus, from: Sender, to: NodeId, message: Message): void;
-  /** An action on the world, in words: `kill n1`, `isolate n3`. */
-  noted?(what: string): void;
-}
-
 const good: Judgement = { state: 'pass', by: [], shape: [] };
 
 type ReplyTo = (outcome: Outcome | null) => void;
@@ -58,10 +46,13 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   readonly clock = new Scheduler();
   readonly rng: Rng;
   readonly network: Network;
-  readonly nodes: ReadonlyMap<NodeId, SimNode<S>>;
+  /** The nodes that have not been removed. */
+  readonly nodes: Map<NodeId, SimNode<S>>;
   readonly watchers: Watcher<S>[] = [];
   readonly #parts: WorldParts<S>;
   readonly #open = new Map<string, ReplyTo>();
+  readonly #removed = new Map<NodeId, SimNode<S>>();
+  #members: readonly NodeId[];
   #faults: readonly ActiveFault[] = [];
   #faultCount = 0;
   #requests = 0;
@@ -69,6 +60,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   constructor(options: WorldOptions, parts: WorldParts<S>) {
     this.options = options;
     this.#parts = parts;
+    this.#members = options.nodes;
     this.rng = createRng(options.seed);
     this.network = new Network(
       options.network,
@@ -92,8 +84,12 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     return this.#faults;
   }
 
+  get ids(): readonly NodeId[] {
+    return [...this.nodes.keys()];
+  }
+
   node(id: NodeId): SimNode<S> {
-    const node = this.nodes.get(id);
+    const node = this.nodes.get(id) ?? this.#removed.get(id);
     if (node === undefined) throw new RangeError(`the world has no node ${id}`);
     return node;
   }
@@ -105,9 +101,35 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     return judgeFlow(this.#faults, flow, base);
   }
 
-  /** False: the disk is full, so that the new boot cannot be counted. */
-  start(id: NodeId): boolean {
+  /** Tells every replica which nodes the cluster should have. */
+  wantMembers(nodes: readonly NodeId[]): void {
+    this.note(`the nodes are to be ${nodes.join(', ')}`);
+    this.#members = nodes;
+    for (const node of this.nodes.values()) node.operate((this.#requests += 1), { kind: 'members', nodes });
+  }
+
+  /** Starts one more node, with a new name and an empty disk. */
+  add(): void {
+    const node = this.#makeNode(`n${this.nodes.size + this.#removed.size + 1}`);
+    this.nodes.set(node.id, node);
+    this.#each((watcher) => watcher.added?.(node));
+    this.wantMembers([...this.#members, node.id]);
+    this.start(node.id);
+  }
+
+  remove(id: NodeId): void {
     const node = this.node(id);
+    if (node.state !== 'down') this.kill(id);
+    this.note(`remove ${id}`);
+    this.nodes.delete(id);
+    this.#removed.set(id, node);
+    this.#each((watcher) => watcher.removed?.(node));
+  }
+
+  /** False: the node was removed, or its disk is full, so that the new boot cannot be counted. */
+  start(id: NodeId): boolean {
+    const node = this.nodes.get(id);
+    if (node === undefined) return false;
     if (node.conditions.diskFull) {
       this.note(`start ${id}, which cannot: its disk is full`);
       return false;
@@ -220,25 +242,33 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     this.#faults = faults;
     this.network.verdictsChanged();
     for (const node of this.nodes.values()) node.conditions = conditionsOf(faults, node.id);
+    this.#each((watcher) => watcher.faulted?.());
   }
 
   #makeNode(id: NodeId): SimNode<S> {
     const { mode, disk } = this.#parts;
-    const { nodes: members, modeOptions: options, node } = this.options;
+    const { modeOptions: options, node } = this.options;
     return new SimNode(
       id,
       node,
       {
         accepted: mode.accepted,
-        replica: (self, store, rng) => mode.create({ self, members, options, store, rng }),
+        replica: (self, store, rng) => mode.create({ self, members: this.#members, options, store, rng }),
         send: (sender, effect) => this.#send(sender, effect),
         reply: (from, request, outcome) => this.#reply(from, request, outcome),
+        shutDown: (order) => this.clock.after(order.afterMs, () => this.#shutDown(this.node(order.node))),
         turned: (turn) => this.#each((watcher) => watcher.turned?.(turn)),
         disk,
       },
       this.clock,
       this.rng.fork(`node ${id}`),
     );
+  }
+
+  #shutDown(node: SimNode<S>): void {
+    if (node.state === 'down') return;
+    this.kill(node.id);
+    this.#each((watcher) => watcher.shutDown?.(node));
   }
 
   #send(sender: Sender, { to, lane, message }: Extract<Effect, { type: 'send' }>): void {

@@ -44,6 +44,7 @@ function nodeOf(options: Partial<NodeOptions> = {}, seed = 1) {
       replica: (_id, store) => replica(store),
       send: () => undefined,
       reply: (_node, id, outcome) => replies.push(`${id} ${outcome.type}`),
+      shutDown: () => undefined,
       turned: () => undefined,
     },
     clock,

@@ -19,6 +19,15 @@ export interface ClientHabits {
   readonly sessions: number;
 }
 
+/** The nodes that a client can choose from. */
+interface ClientCluster {
+  nodes(): readonly NodeId[];
+  /** The nodes that believe they lead. */
+  leaders(): readonly NodeId[];
+  /** The share of requests that go to any of them, while there are several. */
+  readonly roaming: number;
+}
+
 /**
  * Sends reads and writes of all kinds. It goes to the leader that a refusal names, and repeats only what is safe to
  * repeat.
@@ -26,7 +35,7 @@ export interface ClientHabits {
 export class SingleLeaderClient implements TrialClient {
   readonly #name: string;
   readonly #rng: Rng;
-  readonly #nodes: readonly NodeId[];
+  readonly #cluster: ClientCluster;
   readonly #keys: number;
   readonly #value: () => string;
   readonly #isIdentified: boolean;
@@ -42,18 +51,18 @@ export class SingleLeaderClient implements TrialClient {
   constructor(
     name: string,
     rng: Rng,
-    nodes: readonly NodeId[],
+    cluster: ClientCluster,
     { keys, valueChars, identified, fenced, pinned, sessions }: WorkloadOptions & ClientHabits,
   ) {
     this.#name = name;
     this.#rng = rng;
-    this.#nodes = nodes;
+    this.#cluster = cluster;
     this.#keys = keys;
     this.#value = uniqueValues(name, rng, valueChars);
     this.#isIdentified = rng.chance(identified);
     this.#isFenced = rng.chance(fenced);
     this.#isPinned = rng.chance(pinned);
-    this.#node = rng.pick(nodes);
+    this.#node = rng.pick(cluster.nodes());
     this.#session = createSession(rng.fork('session'), sessions);
   }
 
@@ -74,7 +83,9 @@ export class SingleLeaderClient implements TrialClient {
   #ask(op: Op, identity: Pick<Request, 'client' | 'seq'>): ReturnType<TrialOperation['ask']> {
     const epochSeen = this.#isFenced && this.#epochSeen !== null ? { epochSeen: this.#epochSeen } : {};
     const session = this.#session;
-    if (session?.wanders(op) === true && !this.#isPinned) this.#node = session.pick(this.#nodes);
+    if (session?.wanders(op) === true && !this.#isPinned) this.#node = session.pick(this.#cluster.nodes());
+    const leaders = this.#cluster.leaders();
+    if (leaders.length > 1 && this.#rng.chance(this.#cluster.roaming)) this.#node = this.#rng.pick(leaders);
     return { to: this.#node, request: { op, ...identity, ...epochSeen, ...session?.fieldsOf(op) } };
   }
 
@@ -91,7 +102,7 @@ export class SingleLeaderClient implements TrialClient {
     }
     if (this.#isPinned) return;
     const named = answer?.type === 'refused' ? answer.writer : null;
-    this.#node = named ?? this.#rng.pick(this.#nodes);
+    this.#node = named ?? this.#rng.pick(this.#cluster.nodes());
   }
 
   #draw(): Op {
@@ -114,7 +125,12 @@ export class SingleLeaderClient implements TrialClient {
     if (roll < 95) return { kind: 'scan', after: null, limit: 5 };
     const at = this.#lastWrite;
     if (at === null) return { kind: 'size' };
-    return { kind: 'copies', at, count: rng.between(1, this.#nodes.length), timeoutMs: rng.between(1, 400) };
+    return {
+      kind: 'copies',
+      at,
+      count: rng.between(1, this.#cluster.nodes().length),
+      timeoutMs: rng.between(1, 400),
+    };
   }
 
   #swap(key: string): Op {

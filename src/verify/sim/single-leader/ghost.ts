@@ -1,5 +1,5 @@
 import { chainOf, type Entry } from '../../../replication/entry.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
+import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
   compareEpochs,
   formatEpoch,
@@ -20,7 +20,8 @@ type Facts = Readonly<Record<string, unknown>>;
  * dead and replaced ones, and every entry that was ever durable.
  */
 export class Ghost {
-  readonly members: readonly NodeId[];
+  /** All nodes that the cluster has ever had. */
+  readonly #nodes: NodeId[] = [];
   readonly #mirrors = new Map<NodeId, Mirror[]>();
   readonly #known = new Map<string, KnownEntry>();
   readonly #branches = new Map<string, readonly Entry[]>();
@@ -28,9 +29,12 @@ export class Ghost {
   readonly onEntry: ((entry: Entry, mirror: Mirror) => void)[] = [];
 
   constructor(nodes: Iterable<SimNode>) {
-    const all = [...nodes];
-    this.members = all.map(({ id }) => id);
-    for (const node of all) this.#mirrors.set(node.id, [new Mirror(node.id, node.disk, node.store)]);
+    for (const node of nodes) this.add(node);
+  }
+
+  add(node: SimNode): void {
+    this.#nodes.push(node.id);
+    this.#mirrors.set(node.id, [new Mirror(node.id, node.disk, node.store)]);
   }
 
   /** The present disk of a node. */
@@ -40,7 +44,7 @@ export class Ghost {
 
   /** The present disks of all nodes. */
   present(): readonly Mirror[] {
-    return this.members.map((node) => this.of(node));
+    return this.#nodes.map((node) => this.of(node)).filter(({ present }) => present);
   }
 
   /** Called when the node has another disk: an empty one, one that lost its newest commits, or an older copy. */
@@ -85,13 +89,19 @@ export class Ghost {
   /**
    * The members, except `leader`, that have the entry on a disk. A disk also counts if it had the entry and was
    * replaced, or if it has cut the entry because it promised a later epoch. Its earlier acknowledgement was true in
-   * both cases.
+   * both cases. `counts` chooses the disks to look at.
    */
-  holders(entry: Entry, leader: NodeId, appliedToo: boolean): readonly NodeId[] {
+  holders(
+    entry: Entry,
+    leader: NodeId,
+    appliedToo: boolean,
+    counts: (disk: DiskId) => boolean = () => true,
+  ): readonly NodeId[] {
     const ever = this.known(entry.at)?.heldBy;
-    return this.members.filter((member) => {
+    return this.#nodes.filter((member) => {
       if (member === leader) return false;
       return this.#mirrors.get(member)!.some((mirror) => {
+        if (!counts(mirror.disk)) return false;
         if (mirror.holds(entry))
           return !appliedToo || !mirror.present || mirror.appliedIndex >= entry.at.index;
         return ever?.has(mirror) === true && mirror.promisedBeyond(entry.at.epoch);

@@ -5,6 +5,13 @@ import type { SimNode } from '../node.ts';
 import type { TrialJudge } from '../trial.ts';
 import type { Turn } from '../turn.ts';
 import type { World } from '../world.ts';
+import { Assumptions } from './assumptions.ts';
+import { BackingRules } from './backing-rules.ts';
+import { DiskConfigs } from './disk-configs.ts';
+import { ElectionRules } from './election-rules.ts';
+import { TurnReader } from './judged-turn.ts';
+import { checkMemberChanges } from './member-rules.ts';
+import { PromiseRules } from './promise-rules.ts';
 import { DegradedRule } from './degraded-rule.ts';
 import { Ghost, keyOf } from './ghost.ts';
 import { ReplyRules } from './reply-rules.ts';
@@ -24,23 +31,39 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
   readonly #survival: SurvivalRule;
   readonly #streams = new StreamRules();
   readonly #degraded = new DegradedRule();
+  readonly #reader: TurnReader;
+  readonly #assumptions = new Assumptions();
+  readonly #elections = new ElectionRules();
+  readonly #backing = new BackingRules(this.#assumptions);
+  readonly #promises: PromiseRules;
 
   constructor(world: World<SingleLeaderStatus>) {
     this.#world = world;
     this.ghost = new Ghost(world.nodes.values());
+    this.#reader = new TurnReader(this.ghost, new DiskConfigs(world.options));
+    this.#promises = new PromiseRules(this.ghost, this.#assumptions);
     this.#status = new StatusRules(this.ghost);
     this.#survival = new SurvivalRule(this.ghost);
     this.#replies = new ReplyRules(this.ghost);
     this.#replies.onAcknowledged = (entry) => this.#survival.onAcknowledged(entry);
   }
 
+  get anomalies(): ReadonlySet<string> {
+    return this.#promises.anomalies;
+  }
+
   turned(turn: Turn<SingleLeaderStatus>): void {
     this.#steps += 1;
     this.#degraded.check(turn);
     this.#replies.stepped(turn);
-    this.ghost.sync(turn.node.id);
+    const judged = this.#reader.read(turn, this.#world.clock.now);
+    this.#assumptions.noteTurn(judged);
     if (turn.after !== null) this.#status.check(turn.node, turn.after);
-    this.#replies.replied(turn);
+    this.#replies.replied(judged);
+    this.#elections.check(judged);
+    checkMemberChanges(this.ghost, judged);
+    this.#promises.check(judged);
+    this.#backing.check(judged);
     this.#streams.check(turn);
     if (this.#steps % fullCheckSteps === 0)
       for (const mirror of this.ghost.present()) this.#status.checkFully(mirror);
@@ -54,7 +77,22 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     this.#degraded.forget(node.id);
   }
 
+  /** A fault may have changed the rate of a clock. */
+  faulted(): void {
+    for (const { conditions } of this.#world.nodes.values())
+      this.#assumptions.noteClock(conditions.monotonicRate);
+  }
+
+  added(node: SimNode): void {
+    this.ghost.add(node);
+  }
+
+  removed(node: SimNode): void {
+    this.ghost.of(node.id).present = false;
+  }
+
   wiped(node: SimNode): void {
+    this.#assumptions.noteLostDisk();
     this.ghost.wiped(node);
     // A disk that lost only its newest commits is not empty.
     this.ghost.sync(node.id);
@@ -87,7 +125,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
       if (id !== leader.id && status!.leader !== leader.id)
         return `${id} follows ${status!.leader ?? 'no leader'}`;
     }
-    return null;
+    return findUnsettledMember(leader.status!, nodes);
   }
 
   /** The number of discarded entries. */
@@ -102,6 +140,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
   conclude(): void {
     for (const mirror of this.ghost.present()) this.#status.checkFully(mirror);
     const log = this.ghost.present()[0]!;
+    this.#promises.conclude(log);
     const listed = this.ghost.present().flatMap(({ store }) => store.local.discarded());
     const discarded = new Set(listed.map(keyOf));
     for (const { at, acknowledged } of listed) {
@@ -121,4 +160,15 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
       );
     }
   }
+}
+
+function findUnsettledMember(
+  { membership, settings }: SingleLeaderStatus,
+  nodes: readonly SimNode[],
+): string | null {
+  const { members, joining, voters } = membership;
+  if (members.join() !== nodes.map(({ id }) => id).join()) return `the members are ${members.join(', ')}`;
+  if (joining.length > 0) return `${joining.join(', ')} has not joined`;
+  const outsider = nodes.find(({ disk }) => settings['failover'] === 'quorum' && !voters.includes(disk));
+  return outsider === undefined ? null : `${outsider.id} does not vote`;
 }

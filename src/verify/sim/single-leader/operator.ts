@@ -20,13 +20,22 @@ import { Operator } from '../operator.ts';
 import { drawMs, type Range } from '../scheduler.ts';
 import type { World } from '../world.ts';
 import type { SingleLeaderJudge } from './judge.ts';
-import { drawSettings } from './settings.ts';
+import { findNeededPromotion, findNeededSettings } from './needed-help.ts';
+import { Resizer } from './resizer.ts';
+import { drawFailoverSettings, drawSettings } from './settings.ts';
 
 const controlMs: Range = [1, 25];
 const answerWithinMs = 3000;
 
 /** The actions that a seed can draw beside the faults of every mode. */
-export const operatorActions = ['promote', 'promote-forced', 'set'] as const;
+export const operatorActions = [
+  'promote',
+  'promote-forced',
+  'set',
+  'set-failover',
+  'add-node',
+  'remove-node',
+] as const;
 
 export type OperatorAction = (typeof operatorActions)[number];
 
@@ -48,6 +57,7 @@ export class SingleLeaderOperator extends Operator {
   readonly #world: World<SingleLeaderStatus>;
   readonly #rng: Rng;
   readonly #judge: Pick<SingleLeaderJudge, 'promoting'>;
+  readonly #resizer: Resizer;
   #busy = false;
   #highestNumber = 0;
   readonly #remembers: boolean;
@@ -67,23 +77,35 @@ export class SingleLeaderOperator extends Operator {
     this.#rng = world.rng.fork('operator');
     this.#remembers = remembers;
     this.#judge = judge;
+    this.#resizer = new Resizer(world);
   }
 
   override begin(): void {
     this.promote(this.#world.options.nodes[0]!, false);
   }
 
-  /** Promotes a node if the cluster has been without a leader for some time. */
+  /** Promotes a node if the cluster has been without a leader for some time, and cannot choose one by itself. */
   override attend(rng: Rng): void {
     const { now } = this.#world.clock;
     if (this.leaders().length > 0) this.#noLeaderSince = null;
     else this.#noLeaderSince ??= now;
     const since = this.#noLeaderSince;
-    if (since !== null && now - since > 800 && rng.chance(0.5)) this.promote(null, false);
+    if (since !== null && now - since > 800 && rng.chance(0.5)) this.#promoteIfNeeded();
+    this.#resizer.attend(this.#answering());
   }
 
   override mend(): void {
-    if (this.leaders().length === 0) this.promote(null, false);
+    // A safety catch can still shut nodes down after the heal.
+    for (const { id, state } of this.#world.nodes.values()) if (state === 'down') this.#world.start(id);
+    this.#resizer.attend(this.#answering());
+    if (this.leaders().length === 0) this.#promoteIfNeeded();
+    const settings = findNeededSettings(this.#answering());
+    if (settings !== null) this.#set(settings);
+  }
+
+  #promoteIfNeeded(): void {
+    const needed = findNeededPromotion(this.#world);
+    if (needed !== null) this.promote(null, needed === 'forced');
   }
 
   /** Faults hit leaders as often as all other nodes together. */
@@ -99,8 +121,15 @@ export class SingleLeaderOperator extends Operator {
   override act(action: string, rng: Rng): boolean {
     switch (action) {
       case 'set':
-        this.#set(drawSettings(rng, this.#world.options.nodes));
+        this.#set(drawSettings(rng, this.#world.ids));
         return true;
+      case 'set-failover':
+        this.#set(drawFailoverSettings(rng));
+        return true;
+      case 'add-node':
+        return this.#resizer.add(this.#answering());
+      case 'remove-node':
+        return this.#resizer.remove(this.#answering(), rng);
       case 'promote':
       case 'promote-forced': {
         const node = this.victim(rng);

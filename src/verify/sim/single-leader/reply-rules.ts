@@ -1,9 +1,8 @@
 import type { Entry } from '../../../replication/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
-import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
+import { formatSync } from '../../../replication/single-leader/settings.ts';
 import type { Effect, Input } from '../../../replication/protocol.ts';
-import { majorityOf } from '../../../replication/quorum.ts';
 import {
   isWrite,
   type Op,
@@ -12,6 +11,8 @@ import {
   type RequestId,
   type WriteOp,
 } from '../../../replication/request.ts';
+import { isCovered } from './covered.ts';
+import type { JudgedTurn } from './judged-turn.ts';
 import type { Ghost } from './ghost.ts';
 import { mirroredChanges, type Mirror } from './mirror.ts';
 import type { SimNode } from '../node.ts';
@@ -35,6 +36,8 @@ interface Process {
   readonly disk: DiskId;
   readonly boot: number;
   learned: Epoch | null;
+  /** True once it has had another read level than `local`. */
+  holdsReads: boolean;
   readonly asked: Map<RequestId, Asked>;
   /** All requests that it has ever stepped. If one is stepped again, this is not another try of the client. */
   readonly met: Set<RequestId>;
@@ -63,16 +66,19 @@ export class ReplyRules {
   }
 
   /** Must be called before the ghost reads the changes of the turn. */
-  stepped(turn: Turn<SingleLeaderStatus>): void {
+  stepped(turn: Turn): void {
     const process = this.#processOf(turn.node);
-    for (const input of turn.inputs) this.#stepped(process, input, turn.failed);
+    for (const input of turn.inputs) this.#stepped(process, input);
   }
 
   /** Must be called after the ghost has read the changes of the turn. */
-  replied(turn: Turn<SingleLeaderStatus>): void {
+  replied(turn: JudgedTurn): void {
     const process = this.#processOf(turn.node);
+    for (const input of turn.inputs) this.#learn(process, input, turn);
     for (const effect of turn.effects) if (effect.type === 'reply') this.#reply(turn, process, effect);
-    if (turn.after === null) return;
+    // At a leader, a read may also wait for its read level.
+    process.holdsReads ||= turn.configs.some(({ settings }) => settings.readLevel !== 'local');
+    if (turn.after === null || (process.holdsReads && turn.after.role === 'leader')) return;
     const mirror = this.#ghost.of(turn.node.id);
     for (const { request } of process.asked.values()) sessionRules.waits(mirror, turn.after, request);
   }
@@ -85,6 +91,7 @@ export class ReplyRules {
       disk: node.disk,
       boot,
       learned: null,
+      holdsReads: false,
       asked: new Map<RequestId, Asked>(),
       met: new Set<RequestId>(),
     };
@@ -92,24 +99,19 @@ export class ReplyRules {
     return process;
   }
 
-  #stepped(process: Process, input: Input, failed: boolean): void {
-    if (input.type === 'request') {
-      const { id, request } = input;
-      if (!failed) process.learned = higher(process.learned, request.epochSeen ?? null);
-      process.asked.set(id, { request, learned: process.learned });
-      if (process.met.has(id)) return;
-      process.met.add(id);
-      for (const value of tagsOf(request.op)) this.#triesOf(value).stepped += 1;
-    } else if (input.type === 'message' && !failed && 'epoch' in input.message) {
-      process.learned = higher(process.learned, input.message.epoch as Epoch);
-    }
+  #stepped(process: Process, input: Input): void {
+    if (input.type !== 'request' || process.met.has(input.id)) return;
+    process.met.add(input.id);
+    for (const value of tagsOf(input.request.op)) this.#triesOf(value).stepped += 1;
   }
 
-  #reply(
-    turn: Turn<SingleLeaderStatus>,
-    process: Process,
-    { id, outcome }: Extract<Effect, { type: 'reply' }>,
-  ): void {
+  #learn(process: Process, input: Input, turn: JudgedTurn): void {
+    if (!turn.failed) process.learned = higher(process.learned, findFence(input, turn));
+    if (input.type === 'request')
+      process.asked.set(input.id, { request: input.request, learned: process.learned });
+  }
+
+  #reply(turn: JudgedTurn, process: Process, { id, outcome }: Extract<Effect, { type: 'reply' }>): void {
     const asked = process.asked.get(id);
     if (asked === undefined) return;
     process.asked.delete(id);
@@ -128,7 +130,7 @@ export class ReplyRules {
   }
 
   /** A refused write is in no log, now or later. */
-  #refused({ node }: Turn<SingleLeaderStatus>, op: Op): void {
+  #refused({ node }: JudgedTurn, op: Op): void {
     for (const value of tagsOf(op)) {
       const tries = this.#triesOf(value);
       tries.refused += 1;
@@ -160,16 +162,9 @@ export class ReplyRules {
     return tries;
   }
 
-  #acknowledged(
-    turn: Turn<SingleLeaderStatus>,
-    mirror: Mirror,
-    { request, learned }: Asked,
-    outcome: Ok,
-  ): void {
+  #acknowledged(turn: JudgedTurn, mirror: Mirror, { request, learned }: Asked, outcome: Ok): void {
     const facts = { node: mirror.node, at: formatPosition(outcome.at) };
-    const led = [turn.before, turn.after]
-      .filter((status) => status?.role === 'leader')
-      .map((status) => status!.epoch);
+    const { led } = turn;
     must(led.length > 0, 'only a leader acknowledges writes', facts);
     const fenced = learned !== null && led.every((epoch) => compareEpochs(learned, epoch) > 0);
     must(!fenced, 'no ok to a write received after a higher epoch was known', {
@@ -193,55 +188,15 @@ export class ReplyRules {
       );
     }
     this.#copiesTrue(turn, mirror, entry, outcome.copies);
-    const judged = [turn.before, turn.after].filter((status) => status !== null);
-    const held = judged.some((status) => this.#ruleHolds(status, mirror, entry, outcome.copies));
-    must(held, 'ok is sent only when the acknowledgement rule holds', {
+    must(isCovered(this.#ghost, turn, entry), 'ok is sent only when the acknowledgement rule holds', () => ({
       ...facts,
-      rule: judged
-        .map(({ settings, degraded }) => `${settings['sync']}${degraded ? ' (degraded)' : ''}`)
-        .join(' or '),
-      ack: judged.at(-1)?.settings['ack'],
+      rules: turn.configs.map(({ settings }) => `${formatSync(settings.sync)} ${settings.ack}`).join(' or '),
       holders: this.#ghost.holders(entry, mirror.node, false).join(','),
-    });
+    }));
     this.onAcknowledged(entry);
   }
 
-  /** Computes the acknowledgement rule again, from the contents of the disks. */
-  #ruleHolds(
-    { settings, degraded, epoch }: SingleLeaderStatus,
-    mirror: Mirror,
-    entry: Entry,
-    copies: number,
-  ): boolean {
-    if (degraded) return true;
-    const { members } = this.#ghost;
-    const leader = mirror.node;
-    const applied = settings['ack'] === 'applied';
-    const holders = this.#ghost.holders(entry, leader, applied);
-    const sync = settings['sync'] ?? 'none';
-    const others = members.length - 1;
-    const enough = (count: number): boolean => holders.length >= count && copies >= count + 1;
-    if (sync === 'none') return true;
-    if (sync === 'all') return enough(others);
-    if (sync === 'majority')
-      return enough(majorityOf(members.length) - 1) && this.#ownEpochHeld(mirror, epoch, applied);
-    if (members.includes(sync)) return sync === leader ? enough(Math.min(1, others)) : holders.includes(sync);
-    return enough(Number(sync));
-  }
-
-  /** Raft 5.4.2: a majority covers nothing before it has an entry of the leader's own epoch. */
-  #ownEpochHeld(mirror: Mirror, epoch: Epoch, applied: boolean): boolean {
-    const first = mirror.entries.find(({ at }) => compareEpochs(at.epoch, epoch) === 0);
-    const holders = first === undefined ? [] : this.#ghost.holders(first, mirror.node, applied);
-    return holders.length >= majorityOf(this.#ghost.members.length) - 1;
-  }
-
-  #copiesTrue(
-    { before, after }: Turn<SingleLeaderStatus>,
-    mirror: Mirror,
-    entry: Entry,
-    copies: number,
-  ): void {
+  #copiesTrue({ before, after }: JudgedTurn, mirror: Mirror, entry: Entry, copies: number): void {
     const applied = [before, after].every(
       (status) => status === null || status.settings['ack'] === 'applied',
     );
@@ -254,7 +209,7 @@ export class ReplyRules {
     });
   }
 
-  #copies(turn: Turn<SingleLeaderStatus>, mirror: Mirror, outcome: Ok): void {
+  #copies(turn: JudgedTurn, mirror: Mirror, outcome: Ok): void {
     const entry = mirror.at(outcome.at);
     if (entry !== null) this.#copiesTrue(turn, mirror, entry, outcome.copies);
     else
@@ -262,6 +217,16 @@ export class ReplyRules {
         node: mirror.node,
       });
   }
+}
+
+/** The epoch in an input, if the settings make a leader of a lower epoch stop at it. */
+function findFence(input: Input, { configs }: JudgedTurn): Epoch | null {
+  const fences = configs.every(({ settings }) => settings.fencing === 'on');
+  if (input.type === 'request') return fences ? (input.request.epochSeen ?? null) : null;
+  if (input.type !== 'message' || !('epoch' in input.message)) return null;
+  const catches =
+    input.message.class === 'heartbeat' && configs.every(({ settings }) => settings.catch === 'older');
+  return fences || catches ? (input.message.epoch as Epoch) : null;
 }
 
 function higher(a: Epoch | null, b: Epoch | null): Epoch | null {

@@ -17,3 +17,28 @@ export function drawSettings(rng: Rng, nodes: readonly NodeId[]): Readonly<Recor
     'sync-timeout': rng.pick(['150ms', '500ms', '2s']),
   };
 }
+
+/** Draws valid settings of failover. They replace those of `drawSettings` that would contradict them. */
+export function drawFailoverSettings(rng: Rng): Readonly<Record<string, string>> {
+  const kind = rng.pick(['manual', 'manual', 'naive', 'naive', 'quorum', 'quorum', 'quorum', 'consensus']);
+  const failover = kind === 'consensus' ? 'quorum' : kind;
+  const fences = failover === 'quorum' || rng.chance(failover === 'naive' ? 0.5 : 0.8);
+  return {
+    failover,
+    'election-timeout': rng.pick(['600ms', '600ms', '1500ms']),
+    fencing: fences ? 'on' : 'off',
+    lease: rng.pick(['auto', 'auto', 'on', 'off', 'off']),
+    catch: fences ? 'off' : rng.pick(['off', 'older', 'shoot']),
+    'read-level': rng.pick(['local', 'local', 'durable', 'barrier']),
+    ...(rng.chance(0.3) ? { apply: 'committed', ack: 'durable' } : { apply: 'received' }),
+    ...(kind === 'consensus' ? consensus : {}),
+  };
+}
+
+const consensus = {
+  sync: 'majority',
+  ack: 'durable',
+  'on-sync-lost': 'block',
+  'read-level': 'barrier',
+  apply: 'committed',
+};

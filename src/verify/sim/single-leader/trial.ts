@@ -3,6 +3,7 @@ import type { SingleLeaderStatus } from '../../../replication/single-leader/stat
 import type { Trial } from '../trial.ts';
 import { SingleLeaderClient } from './client.ts';
 import { SingleLeaderJudge } from './judge.ts';
+import { outlastCut } from './lasting-cut.ts';
 import { SingleLeaderOperator } from './operator.ts';
 import {
   describeSingleLeaderOptions,
@@ -25,12 +26,15 @@ export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions
     if (outcome.type !== 'refused') return null;
     return outcome.code === 'behind' || outcome.code === 'write-lost' ? outcome.code : null;
   },
-  enter(world, { operatorRemembers, workload }) {
+  enter(world, { operatorRemembers, workload, roaming, lastCut }) {
     const judge = new SingleLeaderJudge(world);
+    const operator = new SingleLeaderOperator(world, operatorRemembers, judge);
+    const cluster = { nodes: () => world.ids, leaders: () => operator.leaders(), roaming };
     return {
       judge,
-      operator: new SingleLeaderOperator(world, operatorRemembers, judge),
-      createClient: (name, rng) => new SingleLeaderClient(name, rng, world.options.nodes, workload),
+      operator,
+      outlastFault: () => lastCut !== null && outlastCut(world, operator.writer(), lastCut),
+      createClient: (name, rng) => new SingleLeaderClient(name, rng, cluster, workload),
     };
   },
 };

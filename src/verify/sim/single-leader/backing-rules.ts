@@ -1,0 +1,76 @@
+import type { DiskId } from '../../../replication/node-id.ts';
+import { compareEpochs, formatEpoch } from '../../../replication/position.ts';
+import type { Message } from '../../../replication/protocol.ts';
+import { must } from '../must.ts';
+import type { Assumptions } from './assumptions.ts';
+import type { DiskConfig } from './disk-configs.ts';
+import type { JudgedTurn, WrittenEntry } from './judged-turn.ts';
+
+/** Checks leases and barriers by the true times of heartbeats, which no node knows. */
+export class BackingRules {
+  readonly #assumptions: Assumptions;
+  readonly #sentAtMs = new Map<Message, number>();
+  /** By the disks of sender and receiver: when the newest heartbeat that arrived was sent. */
+  readonly #heard = new Map<DiskId, Map<DiskId, number>>();
+  readonly #epochStarts: WrittenEntry[] = [];
+
+  constructor(assumptions: Assumptions) {
+    this.#assumptions = assumptions;
+  }
+
+  check(turn: JudgedTurn): void {
+    this.#noteHeartbeats(turn);
+    for (const one of turn.written) if (one.entry.body.kind === 'epochStart') this.#epochStarts.push(one);
+    for (const { isRead, isWrite, level, askedAtMs } of turn.served) {
+      if (isWrite || (level !== 'local' && turn.led.length === 2)) this.#checkLease(turn);
+      if (!isRead || level !== 'barrier') continue;
+      const isConfirmed = turn.configs.some((config) => this.#wasHeardSince(turn, config, askedAtMs));
+      must(isConfirmed, 'a barrier read waits until a majority has heard a later heartbeat', {
+        node: turn.node.id,
+        askedAtMs,
+      });
+    }
+  }
+
+  #checkLease(turn: JudgedTurn): void {
+    const { configs, led, nowMs, node } = turn;
+    if (!this.#assumptions.hasGoodClocks || !configs.every(asksForLease)) return;
+    const facts = () => ({ node: node.id, epoch: formatEpoch(led.at(-1)!) });
+    const isRecent = configs.some((config) =>
+      this.#wasHeardSince(turn, config, nowMs - config.settings.electionTimeoutMs),
+    );
+    must(isRecent, 'a lease needs a majority that has heard a heartbeat sent within the timeout', facts);
+    const successors = this.#epochStarts.filter(
+      ({ entry }) => compareEpochs(entry.at.epoch, led.at(-1)!) > 0,
+    );
+    // An operator's promotion waits for no lease.
+    if (!this.#assumptions.hasOnlyElections || successors.some(({ origin }) => origin !== 'automatic'))
+      return;
+    must(
+      successors.length === 0,
+      'a leader with a lease acknowledges nothing after a successor was elected',
+      facts,
+    );
+  }
+
+  #wasHeardSince({ mirror }: JudgedTurn, { counts, majority }: DiskConfig, sinceMs: number): boolean {
+    const heard = [...(this.#heard.get(mirror.disk) ?? [])];
+    return 1 + heard.filter(([disk, sentAtMs]) => counts(disk) && sentAtMs >= sinceMs).length >= majority;
+  }
+
+  #noteHeartbeats({ inputs, effects, mirror, nowMs }: JudgedTurn): void {
+    for (const effect of effects)
+      if (effect.type === 'send' && effect.message.class === 'heartbeat')
+        this.#sentAtMs.set(effect.message, nowMs);
+    for (const input of inputs) {
+      if (input.type !== 'message' || input.message.class !== 'heartbeat') continue;
+      const heard = this.#heard.get(input.disk) ?? new Map<DiskId, number>();
+      heard.set(mirror.disk, Math.max(heard.get(mirror.disk) ?? 0, this.#sentAtMs.get(input.message)!));
+      this.#heard.set(input.disk, heard);
+    }
+  }
+}
+
+function asksForLease({ settings: { lease, failover } }: DiskConfig): boolean {
+  return lease === 'on' || (lease === 'auto' && failover === 'quorum');
+}

@@ -1,0 +1,40 @@
+import { compareEpochs, comparePositions } from '../../../replication/position.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { AnsweredNode } from '../../../replication/single-leader/promotion.ts';
+import type { World } from '../world.ts';
+import { readDiskConfig } from './disk-configs.ts';
+
+/**
+ * The promotion that a cluster without a leader needs, judged by its disks. Null if its settings promise that it finds
+ * a leader by itself: help would then hide a failover that does not work.
+ */
+export function findNeededPromotion(world: World): 'plain' | 'forced' | null {
+  const disks = [...world.nodes.values()]
+    .toSorted((a, b) => comparePositions(b.store.log.last(), a.store.log.last()))
+    .map(({ disk, store }) => {
+      const entry = store.log.newest('config');
+      return { disk, hasBegun: entry !== null, config: readDiskConfig(world.options, entry) };
+    });
+  const furthest = disks[0]!;
+  const { failover } = furthest.config.settings;
+  if (!furthest.hasBegun || failover === 'manual') return 'plain';
+  const best = disks.find(({ disk, hasBegun, config }) => hasBegun && config.counts(disk))?.config;
+  if (best?.settings.failover !== failover) return failover === 'quorum' ? 'forced' : 'plain';
+  const voters = disks.filter(({ disk }) => best.counts(disk));
+  return failover === 'quorum' && voters.length < best.majority ? 'forced' : null;
+}
+
+/** The settings that a leader needs before the cluster can become whole, or null. All nodes must have answered. */
+export function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions | null {
+  const leaders = nodes.map(({ status }) => status).filter(({ role }) => role === 'leader');
+  const isOvertaken = leaders.some(({ epoch }) =>
+    nodes.some(({ status }) => compareEpochs(status.voted, epoch) > 0),
+  );
+  if (isOvertaken && leaders.every(({ settings }) => settings['fencing'] === 'off'))
+    return { fencing: 'on', catch: 'off' };
+  // A failover can bring back a rule that needs a node which has been removed since.
+  const sync = leaders.at(-1)?.settings['sync'] ?? '';
+  const isGone =
+    leaders.at(-1)?.membership.members.includes(sync) === true && !nodes.some(({ id }) => id === sync);
+  return isGone || Number(sync) >= nodes.length ? { sync: 'all', 'on-sync-lost': 'block' } : null;
+}
