@@ -174,6 +174,9 @@ export class Follower {
   #leavesToLeader({ local }: Request): boolean {
     const { readLevel, apply } = this.#core.settings;
     if (local === true || (readLevel === 'local' && apply === 'received')) return false;
+    // The same can be true after it has begun to follow the next leader, and after a restart it cannot tell.
+    if (apply === 'committed' && this.#core.store.state.applied().index > this.#core.committed.index)
+      return true;
     return readLevel === 'barrier' || this.#core.promised.disk === this.#core.disk;
   }
 
