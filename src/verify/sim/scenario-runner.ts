@@ -1,7 +1,7 @@
 import { InvariantError } from '../../lib/assert.ts';
 import type { FaultParams } from '../../faults/fault.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
+import type { ModeOptions, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, Request } from '../../replication/request.ts';
 import { Dialogue } from './dialogue.ts';
 import { HostRules } from './host-rules.ts';
@@ -95,6 +95,15 @@ export class ScenarioRunner<S extends ReplicaStatus, O extends Operator> {
       learn?.(outcome);
     });
     this.#world.node(node).request(id, request);
+  }
+
+  /** Gives a command to one replica, without the checks of the supervisor. */
+  command(node: NodeId, command: OperatorCommand): void {
+    this.#world.note(this.#words.command(command));
+    this.#world.node(node).operate(
+      this.#world.expectReply(node, () => {}),
+      command,
+    );
   }
 
   fault(params: FaultParams): void {

@@ -1,14 +1,10 @@
-import type { ScenarioCluster } from '../scenario-runner.ts';
 import type { TrialScenario } from '../trial.ts';
-import { singleLeaderStage, type SingleLeaderStage } from './stage.ts';
-
-interface Scenario extends ScenarioCluster {
-  play(stage: SingleLeaderStage): void;
-}
+import { failoverScenarios } from './failover-scenarios.ts';
+import { singleLeaderStage, type SingleLeaderScenario } from './stage.ts';
 
 const three = ['n1', 'n2', 'n3'] as const;
 
-const scenarios: readonly Scenario[] = [
+const scenarios: readonly SingleLeaderScenario[] = [
   {
     name: 'steady-replication',
     nodes: three,
@@ -237,11 +233,13 @@ const scenarios: readonly Scenario[] = [
 ];
 
 /** Each scenario shows one behaviour of single-leader replication. */
-export const singleLeaderScenarios: readonly TrialScenario[] = scenarios.map((scenario) => ({
-  name: scenario.name,
-  tell() {
-    const stage = singleLeaderStage(scenario);
-    scenario.play(stage);
-    return stage.dialogue.text();
-  },
-}));
+export const singleLeaderScenarios: readonly TrialScenario[] = [...scenarios, ...failoverScenarios].map(
+  (scenario) => ({
+    name: scenario.name,
+    tell() {
+      const stage = singleLeaderStage(scenario);
+      scenario.play(stage);
+      return stage.dialogue.text();
+    },
+  }),
+);

@@ -7,6 +7,10 @@ import { singleLeaderWords } from './words.ts';
 
 export type SingleLeaderStage = ScenarioRunner<SingleLeaderStatus, SingleLeaderOperator>;
 
+export interface SingleLeaderScenario extends ScenarioCluster {
+  play(stage: SingleLeaderStage): void;
+}
+
 /** Creates the world for a scenario of this mode. The first node leads. */
 export function singleLeaderStage(cluster: ScenarioCluster): SingleLeaderStage {
   return new ScenarioRunner({ mode: singleLeader, words: singleLeaderWords }, cluster, (world) => {

@@ -67,7 +67,7 @@ export const operator: readonly Planted[] = [
   },
   {
     bug: 'a leader that holds writes back waits for the supervisor, however long that is dead',
-    edits: [[replica, "else if (input.name === 'held') this.#gate.serveHeld();", '']],
+    edits: [[replica, "else if (name === 'held') this.#gate.serveHeld();", '']],
     caughtBy: ['a whole cluster takes a write'],
     options: only('promote'),
   },
