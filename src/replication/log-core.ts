@@ -1,7 +1,7 @@
 import { assert } from '../lib/assert.ts';
 import { seal, zeroChain, type Entry, type IdentifiedWrite, type Sealed } from './entry.ts';
-import { containedIn, forkWith, receivable } from './log-rules.ts';
-import { compareEpochs, sameEpoch, type Position } from './position.ts';
+import { containedIn, receivable } from './log-rules.ts';
+import { compareEpochs, forkOf, sameEpoch, type Position } from './position.ts';
 import type { Log } from './store.ts';
 import type { Head, Measure, Medium } from './store-medium.ts';
 
@@ -28,7 +28,7 @@ export function logOf(medium: Medium): TurnLog {
     epochs: () => head().epochs,
     bytes: () => head().lastTotal,
     contains: (position) => containedIn(log, position),
-    fork: (epochs, last) => forkWith(log, epochs, last),
+    fork: (epochs, last) => forkOf(head().epochs, head().last, epochs, last),
     newest: (kind) => medium.log.newest(kind),
     chainAt(position) {
       if (position.index === 0) return zeroChain;

@@ -1,13 +1,6 @@
 import type { Hash48 } from '../lib/hash.ts';
 import { seal, type Entry, type Sealed } from './entry.ts';
-import {
-  compareEpochs,
-  containsAt,
-  forkOf,
-  type Containment,
-  type EpochStart,
-  type Position,
-} from './position.ts';
+import { compareEpochs, containsAt, type Containment, type Position } from './position.ts';
 import type { Log } from './store.ts';
 
 /** The part of a log that the rules need; each store implements it in its own way. */
@@ -17,16 +10,6 @@ export type LogView = Pick<Log, 'base' | 'last' | 'chainAt' | 'epochs'>;
 export function containedIn(log: LogView, position: Position): Containment {
   if (position.index > 0 && position.index < log.base().index) return 'trimmed';
   return containsAt(log.epochs(), log.last(), position);
-}
-
-/** The highest position that the log has in common with a log of this history (KIP-101). */
-export function forkWith(
-  log: LogView,
-  epochs: readonly EpochStart[],
-  last: Position,
-): Position | 'below-base' {
-  const fork = forkOf(log.epochs(), log.last(), epochs, last);
-  return fork.index < log.base().index ? 'below-base' : fork;
 }
 
 /**

@@ -116,6 +116,8 @@ export type RefusedCode =
   /** Too few nodes confirm that this one may answer. */
   | 'no-quorum'
   | 'rewinding'
+  /** The node's disk is empty until it has copied the data. */
+  | 'copying'
   | 'stopped'
   | 'turn-failed'
   | 'not-an-integer'

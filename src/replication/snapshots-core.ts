@@ -30,6 +30,7 @@ export function snapshotsOf(medium: Medium, log: TurnLog): Snapshots {
       return readerOf({ head: { ...head, base, baseChain, baseTotal }, config: frozen.config }, frozen);
     },
     receive: (header) => writerOf(medium, log, header),
+    hasLeftovers: () => medium.copies.hasLeftovers(),
     sweep: () => medium.copies.sweep(),
   };
 }

@@ -16,8 +16,10 @@ export interface Snapshots {
   take(base: Position): SnapshotReader | null;
   /** Begins to collect a snapshot beside the store's own data. This ends the previous writer. */
   receive(header: SnapshotHeader): SnapshotWriter;
-  /** Deletes a small part of what installs and interrupted copies have left behind. False if there was nothing. */
-  sweep(): boolean;
+  /** Whether installs or interrupted copies have left data behind. */
+  hasLeftovers(): boolean;
+  /** Deletes a small part of the leftovers. */
+  sweep(): void;
 }
 
 export interface SnapshotHeader {

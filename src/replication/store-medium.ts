@@ -111,7 +111,8 @@ export interface CopyTables {
   /** Null if this turn has written. */
   freeze(base: number): FrozenTables | null;
   stage(): StagedTables;
-  sweep(): boolean;
+  hasLeftovers(): boolean;
+  sweep(): void;
 }
 
 /** The tables as they were at one moment. */

@@ -117,7 +117,7 @@ export interface Log {
    * The highest position that this log has in common with a log of this history (KIP-101). Below the base, a snapshot
    * is needed.
    */
-  fork(epochs: readonly EpochStart[], last: Position): Position | 'below-base';
+  fork(epochs: readonly EpochStart[], last: Position): Position;
   /** Removes the entries after `position` and returns them, newest first. The state must have undone them before. */
   cutAfter(position: Position): readonly Entry[];
   /** The index for the next step of trimming: at least `keepBytes` stay, and about `stepBytes` go at most. */

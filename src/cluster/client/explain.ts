@@ -27,13 +27,14 @@ const ofNode: readonly ErrorCode[] = [
   'commit-failed',
   'recovered',
   'rewinding',
+  'copying',
   'not-seen-yet',
   'not-reached',
   'not-taken-over',
   'behind',
 ];
 /** In these errors a node lacks entries that it gets from the writer. */
-const fromWriter: readonly ErrorCode[] = ['rewinding', 'not-seen-yet', 'not-reached'];
+const fromWriter: readonly ErrorCode[] = ['rewinding', 'copying', 'not-seen-yet', 'not-reached'];
 
 /**
  * These errors come when the time is up, so there is no time to ask the nodes again. A silent node has then been silent

@@ -30,6 +30,7 @@ export const refusedCodes = {
   fenced: 'fenced',
   'stale-leader': 'stale-leader',
   'no-quorum': 'no-quorum',
+  copying: 'copying',
   rewinding: 'rewinding',
   stopped: 'stopped',
   'turn-failed': 'turn-failed',

@@ -51,6 +51,7 @@ const sentences = {
   fenced: 'a later epoch has fenced this node',
   'stale-leader': 'this client has seen a later epoch than this node',
   'no-quorum': 'no majority answers this node, so its lease has lapsed',
+  copying: 'this node has no data until it has copied them from the leader',
   rewinding: 'this node may have entries that the leader lacks, and has not compared logs yet',
   stopped: 'this node has stopped applying its log',
   'turn-failed': 'this node could not write to its store, and rolled back',

@@ -71,19 +71,22 @@ export class SqliteCopyTables implements CopyTables {
     };
   }
 
-  sweep(): boolean {
-    const table = this.#mayHaveLeftovers ? this.#findLeftover() : undefined;
-    this.#mayHaveLeftovers = table !== undefined;
-    if (table === undefined) return false;
+  hasLeftovers(): boolean {
+    this.#mayHaveLeftovers &&= this.#findLeftover() !== undefined;
+    return this.#mayHaveLeftovers;
+  }
+
+  sweep(): void {
+    if (!this.hasLeftovers()) return;
+    const table = this.#findLeftover()!;
     this.#transaction.write();
     const { key } = copiedTables.find(({ name }) => table.endsWith(name))!;
     const remove = this.#sql.prepare(
       `delete from ${table} where (${key}) in (select ${key} from ${table} limit ${sweepRows})`,
     );
     const endMs = performance.now() + sweepMs;
-    while (remove.run().changes > 0) if (performance.now() > endMs) return true;
+    while (remove.run().changes > 0) if (performance.now() > endMs) return;
     this.#sql.exec(`drop table ${table}`);
-    return true;
   }
 
   /** Ends all readers and the running copy. */

@@ -1,4 +1,4 @@
-import { formatPosition, type Position } from '../position.ts';
+import { containsAt, formatPosition, type Position } from '../position.ts';
 import {
   isWrite,
   type CopiesOp,
@@ -87,7 +87,7 @@ export class Answers {
   answerCopies(): void {
     const { now } = this.#core;
     this.#copiesWaits = this.#copiesWaits.filter(({ id, op, deadlineMs }) => {
-      const own = op.at.index <= this.#core.durable.index && this.#core.store.log.contains(op.at) === 'yes';
+      const own = containsAt(this.#core.store.log.epochs(), this.#core.durable, op.at) === 'yes';
       const copies = own ? this.#copiesOf(op.at.index) : 0;
       if (copies < op.count && now < deadlineMs) return true;
       this.#core.reply(id, { type: 'ok', at: op.at, copies, result: { kind: 'count', count: copies } });

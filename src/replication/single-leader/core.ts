@@ -12,6 +12,8 @@ import { assert } from '../../lib/assert.ts';
 import { AcknowledgedWrites } from './acknowledged.ts';
 import { formatMembership, fullMembersOf, readMembership, type Membership } from './membership.ts';
 
+const idsPerBoot = 2 ** 36;
+
 /** The contents of the newest config entry. */
 interface Config {
   readonly index: number;
@@ -47,6 +49,7 @@ export class Core {
   readonly acknowledged = new AcknowledgedWrites();
   #discarded: readonly DiscardedRun[] | null = null;
   #effects: Effect[] = [];
+  #lastId = 0;
   #cachedConfig: Config | null = null;
 
   constructor(boot: Boot) {
@@ -131,6 +134,12 @@ export class Core {
     this.forgetSettings();
     if (hasNewSettings) this.trace('config', { ...texts, at: formatPosition(at) });
     return at;
+  }
+
+  /** The high part of an id is the boot, and the low part the time in ms. So the ids ascend over a disk's life. */
+  drawId(): number {
+    this.#lastId = Math.max(this.boot * idsPerBoot + Math.floor(this.now), this.#lastId + 1);
+    return this.#lastId;
   }
 
   noteLeaderHeard(): void {

@@ -1,14 +1,17 @@
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeId } from '../node-id.ts';
-import { formatPosition, sameEpoch, samePosition, type Position } from '../position.ts';
+import { comparePositions, formatPosition, sameEpoch, samePosition, type Position } from '../position.ts';
 import type { MessageInput } from '../protocol.ts';
-import { isWrite, type Outcome, type Request, type RequestId } from '../request.ts';
+import type { ReadOp, Request, RequestId } from '../request.ts';
 import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
+import { findFollowerRefusal } from './follower-refusal.ts';
 import { LeaderWatch } from './leader-watch.ts';
-import type { Append, Heartbeat, Reject, StreamId } from './message.ts';
+import type { Append, Heartbeat, Reject, SnapshotOffer, SnapshotPart, StreamId } from './message.ts';
 import { Rejoin } from './rejoin.ts';
 import { rewind } from './rewind.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { Trimmer } from './trimmer.ts';
 
 export interface FollowerStart {
   /** It led until now, so it refuses writes as fenced until it knows the new leader. */
@@ -16,17 +19,10 @@ export interface FollowerStart {
   readonly stopped: string | null;
 }
 
-export const needsSnapshot = 'needs snapshot';
-
 /** How long to wait for the answer to a subscription before it is sent again. */
 const resubscribeMs = 300;
 /** Gaps cause a new stream at most this often. */
 const gapMs = 100;
-/**
- * The low part of a stream id is the time in ms within one boot, the high part is the boot. So the ids ascend over a
- * disk's life.
- */
-const streamsPerBoot = 2 ** 36;
 
 /**
  * Takes entries from the leader of the epoch that it promised, on one stream at a time, which it opens itself. Each
@@ -35,21 +31,26 @@ const streamsPerBoot = 2 ** 36;
 export class Follower {
   stopped: string | null;
   readonly rejoin: Rejoin;
+  readonly deposed: boolean;
+  readonly copy: SnapshotReceiver;
   readonly #core: Core;
-  readonly #deposed: boolean;
+  readonly #trimmer: Trimmer;
   readonly #watch: LeaderWatch;
   #stream: StreamId | null = null;
   /** The leader accepted this stream, so the log is a prefix of the leader's. */
   #accepted = false;
   /** The leader sent entries that do not form a log, and this was reported. */
   #reportedRefusal = false;
+  #trimLimit = 0;
   #subscribedAt = Number.NEGATIVE_INFINITY;
 
   constructor(core: Core, start: FollowerStart) {
     this.#core = core;
     this.rejoin = new Rejoin(core);
     this.#watch = new LeaderWatch(core);
-    this.#deposed = start.deposed;
+    this.copy = new SnapshotReceiver(core, this.rejoin);
+    this.#trimmer = new Trimmer(core);
+    this.deposed = start.deposed;
     this.stopped = start.stopped;
   }
 
@@ -62,6 +63,7 @@ export class Follower {
   leave(): void {
     this.#core.timer('suspect', null);
     this.#core.timer('subscribe', null);
+    this.copy.cancel();
   }
 
   onHeartbeat(input: MessageInput, message: Heartbeat): void {
@@ -73,10 +75,22 @@ export class Follower {
     // A write to a full disk would end the turn, and the answer with it.
     if (!this.#core.store.local.isFull()) this.#apply();
     this.#ack(true);
+    if (this.#accepted) this.copy.checkCaughtUp(message.last);
+    this.#trimLimit = this.#accepted ? message.trimLimit : 0;
+    this.#trimmer.step(this.#trimLimit);
+  }
+
+  onSnapshot(message: SnapshotPart): void {
+    const outcome = this.copy.onPart(message);
+    if (outcome === 'installed') this.#newStream();
+    if (outcome === 'damaged')
+      this.#refuseEntries(this.#core.durable, 'the snapshot does not match its hashes');
   }
 
   onAppend(message: Append): void {
     if (message.stream !== this.#stream || this.stopped !== null) return;
+    // Either this message or the offer is late, and only a new stream can tell.
+    if (this.copy.isCopying) return this.#newStreamAfter(gapMs);
     const { log } = this.#core.store;
     const lastBefore = log.last();
     const received = log.receive(message.previous, message.previousChain, message.entries);
@@ -88,7 +102,7 @@ export class Follower {
         this.#stop(`diverged at ${formatPosition(message.previous)}`);
         return;
       case 'broken':
-        this.#refuseEntries(message.previous);
+        this.#refuseEntries(message.previous, 'the entries do not follow one another, or were changed');
         return;
       case 'ok':
         this.#accepted = true;
@@ -110,8 +124,7 @@ export class Follower {
       case 'stale-epoch':
         return;
       case 'needs-snapshot':
-        this.#stop(needsSnapshot);
-        return;
+        return this.#onOffer(message.offer);
       case 'diverged':
         this.#stop(`diverged at ${formatPosition(message.at)}`);
         return;
@@ -130,6 +143,7 @@ export class Follower {
 
   onTimer(name: string): void {
     if (name === 'subscribe') this.#subscribe();
+    if (name === 'trim') this.#trimmer.step(this.#trimLimit);
   }
 
   /** True if a timeout has passed without a heartbeat. */
@@ -138,7 +152,10 @@ export class Follower {
   }
 
   onRequest(id: RequestId, request: Request): void {
-    this.#core.reply(id, this.#answer(request));
+    this.#core.reply(
+      id,
+      findFollowerRefusal(this.#core, this, request) ?? this.#core.read(request.op as ReadOp),
+    );
   }
 
   /** Reads are refused while the log may end in entries that the leader never had. */
@@ -148,9 +165,7 @@ export class Follower {
 
   /** True if it would answer this operation itself, instead of refusing it. */
   serves(request: Request): boolean {
-    const { op } = request;
-    if (isWrite(op) || op.kind === 'copies' || this.#leavesToLeader(request)) return false;
-    return this.stopped === null && !this.rewinding;
+    return findFollowerRefusal(this.#core, this, request) === null;
   }
 
   /** The node that clients should go to, or null if no leader is known. */
@@ -167,28 +182,12 @@ export class Follower {
     this.#applyUpTo(this.#core.store.log.last());
   }
 
-  /**
-   * Only a leader can pass a barrier. And a leader that has stepped down has applied entries that its rule may never
-   * cover, which some settings promise not to show.
-   */
-  #leavesToLeader({ local }: Request): boolean {
-    const { readLevel, apply } = this.#core.settings;
-    if (local === true || (readLevel === 'local' && apply === 'received')) return false;
-    // The same can be true after it has begun to follow the next leader, and after a restart it cannot tell.
-    if (apply === 'committed' && this.#core.store.state.applied().index > this.#core.committed.index)
-      return true;
-    return readLevel === 'barrier' || this.#core.promised.disk === this.#core.disk;
-  }
-
-  #answer(request: Request): Outcome {
-    const { op } = request;
-    if (isWrite(op) || op.kind === 'copies' || this.#leavesToLeader(request)) {
-      if (this.knownLeader !== null) return { type: 'refused', code: 'not-leader', writer: this.knownLeader };
-      return { type: 'refused', code: this.#deposed ? 'fenced' : 'no-leader', writer: null };
-    }
-    if (this.stopped !== null) return { type: 'refused', code: 'stopped', detail: this.stopped };
-    if (this.rewinding) return { type: 'refused', code: 'rewinding', writer: this.knownLeader };
-    return this.#core.read(op);
+  #onOffer(offer: SnapshotOffer): void {
+    // A late offer must not take back entries that this log has gained since.
+    if (comparePositions(offer.header.head.last, this.#core.store.log.last()) <= 0)
+      return this.#newStreamAfter(gapMs);
+    this.#accepted = false;
+    this.copy.onOffer(offer);
   }
 
   #onFork(fork: Position): void {
@@ -196,8 +195,8 @@ export class Follower {
     // this reject again.
     if (!samePosition(this.#core.durable, this.#core.store.log.last())) return;
     if (!this.rejoin.admit(fork)) return;
-    if (rewind(this.#core, fork, this.rejoin)) this.#newStream();
-    else this.#stop(needsSnapshot);
+    rewind(this.#core, fork, this.rejoin);
+    this.#newStream();
   }
 
   #newStreamAfter(ms: number): void {
@@ -215,8 +214,8 @@ export class Follower {
   }
 
   #drawStream(): void {
-    const drawn = this.#core.boot * streamsPerBoot + Math.floor(this.#core.now);
-    this.#stream = Math.max(drawn, (this.#stream ?? 0) + 1);
+    this.#stream = this.#core.drawId();
+    this.copy.cancel();
     this.#accepted = false;
   }
 
@@ -237,6 +236,7 @@ export class Follower {
       epochs: log.epochs(),
       last,
       chain: log.chainAt(last)!,
+      baseIndex: log.base().index,
     });
   }
 
@@ -282,9 +282,8 @@ export class Follower {
   /**
    * This disk is sound, so the node goes on: the leader may be repaired, or another node may take over. Reported once.
    */
-  #refuseEntries(after: Position): void {
+  #refuseEntries(after: Position, why: string): void {
     if (!this.#reportedRefusal) {
-      const why = 'the entries do not follow one another, or were changed';
       this.#core.trace('entries-refused', { from: this.#watch.leader, after: formatPosition(after), why });
     }
     this.#reportedRefusal = true;

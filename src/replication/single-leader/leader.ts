@@ -10,11 +10,11 @@ import { Backing } from './backing.ts';
 import type { Core } from './core.ts';
 import { findMemberChange } from './member-change.ts';
 import { withVoters } from './membership.ts';
-import type { Ack, Subscribe } from './message.ts';
-import { Peers } from './peers.ts';
+import type { Ack, SnapshotAck, Subscribe } from './message.ts';
+import { endCopy, Peers } from './peers.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
 import type { SingleLeaderSettings } from './settings.ts';
-import { Stream } from './stream.ts';
+import { Subscriptions } from './subscriptions.ts';
 import { SyncWatch } from './sync-watch.ts';
 
 /** Leads one epoch, from its promotion (or restart) until it steps down. */
@@ -22,6 +22,7 @@ export class Leader {
   readonly epoch: Epoch;
   readonly sync: SyncWatch;
   readonly backing: Backing;
+  readonly subscriptions: Subscriptions;
   readonly #core: Core;
   readonly #peers: Peers;
   readonly #answers: Answers;
@@ -36,6 +37,7 @@ export class Leader {
     this.sync = new SyncWatch(core);
     this.#peers = new Peers(core);
     this.backing = new Backing(core, this.#peers);
+    this.subscriptions = new Subscriptions(core, this.#peers, this.backing);
     this.#answers = new Answers(core, this.#peers, this.backing);
     this.#reconfiguration = reconfiguration;
   }
@@ -48,6 +50,7 @@ export class Leader {
     this.#answers.abandon();
     this.#core.timer('heartbeat', null);
     this.#core.timer('deadline', null);
+    for (const peer of this.#peers.all()) endCopy(peer, 'the leader stepped down');
   }
 
   changeSettings(settings: SingleLeaderSettings): Position {
@@ -80,26 +83,11 @@ export class Leader {
   onSubscribe(input: MessageInput, message: Subscribe): void {
     const peer = this.#peers.markAlive(input);
     this.#reconfiguration?.check(this.#peers.all());
-    const { stream } = peer;
-    if (stream !== null && stream.disk === input.disk && message.stream <= stream.stream) {
-      if (message.stream === stream.stream) stream.open();
-      return;
-    }
-    const { log } = this.#core.store;
-    const answer = { class: 'reject', epoch: this.epoch, stream: message.stream } as const;
-    const fork = log.fork(message.epochs, message.last);
-    if (fork === 'below-base') {
-      this.#core.send(input.from, { ...answer, reason: 'needs-snapshot', base: log.base() });
-    } else if (fork.index < message.last.index) {
-      this.#core.send(input.from, { ...answer, reason: 'fork', fork });
-    } else if (log.chainAt(fork) !== message.chain) {
-      this.#core.send(input.from, { ...answer, reason: 'diverged', at: fork });
-    } else {
-      peer.stream = new Stream(this.#core, input.from, input.disk, message);
-      this.#core.trace('subscribed', { follower: input.from, from: formatPosition(fork) });
-      peer.stream.open();
-      this.#advance([]);
-    }
+    if (this.subscriptions.answer(peer, input, message)) this.#advance([]);
+  }
+
+  onSnapshotAck(input: MessageInput, message: SnapshotAck): void {
+    this.#peers.markAlive(input).copy?.onAck(message);
   }
 
   /** Its positions count only for this epoch, the current stream and the disk that subscribed. */
@@ -124,7 +112,9 @@ export class Leader {
 
   onTimer(name: string): void {
     if (name === 'deadline') this.#onDeadline();
+    if (name === 'trim' || name === 'heartbeat') this.subscriptions.trim();
     if (name !== 'heartbeat') return;
+    this.subscriptions.watchCopies();
     this.changeMembers();
     this.#heartbeat();
   }
@@ -188,12 +178,12 @@ export class Leader {
   /** One early heartbeat is in flight at a time. All reads that arrive meanwhile share the next one. */
   #sendBarrier(): void {
     if (!this.#answers.needsHeartbeat || this.backing.confirmedSeq < this.#barrierSeq) return;
-    this.#peers.sendHeartbeats();
+    this.#peers.sendHeartbeats(this.subscriptions.trimLimit);
     this.#barrierSeq = this.#peers.heartbeatSeq;
   }
 
   #heartbeat(): void {
-    this.#peers.sendHeartbeats();
+    this.#peers.sendHeartbeats(this.subscriptions.trimLimit);
     for (const peer of this.#peers.all()) {
       peer.stream?.probe(peer.rttMs);
       this.#peers.suspectIfSilent(peer);

@@ -1,6 +1,7 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { Entry } from '../entry.ts';
 import type { Epoch, EpochStart, Position } from '../position.ts';
+import type { SnapshotChunk, SnapshotHeader } from '../snapshots.ts';
 import type { FailoverSettings } from './failover-options.ts';
 
 /**
@@ -16,6 +17,8 @@ export interface Heartbeat {
   readonly stream: StreamId | null;
   readonly last: Position;
   readonly committed: Position;
+  /** The follower may trim its log up to this index. */
+  readonly trimLimit: number;
   /** Ascending within a boot of the sender. A heartbeat with an old number does not show that the leader is alive. */
   readonly seq: number;
   /** The leader's monotonic clock. The follower sends it back, for the round trip and the lease. */
@@ -54,6 +57,8 @@ export interface Subscribe {
   readonly epochs: readonly EpochStart[];
   readonly last: Position;
   readonly chain: Hash48;
+  /** The follower cannot undo the entries up to this index. */
+  readonly baseIndex: number;
 }
 
 export type Reject = {
@@ -67,8 +72,8 @@ export type Reject = {
     | { readonly reason: 'stale-epoch'; readonly voted: Epoch }
     /** The subscriber's log differs from the leader's after `fork`, so the subscriber must rewind to there. */
     | { readonly reason: 'fork'; readonly fork: Position }
-    /** The leader no longer has the entries that this subscriber lacks. */
-    | { readonly reason: 'needs-snapshot'; readonly base: Position }
+    /** The subscriber must copy this snapshot first, and then subscribe again. */
+    | { readonly reason: 'needs-snapshot'; readonly offer: SnapshotOffer }
     /** The logs have different chains at the same position. No rule can join them, so the follower stops. */
     | { readonly reason: 'diverged'; readonly at: Position }
   );
@@ -82,6 +87,34 @@ export interface Append {
   /** Empty if it only accepts a subscription, or probes a silent follower. */
   readonly entries: readonly Entry[];
   readonly committed: Position;
+}
+
+export interface SnapshotOffer {
+  /** Ascending over the life of the leader's disk. */
+  readonly id: number;
+  readonly header: SnapshotHeader;
+}
+
+export interface SnapshotPart {
+  readonly class: 'snapshot';
+  readonly epoch: Epoch;
+  readonly id: number;
+  /** How often the leader has gone back to send chunks again. */
+  readonly round: number;
+  /** The number of chunks before this message. */
+  readonly seq: number;
+  /** Null for a probe. */
+  readonly chunk: SnapshotChunk | null;
+}
+
+export interface SnapshotAck {
+  readonly class: 'snapshot-ack';
+  readonly epoch: Epoch;
+  readonly id: number;
+  /** The number of chunks that the follower has. */
+  readonly next: number;
+  /** The newest round in which a later message arrived without the next chunk; null if there was none. */
+  readonly gapInRound: number | null;
 }
 
 /** A follower that hears no leader asks how far the others are, and whether they would vote for it (a pre-vote). */
@@ -117,6 +150,6 @@ export interface Vote {
 }
 
 /** The messages between the leader of an epoch and its followers. */
-export type EpochMessage = Heartbeat | Ack | Subscribe | Reject | Append;
+export type EpochMessage = Heartbeat | Ack | Subscribe | Reject | Append | SnapshotPart | SnapshotAck;
 
 export type SingleLeaderMessage = EpochMessage | Poll | Polled | AskVote | Vote;

@@ -5,6 +5,7 @@ import { majorityOf } from '../quorum.ts';
 import type { Core } from './core.ts';
 import type { Ack, Echo } from './message.ts';
 import type { AckLevel } from './settings.ts';
+import type { SnapshotSender } from './snapshot-sender.ts';
 import type { Stream } from './stream.ts';
 
 /** The facts that a leader knows about another member, whether or not that member has a stream. */
@@ -17,9 +18,16 @@ export interface Peer {
   /** When the first heartbeat since its last answer was sent; null if none was. */
   unansweredSinceMs: number | null;
   stream: Stream | null;
+  /** The snapshot that it copies. It has no stream meanwhile. */
+  copy: SnapshotSender | null;
   heardAtMs: number;
   suspected: boolean;
   rttMs: number;
+}
+
+export function endCopy(peer: Peer, why: string | null): void {
+  peer.copy?.release(why);
+  peer.copy = null;
 }
 
 /** The other members, as the leader sees them. */
@@ -37,19 +45,24 @@ export class Peers {
   /** Called when the members have changed. */
   matchMembers(): void {
     const { peers, now } = this.#core;
-    for (const id of this.#peers.keys()) if (!peers.includes(id)) this.#peers.delete(id);
+    for (const [id, peer] of this.#peers) {
+      if (peers.includes(id)) continue;
+      endCopy(peer, 'the node was removed');
+      this.#peers.delete(id);
+    }
     const unheard = {
       disk: null,
       echo: null,
       unansweredSinceMs: null,
       stream: null,
+      copy: null,
       suspected: false,
       rttMs: 0,
     };
     for (const id of peers) if (!this.#peers.has(id)) this.#peers.set(id, { ...unheard, id, heardAtMs: now });
   }
 
-  sendHeartbeats(): void {
+  sendHeartbeats(trimLimit: number): void {
     const { now, promised: epoch, durable: last, committed, settings } = this.#core;
     // Numbers follow the clock in microseconds, so they also ascend when the replica is created again within a boot.
     const seq = Math.max(this.heartbeatSeq + 1, Math.floor(now * 1000));
@@ -63,6 +76,7 @@ export class Peers {
         stream,
         last,
         committed,
+        trimLimit,
         seq,
         sentAt: now,
         fences,

@@ -44,7 +44,7 @@ export function statusOf(
     established: leading && role.backing.isEstablished,
     lease: leading ? role.backing.hasLease : null,
     takeover: leading ? role.takeover : null,
-    copy: null,
+    copy: leading ? null : role.copy.status,
     followers: leading ? role.followers() : [],
   };
 }

@@ -38,8 +38,9 @@ export class SingleLeaderReplica implements Replica {
         break;
       case 'message':
         this.#onMessage(input);
-        // Under this setting a heartbeat can apply entries, and no `appended` follows it.
-        if (this.#core.settings.apply === 'committed') this.#gate.serveWaiting();
+        // A snapshot changes the state, and so can a heartbeat under this setting. No `appended` follows them.
+        if (this.#core.settings.apply === 'committed' || input.message.class === 'snapshot')
+          this.#gate.serveWaiting();
         break;
       case 'request':
         this.#onRequest(input.id, input.request);
@@ -59,6 +60,7 @@ export class SingleLeaderReplica implements Replica {
         unreachable(input);
     }
     this.#candidate.withdrawIfOvertaken();
+    if (input.type !== 'appended') this.#gate.serveUnlocked();
     if (this.#gate.held.isOver(this.#roles.current)) this.#gate.serveHeld();
     return this.#core.takeEffects();
   }
@@ -100,6 +102,10 @@ export class SingleLeaderReplica implements Replica {
         return follower?.onReject(message);
       case 'subscribe':
         return leader?.onSubscribe(input, message);
+      case 'snapshot':
+        return follower?.onSnapshot(message);
+      case 'snapshot-ack':
+        return leader?.onSnapshotAck(input, message);
       case 'ack':
         return leader?.onAck(input, message);
       default:

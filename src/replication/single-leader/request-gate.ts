@@ -4,13 +4,15 @@ import type { Core } from './core.ts';
 import { HeldRequests } from './held-requests.ts';
 import type { Roles } from './roles.ts';
 import { TokenWaits } from './token-waits.ts';
+import { WriteLock } from './write-lock.ts';
 
-/** Gives each request of a client to the current role, once it waits neither for a switchover nor for entries. */
+/** Gives each request of a client to the current role, once it waits for no switchover, copy or entry. */
 export class RoleGate {
   readonly held: HeldRequests;
   readonly #core: Core;
   readonly #roles: Roles;
   readonly #tokens: TokenWaits;
+  readonly #lock = new WriteLock();
 
   constructor(core: Core, roles: Roles) {
     this.#core = core;
@@ -28,6 +30,10 @@ export class RoleGate {
     const role = this.#roles.current;
     if (this.held.holds(op, role)) {
       this.held.add({ id, request, untilMs });
+      return;
+    }
+    if ((this.#isLocked || !this.#lock.isEmpty) && this.#lock.holds(request)) {
+      this.#lock.add({ id, request, untilMs });
       return;
     }
     const check = after === undefined || !this.#serves(request) ? null : this.#tokens.check(after);
@@ -48,6 +54,16 @@ export class RoleGate {
     const held = this.held.end();
     if (stillLeads) this.#core.trace('writes-resumed', { waited: held.length });
     for (const { id, request, untilMs } of held) this.serve(id, request, untilMs);
+  }
+
+  serveUnlocked(): void {
+    if (this.#lock.isEmpty || this.#isLocked) return;
+    for (const { id, request, untilMs } of this.#lock.takeAll()) this.serve(id, request, untilMs);
+  }
+
+  /** During a switchover the locked requests move to `held`, so that they stay ahead of later ones. */
+  get #isLocked(): boolean {
+    return this.held.epoch === null && this.#roles.leader?.subscriptions.locksWrites === true;
   }
 
   #serves(request: Request): boolean {

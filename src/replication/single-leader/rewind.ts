@@ -6,21 +6,24 @@ import type { Rejoin } from './rejoin.ts';
 
 /**
  * Undoes the entries of this log after `fork`, newest first, by the old values that each entry has. Entries that are
- * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen. False if an entry
- * cannot be undone; nothing has changed then.
+ * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen.
  */
-export function rewind(core: Core, fork: Position, rejoin: Rejoin): boolean {
+export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
   const { log, state } = core.store;
   const cut = entriesAfter(core, fork);
-  if (!cut.every(canUndo)) return false;
   for (const entry of cut.toReversed()) {
     if (entry.at.index <= state.applied().index) state.undo(entry);
   }
-  rejoin.discard(cut);
+  discardEntries(core, cut, rejoin);
   log.cutAfter(fork);
   core.durable = log.last();
   if (core.committed.index > fork.index) core.committed = fork;
   core.forgetSettings();
+  core.trace('rewound', { to: formatPosition(fork), entries: cut.length });
+}
+
+export function discardEntries(core: Core, cut: readonly Entry[], rejoin: Rejoin): void {
+  rejoin.discard(cut);
   for (const entry of cut) {
     core.trace('discarded', {
       at: formatPosition(entry.at),
@@ -29,13 +32,11 @@ export function rewind(core: Core, fork: Position, rejoin: Rejoin): boolean {
       acknowledged: core.acknowledged.wasAcknowledged(entry) ?? null,
     });
   }
-  core.trace('rewound', { to: formatPosition(fork), entries: cut.length });
-  return true;
 }
 
 const readBytes = 1024 * 1024;
 
-function entriesAfter(core: Core, position: Position): readonly Entry[] {
+export function entriesAfter(core: Core, position: Position): readonly Entry[] {
   const entries: Entry[] = [];
   let at = position;
   while (!samePosition(at, core.store.log.last())) {
@@ -44,10 +45,6 @@ function entriesAfter(core: Core, position: Position): readonly Entry[] {
     at = page.at(-1)!.at;
   }
   return entries;
-}
-
-function canUndo(entry: Entry): boolean {
-  return entry.body.kind === 'rows' || entry.body.kind === 'epochStart' || entry.body.kind === 'config';
 }
 
 /** The keys that an entry wrote, as text for people; null if it wrote none. */

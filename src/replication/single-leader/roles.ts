@@ -7,7 +7,7 @@ import {
   type Position,
 } from '../position.ts';
 import type { Core } from './core.ts';
-import { Follower, needsSnapshot } from './follower.ts';
+import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import type { Membership } from './membership.ts';
 import type { Reconfiguration } from './reconfiguration.ts';
@@ -92,8 +92,7 @@ export class Roles {
     }
     this.current = new Follower(this.#core, {
       deposed: leader !== null,
-      // Another leader may have what the last one had trimmed. For any other reason to stop, an operator has to act.
-      stopped: stopped === needsSnapshot ? null : stopped,
+      stopped,
     });
     this.current.start();
   }

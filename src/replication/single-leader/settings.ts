@@ -1,10 +1,12 @@
 import { exactDuration, parseDuration } from '../../lib/duration.ts';
+import { exactSize, parseSize } from '../../lib/size.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { NodeId } from '../node-id.ts';
 import type { OptionSpec } from '../mode.ts';
 import { durationFrom, oneWordOf } from '../shared-options.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { failoverOptions, type FailoverSettings } from './failover-options.ts';
+import { snapshotOptions, type SnapshotSettings } from './snapshot-options.ts';
 
 /** Which followers must hold a write before it is acknowledged. */
 export type SyncRule =
@@ -21,7 +23,7 @@ export type AckLevel = 'received' | 'durable' | 'applied';
 export type OnSyncLost = 'block' | 'degrade' | 'handover';
 
 /** The settings in force on all replicas, from the newest `config` entry of the log. */
-export interface SingleLeaderSettings extends FailoverSettings {
+export interface SingleLeaderSettings extends FailoverSettings, SnapshotSettings {
   readonly sync: SyncRule;
   readonly ack: AckLevel;
   readonly onSyncLost: OnSyncLost;
@@ -102,6 +104,7 @@ export const singleLeaderOptions: readonly OptionSpec[] = [
     check: durationFrom(1),
   },
   ...failoverOptions,
+  ...snapshotOptions,
 ];
 
 /**
@@ -134,6 +137,8 @@ export function readSettings(texts: ModeOptions): SingleLeaderSettings {
     readLevel: text('read-level') as FailoverSettings['readLevel'],
     apply: text('apply') as FailoverSettings['apply'],
     rejoin: text('rejoin') as FailoverSettings['rejoin'],
+    snapshot: text('snapshot') as SnapshotSettings['snapshot'],
+    logKeepBytes: parseSize(text('log-keep'))!,
   };
 }
 
@@ -166,6 +171,8 @@ export function formatSettings(settings: SingleLeaderSettings): Readonly<Record<
     'read-level': settings.readLevel,
     apply: settings.apply,
     rejoin: settings.rejoin,
+    snapshot: settings.snapshot,
+    'log-keep': exactSize(settings.logKeepBytes),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import { entryBytes, type Entry } from '../entry.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
-import type { Position } from '../position.ts';
+import { zeroPosition, type Position } from '../position.ts';
 import type { FollowerStatus } from './status.ts';
 import type { Core } from './core.ts';
 import type { Ack, StreamId, Subscribe } from './message.ts';
@@ -34,7 +34,7 @@ export class Stream {
     this.stream = subscribe.stream;
     this.received = subscribe.last;
     this.durable = subscribe.last;
-    this.applied = core.store.log.base();
+    this.applied = zeroPosition;
     this.#sent = subscribe.last;
     this.#sentChain = subscribe.chain;
     this.#progressAt = core.now;

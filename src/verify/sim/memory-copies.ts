@@ -50,7 +50,8 @@ export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): Copy
       };
     },
     // The garbage collector removes the leftovers.
-    sweep: () => false,
+    hasLeftovers: () => false,
+    sweep: () => undefined,
   };
 }
 

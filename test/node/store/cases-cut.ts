@@ -131,14 +131,14 @@ export function cutCases(make: MakeSubject): void {
       }
     });
 
-    test('fork below the base: a snapshot is needed; at the base it is not', () => {
+    test('the epoch history still finds a fork below the base', () => {
       const { store } = trimmed();
       const history = [{ epoch: epoch1, firstIndex: 1 }];
       expect([
         store.log.fork(history, at(1)),
         store.log.fork(history, at(2)),
         store.log.fork([], zeroPosition),
-      ]).toEqual(['below-base', at(2), 'below-base']);
+      ]).toEqual([at(1), at(2), zeroPosition]);
     });
 
     test('entries below the base are known without being compared; the base itself is', () => {

@@ -15,7 +15,7 @@ function listTables(dir: string): readonly unknown[] {
 
 function sweepAll(store: HostStore): void {
   store.begin();
-  while (store.snapshots.sweep());
+  while (store.snapshots.hasLeftovers()) store.snapshots.sweep();
   store.commit();
 }
 

@@ -33,6 +33,7 @@ const movable: readonly ErrorCode[] = [
   'not-seen-yet',
   'write-lost',
   'rewinding',
+  'copying',
   'stopped',
   'turn-failed',
   'timeout',

@@ -130,6 +130,13 @@ export const leaderErrors = {
       `Too few followers answer it${f.because ? `: ${f.because}` : ''}. ${f.writer ? `${f.writer} has` : 'Another node may have'} replaced it.`,
     (f) => (f.writer ? leaveOutAt(f) : endCause(f, seeStatus(f))),
   ),
+  copying: row(
+    refused,
+    (f) => `${f.node ?? 'This node'} has no data yet.`,
+    (f) =>
+      `Its disk is new, and it serves no reads until it has a complete copy from the leader${f.because ? `; ${f.because}` : ''}.`,
+    (f) => endCause(f, `Wait for the copy: \`replab wait${c(f)} caught-up\`.`),
+  ),
   rewinding: row(
     refused,
     (f) => `${f.node ?? 'This node'} cannot be read yet.`,

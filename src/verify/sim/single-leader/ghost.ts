@@ -2,6 +2,7 @@ import { chainOf, type Entry } from '../../../replication/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
   compareEpochs,
+  containsAt,
   formatEpoch,
   formatPosition,
   sameEpoch,
@@ -53,9 +54,10 @@ export class Ghost {
     this.#mirrors.get(node.id)!.push(new Mirror(node.id, node.disk, node.store));
   }
 
-  /** True if all disks that ever had the entry have been replaced. */
+  /** True if all disks that ever had the entry have been replaced, or if one lost it after it was trimmed. */
   isGone(entry: Entry): boolean {
-    return [...this.known(entry.at)!.heldBy].every(({ present }) => !present);
+    const { heldBy, wasUnlisted } = this.known(entry.at)!;
+    return wasUnlisted || [...heldBy].every(({ present }) => !present);
   }
 
   known(position: Position): KnownEntry | null {
@@ -115,6 +117,7 @@ export class Ghost {
     const { log, local, state } = mirror.store;
     const last = log.last();
     this.#cut(mirror);
+    this.#fillToBase(mirror);
     if (!samePosition(last, mirror.last)) {
       for (const entry of log.read(mirror.last, Number.MAX_SAFE_INTEGER)) this.#add(mirror, entry);
     }
@@ -144,12 +147,19 @@ export class Ghost {
     while (mirror.entries.length > 0) {
       const { at, chain } = mirror.entries.at(-1)!;
       if (at.index <= log.last().index && log.chainAt(at) === chain) return;
+      if (at.index < log.base().index && containsAt(log.epochs(), log.last(), at) === 'yes') return;
       const entry = mirror.removeLast();
+      const wasTrimmed = at.index <= mirror.baseIndex;
+      this.known(at)!.wasUnlisted ||= wasTrimmed;
       discarded ??= new Set(local.discarded().map(keyOf));
-      must(discarded.has(keyOf(entry)), 'what was durable leaves a log only into the discarded', {
-        node: mirror.node,
-        at: formatPosition(at),
-      });
+      must(
+        wasTrimmed || discarded.has(keyOf(entry)),
+        'what was durable leaves a log only into the discarded',
+        {
+          node: mirror.node,
+          at: formatPosition(at),
+        },
+      );
       must(
         this.someLacks(entry, entry.at.epoch, { upTo: local.get().promised }),
         'what is cut is not in the log of the epoch it is cut for',
@@ -160,6 +170,23 @@ export class Ghost {
         },
       );
     }
+  }
+
+  /** A snapshot stands for the whole history up to its base, which other disks have had. */
+  #fillToBase(mirror: Mirror): void {
+    const { log } = mirror.store;
+    const base = log.base();
+    mirror.baseIndex = base.index;
+    if (base.index === 0) return;
+    let known = this.known(base);
+    must(known?.entry.chain === log.chainAt(base), 'the base of a log is an entry that was written', () => ({
+      node: mirror.node,
+      base: formatPosition(base),
+    }));
+    const missing: Entry[] = [];
+    for (; known !== null && known.entry.at.index > mirror.last.index; known = known.previous)
+      missing.push(known.entry);
+    for (const entry of missing.toReversed()) this.#add(mirror, entry);
   }
 
   #add(mirror: Mirror, entry: Entry): void {
@@ -175,7 +202,7 @@ export class Ghost {
     if (known === undefined) {
       const chain = chainOf(mirror.chainBefore(entry.at.index), entry);
       must(chain === entry.chain, 'an entry is chained to the one before', facts);
-      known = { entry, heldBy: new Set() };
+      known = { entry, previous: this.known(mirror.last), wasUnlisted: false, heldBy: new Set() };
       this.#known.set(name, known);
     }
     must(known.entry.chain === entry.chain, 'equal positions have equal chains', () => ({

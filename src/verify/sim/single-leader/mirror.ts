@@ -17,6 +17,9 @@ import { must } from '../must.ts';
 /** The entry that was written at a position, and the disks that have had it. All mirrors of a world share it. */
 export interface KnownEntry {
   readonly entry: Entry;
+  readonly previous: KnownEntry | null;
+  /** A disk had trimmed it when a snapshot of another history arrived, so that disk cannot list it as discarded. */
+  wasUnlisted: boolean;
   /** The disks on which it was ever durable, even if they have lost or cut it since. */
   readonly heldBy: Set<Mirror>;
 }
@@ -33,7 +36,8 @@ export class Mirror {
   present = true;
   promised: Epoch = zeroEpoch;
   appliedIndex = 0;
-  /** The entry with index i is at i − 1. */
+  baseIndex = 0;
+  /** The whole history, including the entries up to the base. The entry with index i is at i − 1. */
   readonly entries: Entry[] = [];
   /** The keys and values that result from the whole log. */
   readonly values = new Map<string, string>();

@@ -18,7 +18,8 @@ export class ReadRules {
 
   check(turn: Turn<SingleLeaderStatus>, mirror: Mirror, op: Op, { at, result }: Ok): void {
     const facts = { node: mirror.node, op: JSON.stringify(op), at: formatPosition(at) };
-    must(at.index === 0 || mirror.at(at) !== null, 'a read is made at a position of the log', facts);
+    must(at.index > 0, 'a node without data serves no reads', facts);
+    must(mirror.at(at) !== null, 'a read is made at a position of the log', facts);
     this.#readOfBranch(turn, mirror, at);
     const expected = expectedRead(mirror, op, at);
     if (expected === null) return;
@@ -35,7 +36,7 @@ export class ReadRules {
 
   /** A follower must not show entries that its leader never had. */
   #readOfBranch({ before, after }: Turn<SingleLeaderStatus>, mirror: Mirror, at: Position): void {
-    if (before?.role !== 'follower' || after?.role !== 'follower' || at.index === 0) return;
+    if (before?.role !== 'follower' || after?.role !== 'follower') return;
     const epoch = compareEpochs(before.epoch, after.epoch) < 0 ? before.epoch : after.epoch;
     const branch = compareEpochs(at.epoch, epoch) < 0 ? this.#ghost.branch(epoch) : null;
     const there = branch === null || branch[at.index - 1]?.chain === mirror.at(at)?.chain;

@@ -29,8 +29,14 @@ export const sessionRules = {
   },
 
   /** Checks a request that is still unanswered after a turn. The status is that of the node after this turn. */
-  waits(mirror: Mirror, { stopped, rewinding, holding }: SingleLeaderStatus, { op, after }: Request): void {
+  waits(
+    mirror: Mirror,
+    { stopped, rewinding, holding, role, settings }: SingleLeaderStatus,
+    { op, after }: Request,
+  ): void {
     if (after === undefined || isWrite(op) || stopped !== null || rewinding || holding) return;
+    // The read may wait behind a write that waits for a copy.
+    if (role === 'leader' && settings['snapshot'] === 'locking') return;
     const shown = after.every((one) => mirror.at(one) !== null && one.index <= mirror.appliedIndex);
     must(!shown, 'a read waits no longer than until the log contains what it is to be after', {
       node: mirror.node,

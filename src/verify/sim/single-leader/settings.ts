@@ -14,6 +14,8 @@ export function drawSettings(rng: Rng, nodes: readonly NodeId[]): Readonly<Recor
     ack: rng.pick(['durable', 'durable', 'received', 'applied']),
     'on-sync-lost': rng.pick(lost),
     'write-timeout': rng.pick(['300ms', '1s', '5s']),
+    snapshot: rng.fork('snapshot').pick(['online', 'online', 'locking']),
+    'log-keep': rng.fork('log-keep').pick(['1KB', '1KB', '8KB', '256MB']),
     'sync-timeout': rng.pick(['150ms', '500ms', '2s']),
   };
 }

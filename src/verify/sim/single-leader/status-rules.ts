@@ -14,6 +14,7 @@ import { pairHash } from '../memo.ts';
 import type { Mirror } from './mirror.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
+import { checkLeaderBase, checkTrimmedLog } from './snapshot-rules.ts';
 
 /** The limits of a follower's window. They are defined here again, so that a wrong limit in the replica is found. */
 const windowBytes = 1024 * 1024;
@@ -24,6 +25,7 @@ export class StatusRules {
   readonly #ghost: Ghost;
   readonly #leaders = new Map<string, DiskId>();
   readonly #digests = new Map<string, Hash48>();
+  readonly #bases = new Map<Mirror, number>();
 
   constructor(ghost: Ghost) {
     this.#ghost = ghost;
@@ -34,6 +36,9 @@ export class StatusRules {
     this.#oneLeader(node, status);
     this.#positions(mirror, status);
     this.#digest(mirror, status);
+    const hasTrimmed = mirror.baseIndex > (this.#bases.get(mirror) ?? mirror.baseIndex);
+    this.#bases.set(mirror, mirror.baseIndex);
+    if (hasTrimmed && status.established) checkLeaderBase(this.#ghost, status);
     for (const follower of status.followers) this.#follower(status, follower);
   }
 
@@ -43,7 +48,8 @@ export class StatusRules {
     const entries = log.read(log.base(), Number.MAX_SAFE_INTEGER);
     const facts = (): { readonly node: string } => ({ node: mirror.node });
     must(
-      entries.length === mirror.entries.length && entries.every((entry) => mirror.holds(entry)),
+      entries.length === mirror.entries.length - mirror.baseIndex &&
+        entries.every((entry) => mirror.holds(entry)),
       'a log does not change unseen',
       facts,
     );
@@ -54,6 +60,7 @@ export class StatusRules {
     );
     const cutDigest = new Set(local.discarded().map((entry) => `${formatPosition(entry.at)}#${entry.chain}`));
     must(cutDigest.size === local.discarded().length, 'an entry is discarded once', facts);
+    checkTrimmedLog(mirror);
     if (mirror.appliedIndex !== mirror.last.index) return;
     must(state.size() === mirror.values.size, 'the contents are what the log makes', facts);
     let digest = 0;

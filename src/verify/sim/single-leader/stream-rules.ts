@@ -51,8 +51,10 @@ export class StreamRules {
   #said(leader: NodeId, effect: Effect): void {
     if (effect.type !== 'send') return;
     const append = effect.message as SingleLeaderMessage;
-    if (append.class !== 'append') return;
     const key = `${leader}>${effect.to}`;
+    // The leader has closed the stream, and the follower may open it again under the same id.
+    if (append.class === 'heartbeat' && append.stream === null) this.#streams.delete(key);
+    if (append.class !== 'append') return;
     let stream = this.#streams.get(key);
     if (stream === undefined || stream.id !== append.stream) {
       stream = { id: append.stream, sent: append.previous, unacked: [], bytes: 0 };

@@ -62,6 +62,12 @@ function fieldWords(message: SingleLeaderMessage): string {
       return `${epoch}, ${message.stream === null ? 'not subscribed, ' : ''}holds ${at(message.durable)}`;
     case 'subscribe':
       return `${epoch}, from ${at(message.last)} on`;
+    case 'snapshot':
+      return message.chunk === null
+        ? `probe after ${message.seq} chunks`
+        : `chunk ${message.seq + 1}, ${message.chunk.bytes} bytes`;
+    case 'snapshot-ack':
+      return `has ${message.next} chunks${message.gapInRound === null ? '' : ', and misses the next'}`;
     case 'reject':
       return rejectWords(message);
     default:

@@ -45,7 +45,7 @@ export const follower: readonly Planted[] = [
   },
   {
     bug: 'what is missing is not asked for again',
-    edits: [[following, 'this.#newStreamAfter(gapMs);\n', '']],
+    edits: [[following, 'this.#newStreamAfter(gapMs);\n        return;', 'return;']],
     caughtBy: [whole],
   },
   {
@@ -61,13 +61,7 @@ export const follower: readonly Planted[] = [
   },
   {
     bug: 'a rewind is skipped',
-    edits: [
-      [
-        following,
-        'if (rewind(this.#core, fork, this.rejoin)) this.#newStream();',
-        'if (fork.index >= 0) this.#newStream();',
-      ],
-    ],
+    edits: [[following, 'rewind(this.#core, fork, this.rejoin);', '']],
     caughtBy: [whole],
   },
   {
@@ -130,9 +124,9 @@ export const follower: readonly Planted[] = [
     bug: 'a follower that knows no leader says ok to writes',
     edits: [
       [
-        following,
-        "return { type: 'refused', code: this.#deposed ? 'fenced' : 'no-leader', writer: null };",
-        "return { type: 'ok', at: this.#core.durable, copies: 1, result: { kind: 'written' } };",
+        'replication/single-leader/follower-refusal.ts',
+        "return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', writer };",
+        "return { type: 'ok', at: core.durable, copies: 1, result: { kind: 'written' } };",
       ],
     ],
     caughtBy: ['only a leader acknowledges writes'],

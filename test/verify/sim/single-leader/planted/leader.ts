@@ -213,7 +213,7 @@ export const leader: readonly Planted[] = [
     bug: 'a stream begun again sends again from its beginning',
     edits: [
       [
-        leading,
+        'replication/single-leader/subscriptions.ts',
         'if (message.stream === stream.stream) stream.open();',
         'if (message.stream === stream.stream) (peer.stream = new Stream(this.#core, input.from, input.disk, message)).open();',
       ],

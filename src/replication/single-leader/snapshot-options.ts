@@ -1,0 +1,30 @@
+import { parseSize } from '../../lib/size.ts';
+import type { OptionSpec } from '../mode.ts';
+import { oneWordOf } from '../shared-options.ts';
+
+export interface SnapshotSettings {
+  readonly snapshot: 'online' | 'locking';
+  readonly logKeepBytes: number;
+}
+
+export const snapshotOptions: readonly OptionSpec[] = [
+  {
+    name: 'snapshot',
+    placeholder: 'online|locking',
+    summary: 'whether writes go on, or wait, while a follower copies a snapshot',
+    fallback: 'online',
+    live: true,
+    check: oneWordOf('online', 'locking'),
+  },
+  {
+    name: 'log-keep',
+    placeholder: 'SIZE',
+    summary: 'how much of its log each node keeps; a follower that misses more needs a snapshot',
+    fallback: '256MB',
+    live: true,
+    check(text) {
+      const bytes = parseSize(text);
+      return bytes !== null && bytes >= 1e3 && bytes <= 1e12 ? null : 'a size from 1KB to 1000GB';
+    },
+  },
+];
