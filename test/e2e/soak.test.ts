@@ -18,3 +18,19 @@ test(
     });
   },
 );
+
+test(
+  'a slice of the failovers: eight leaders are killed in a row, and no write is lost',
+  { timeout: 240_000 },
+  () => {
+    const { status, stdout, stderr } = spawnSync(
+      process.execPath,
+      [join(root, 'test/soak/main.ts'), '--failovers', '8'],
+      { encoding: 'utf8' },
+    );
+    expect({ status, stdout, stderr }).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/^8 leaders killed, \d+ writes acknowledged, 0 lost/m),
+    });
+  },
+);

@@ -23,6 +23,19 @@ async function up(options?: UpOptions): Promise<Cluster> {
 const names = (): readonly string[] => summarizeClusters(stateRoot()).map(({ name }) => name);
 
 describe('Cluster', () => {
+  test('with a preset: one client reads at followers and at the leader, and follows a failover', async () => {
+    const cluster = await up({ preset: 'consensus', electionTimeout: '600ms' });
+    expect(await cluster.address()).toBe((await cluster.snapshot()).address);
+    await expect(cluster.address({ shard: 1 })).rejects.toMatchObject({ code: 'usage' });
+    const client = cluster.client({ as: 'ann', guarantees: ['causal'], showEpoch: true, timeoutMs: 30_000 });
+    onTestFinished(() => client.close());
+    const { node } = await client.incr('n');
+    expect(await client.get('n', { read: 'follower' })).toMatchObject({ value: '1' });
+    await cluster.kill(node);
+    expect(await client.incr('n')).toMatchObject({ value: '2' });
+    expect(await client.get('n')).toMatchObject({ value: '2', role: 'leader' });
+  });
+
   test('without a leader: a put replaces what its client has read, and levels say how many replicas count', async () => {
     const cluster = await up({ mode: 'leaderless', nodes: 3 });
     const [ann, bob, anyone] = [{ as: 'ann' }, { as: 'bob' }, {}].map((options) => {

@@ -1,0 +1,147 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import type { CheckReport } from '../../src/app/commands/check-report.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { until } from '../support/until.ts';
+import { cluster, shell } from './replab.ts';
+
+/** A cluster that takes command lines as people type them. */
+async function up(flags: string) {
+  const own = await cluster(...flags.split(' '));
+  const say = (line: string) => own.say(line.split(' '));
+  const status = () => own.json<Snapshot>('status');
+  const findLeader = (old?: string) =>
+    until('a leader', async () => (await status()).health.shards[0]!.writers.find((id) => id !== old), {
+      deadlineMs: 30_000,
+    });
+  return {
+    say,
+    status,
+    findLeader,
+    async type(...lines: readonly string[]): Promise<void> {
+      for (const line of lines) await own.ok(...line.split(' '));
+    },
+    async check(words: string, name: string) {
+      const { exit, stdout, document } = await say(`check ${words}`);
+      const { claims } = document as unknown as CheckReport;
+      return { exit, stdout, ...claims.find((claim) => claim.name === name)! };
+    },
+    async startLoad() {
+      const { history } = await own.json<{ history: string }>('load', 'register', '--background');
+      const acknowledged = () =>
+        readFileSync(history, 'utf8')
+          .split('\n')
+          .slice(0, -1)
+          .map((line) => JSON.parse(line) as { type: string; f: string; at: string })
+          .filter(({ type, f }) => type === 'ok' && f === 'write');
+      const awaitWrites = async (): Promise<void> => {
+        const enough = acknowledged().length + 25;
+        await until('more writes', () => acknowledged().length >= enough, { deadlineMs: 30_000 });
+      };
+      await awaitWrites();
+      return { acknowledged, awaitWrites };
+    },
+  };
+}
+
+/** Heartbeats still pass, so the leader stays the leader. */
+const holdEntries = 'link @leader:@followers --class append --delay 1m';
+
+describe('a leader is killed under load', () => {
+  test('--sync 1 --failover quorum promises to lose no write, and loses none', async () => {
+    const { type, startLoad, check } = await up('--nodes 3 --sync 1 --failover quorum');
+    await startLoad();
+    await type('kill @leader', 'wait leader', 'load stop l1');
+    expect(await check('l1', 'lost-writes')).toMatchObject({
+      exit: 0,
+      verdict: 'valid',
+      promise: { state: 'promised' },
+      figures: { lost: 0, undecided: 0 },
+    });
+  });
+
+  test('with --sync none --failover naive, check lists each write that the new leader lacks', async () => {
+    const { type, say, startLoad, check } = await up('--nodes 3 --sync none --failover naive');
+    const { acknowledged, awaitWrites } = await startLoad();
+    await type(holdEntries);
+    await awaitWrites();
+    await type('kill @leader', 'wait leader', 'load stop l1');
+    const log = (await say('log @leader --after 0 --json')).stdout;
+    const gone = acknowledged().flatMap(({ at }) => (log.includes(`"${at}"`) ? [] : at));
+    const { lost, promise, stdout } = await check('l1', 'lost-writes');
+    expect(gone.length).toBeGreaterThan(10);
+    expect(lost!.map(({ at }) => at)).toEqual(gone);
+    expect(promise).toMatchObject({ state: 'allowed', why: expect.stringContaining('--sync none') });
+    expect(stdout).toMatch(new RegExp(`LOST KEY.*\\n +l1/k\\d+ +\\S+ +u\\d+ +\\S+ +${gone[0]}\\n`));
+  });
+});
+
+describe('linearizability', () => {
+  test('holds with --preset consensus under a partition, a kill, a pause and a one-way cut', async () => {
+    const { type, startLoad, check, findLeader } = await up('--preset consensus --election-timeout 600ms');
+    const { awaitWrites } = await startLoad();
+    for (const [fault, end] of [
+      ['isolate OLD', 'heal'],
+      ['kill OLD', 'start all'],
+      ['pause OLD', 'resume all'],
+      ['cut all:OLD', 'heal'],
+    ] as const) {
+      const old = await findLeader();
+      await type(fault.replace('OLD', old));
+      await findLeader(old);
+      await awaitWrites();
+      await type(end, 'wait caught-up');
+    }
+    await type('load stop l1', 'check l1 --as linearizable', 'wait converged', 'diff');
+    expect(await check('l1', 'linearizable')).toMatchObject({
+      exit: 0,
+      verdict: 'valid',
+      promise: { state: 'promised' },
+    });
+  });
+
+  test('is violated without the majority for writes; the setting wins over the preset', async () => {
+    const { type, check } = await up('--preset consensus --sync none');
+    await type('put x 1', 'wait caught-up', holdEntries, 'put x 2', 'kill @leader', 'get x');
+    expect(await check('manual --as linearizable', 'linearizable')).toMatchObject({ exit: 1 });
+  });
+
+  test('is violated by a read that skips the barrier; a replaced leader refuses all others', async () => {
+    const { type, say, check, findLeader } = await up('--preset consensus');
+    await type('put x 1', 'isolate n1');
+    await findLeader('n1');
+    await type('put x 2');
+    expect(await say('get x --at n1')).toMatchObject({ exit: 8 });
+    expect(await say('put x 3 --at n1')).toMatchObject({ exit: 8 });
+    expect(await say('get x --read n1')).toMatchObject({ exit: 0, stdout: '1\n' });
+    expect(await check('manual --as linearizable', 'linearizable')).toMatchObject({ exit: 1 });
+  });
+});
+
+test('a put waits for the successor of a paused leader, but not for an election that is impossible', async () => {
+  const { type, say, status } = await up('--nodes 3');
+  await type('set --preset consensus sync=1', 'wait caught-up');
+  expect((await status()).options).toMatchObject({ failover: 'quorum', sync: '1', 'read-level': 'barrier' });
+  await type('pause n1', 'put x 1', 'kill @leader');
+  expect((await say('put x 2 --timeout 10m')).document).toMatchObject({ error: { code: 'no-leader' } });
+});
+
+test('a user fences a replaced leader only with --show-epoch', async () => {
+  const { type, say } = await up('--nodes 2');
+  await type('isolate n1', 'promote n2 --force', 'put x 1 --as ann', 'put x 2 --as ann --at n1');
+  const shown = await say('put x 3 --as ann --at n1 --show-epoch');
+  expect(shown.document).toMatchObject({ error: { code: 'stale-leader' } });
+  expect(await say('put x 4 --at n1')).toMatchObject({ exit: 8 });
+});
+
+test('modes prints from how many nodes on each setting may lose acknowledged writes', async () => {
+  const text = await shell().ok('modes', 'single-leader');
+  const rowsOf = (failover: string) =>
+    [...text.matchAll(new RegExp(`^${failover} +(\\w+) +(?:(\\d+) or more|any +nothing)`, 'gm'))]
+      .map(([, sync, nodes = 'never']) => `${sync}:${nodes}`)
+      .join(' ');
+  // One node without the write is enough to lose it. Under quorum failover, a majority must lack it.
+  expect(rowsOf('naive')).toBe('none:2 1:3 2:4 NODE:3 majority:3 all:never');
+  expect(rowsOf('manual')).toBe(rowsOf('naive'));
+  expect(rowsOf('quorum')).toBe('none:3 1:5 2:7 NODE:5 majority:never all:never');
+});
