@@ -7,7 +7,7 @@ import type { Regions } from './regions.ts';
  */
 export type Durability = 'normal' | 'full';
 
-/** The specification of a cluster, as `up` creates it. It never changes; live settings are in the replication log. */
+/** The specification of a cluster. Only `node add` and `node rm` change it; live settings are in the replication log. */
 export interface ClusterSpec {
   readonly name: string;
   readonly mode: string;

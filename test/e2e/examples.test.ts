@@ -36,6 +36,7 @@ const before: Readonly<Record<string, readonly string[]>> = {
 
 /** Those that need a cluster of another kind. */
 function otherFlags(run: string): readonly string[] | null {
+  if (run.startsWith('replab node ')) return ['--nodes', '3'];
   if (run.includes('--shard ')) return ['--shards', '2'];
   return / --(w|r|all)\b/.test(run) ? ['--mode', 'leaderless'] : null;
 }

@@ -39,6 +39,7 @@ export const commands = {
   cas: { group: 'data', load: async () => (await import('./cas.ts')).casCommand },
   ring: { group: 'data', load: async () => (await import('./leaderless/ring.ts')).ringCommand },
   token: { group: 'data', load: async () => (await import('./token.ts')).tokenCommand },
+  node: { group: 'node', load: async () => (await import('./single-leader/node.ts')).nodeCommand },
   kill: { group: 'node', load: async () => (await import('./kill.ts')).killCommand },
   stop: { group: 'node', load: async () => (await import('./stop.ts')).stopCommand },
   start: { group: 'node', load: async () => (await import('./start.ts')).startCommand },

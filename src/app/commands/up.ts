@@ -178,7 +178,8 @@ async function specOf(
       asked: mode.name,
     });
   const size = asked.nodes ?? kept?.spec.nodes.length ?? null;
-  const counted = size === null ? null : nodesUpTo(size);
+  // After `node rm`, the names of kept nodes have gaps.
+  const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
   const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, defaultNodes);
   const nodes = counted ?? dealt?.nodes ?? nodesUpTo(defaultNodes);
   checkGivenOptions({ cluster: name, mode, nodes, kept: kept?.spec.options ?? null }, given);

@@ -165,6 +165,18 @@ export class Cluster implements AsyncDisposable {
     return this.run(['resume', ...nodes]);
   }
 
+  /** Adds a node, waits until it has caught up, and returns its name. `bandwidth` slows the copy down: `1MB/s`. */
+  async addNode(
+    options: { readonly region?: string; readonly bandwidth?: string; readonly background?: boolean } = {},
+  ): Promise<string> {
+    return (await this.run(['node', 'add', ...optionWords(options)])).document['node'] as string;
+  }
+
+  /** Removes a node and its data. A leader hands over first. */
+  removeNode(node: string): Promise<Ran> {
+    return this.run(['node', 'rm', node]);
+  }
+
   /** Makes a node the leader of a new epoch. */
   promote(node: string, options: { readonly shard?: number; readonly force?: boolean } = {}): Promise<Ran> {
     return this.run(['promote', node, ...optionWords(options)]);

@@ -79,8 +79,8 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
   if (code === 'not-replicated' || ofReplicas.includes(code))
     return (snapshot, from) => ({ ...suspectTrouble(facts, snapshot, from) });
   if (code === 'no-quorum' && typeof node === 'string') return (snapshot) => quorumFacts(node, snapshot);
-  // A `wait` names the node that it waited for.
-  if (code === 'timeout' && typeof awaited === 'string')
+  // `wait` and `node` name the node that they waited for.
+  if (['timeout', 'too-few-left', 'not-joined'].includes(code) && typeof awaited === 'string')
     return (snapshot, from) => ({ ...troubleOf(awaited, snapshot, otherThan(awaited, snapshot) ?? from) });
   // The command waited for the whole cluster: for a writer, or for followers to catch up.
   if (code === 'timeout' && node === undefined) {

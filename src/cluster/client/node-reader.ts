@@ -4,7 +4,7 @@ import type { LogRecord } from '../../verify/history/operation.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Position } from '../../replication/position.ts';
+import { parsePosition, type Position } from '../../replication/position.ts';
 import type { Result } from '../../replication/request.ts';
 import { openNodeSpeech, type Told } from './node-speech.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from './speech.ts';
@@ -22,7 +22,7 @@ export interface NodeReader {
    * stores.
    */
   versions(after: string | null, limit: number): Promise<VersionPage>;
-  /** Entries after `index`, at least one if there is one, up to `maxBytes`. */
+  /** Entries after `index`, at least one if there is one, up to `maxBytes`. Throws `log-trimmed` if they are gone. */
   log(index: number, maxBytes: number): Promise<readonly Entry[]>;
   discarded(): Promise<readonly DiscardedEntry[]>;
   /** The positions that its log contains; null while no replica runs on the node. */
@@ -52,8 +52,11 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
   if (address.direct === null) throw new ReplabError('node-down', facts);
   const speech = openNodeSpeech(address.direct);
   const errorOf = (exchange: Exchange): ReplabError => {
-    if (exchange.type === 'answer') return errorOfFailure(exchange.outcome, facts);
-    return new ReplabError(exchange.type === 'silent' ? 'node-silent' : 'node-down', facts);
+    if (exchange.type !== 'answer')
+      return new ReplabError(exchange.type === 'silent' ? 'node-silent' : 'node-down', facts);
+    const error = errorOfFailure(exchange.outcome, facts);
+    const [, base] = /^TRIMMED (\S+)/.exec(String(error.facts['detail'])) ?? [];
+    return base === undefined ? error : new ReplabError('log-trimmed', { ...facts, base });
   };
   const told = async <T>(answer: Promise<Told<T>>): Promise<T> => {
     const exchange = await answer;
@@ -81,6 +84,12 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
     },
     close: () => speech.close(),
   };
+}
+
+/** For `catch`: the position after which the log begins, if the error is `log-trimmed`. Throws any other error again. */
+export function catchTrimmed(error: unknown): { readonly base: Position } {
+  if (!(error instanceof ReplabError) || error.code !== 'log-trimmed') throw error;
+  return { base: parsePosition(String(error.facts['base']))! };
 }
 
 const logBytes = 1024 * 1024;

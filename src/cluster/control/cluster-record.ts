@@ -34,6 +34,8 @@ export interface ClusterRecord {
   /** The highest epoch that was ever seen or used. A new leader gets a higher one. */
   readonly highestEpoch: number;
   readonly nodes: readonly NodeRecord[];
+  /** The nodes that `node rm` has removed. Their names, and so the ids of their disks, are never used again. */
+  readonly removed?: readonly NodeId[];
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
 }
@@ -176,6 +178,7 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
         isCount(node.disk) &&
         (node.process === null || isIdentity(node.process)),
     ),
+  removed: (value) => value === undefined || isList(value, isText),
   loads: (value) => value === undefined || isList(value, isIdentity),
 };
 

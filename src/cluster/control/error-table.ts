@@ -4,6 +4,7 @@ import type { ErrorRow } from './error-row.ts';
 import { fileErrors } from './file-errors.ts';
 import { labErrors } from './lab-errors.ts';
 import { loadErrors } from './load-errors.ts';
+import { memberErrors } from './member-errors.ts';
 import { nodeErrors } from './node-errors.ts';
 import { leaderErrors } from './single-leader/errors.ts';
 import { sessionErrors } from './session-errors.ts';
@@ -16,6 +17,7 @@ export const errorTable = {
   ...labErrors,
   ...loadErrors,
   ...leaderErrors,
+  ...memberErrors,
   ...nodeErrors,
   ...sessionErrors,
   ...versionErrors,

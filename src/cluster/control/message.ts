@@ -43,6 +43,12 @@ export interface EndedFault {
   readonly hit: HitView;
 }
 
+interface NodesChanged extends Changed {
+  readonly node: NodeId;
+  /** All nodes of the cluster after the change. */
+  readonly nodes: readonly NodeId[];
+}
+
 export interface Methods {
   hello: {
     params: Record<string, never>;
@@ -113,6 +119,23 @@ export interface Methods {
         /** The disk it has now. */
         readonly disk: string;
       }[];
+    };
+    item: { readonly progress: string };
+  };
+  /** Adds a node, and answers when its process serves. It gets its data after that. */
+  'node-add': {
+    /** `bandwidth`: a rate such as `1MB/s`, for a fault that slows the copy from its first byte. */
+    params: { readonly region: string | null; readonly bandwidth: string | null };
+    result: NodesChanged & { readonly region: string | null; readonly fault: string | null };
+    item: { readonly progress: string };
+  };
+  'node-rm': {
+    params: { readonly node: NodeId };
+    result: NodesChanged & {
+      /** The shards that the node led, with the nodes that lead them now. */
+      readonly handedOver: Methods['reset']['result']['led'];
+      /** The faults that ended with the node. */
+      readonly healed: readonly EndedFault[];
     };
     item: { readonly progress: string };
   };

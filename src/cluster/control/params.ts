@@ -34,6 +34,8 @@ const shapes: { readonly [M in Method]: { readonly [F in keyof Methods[M]['param
     wipe: isFlagIfAny,
     forMs: isDurationIfAny,
   },
+  'node-add': { region: isTextOrNull, bandwidth: isTextOrNull },
+  'node-rm': { node: isText },
   disk: {
     action: isOneOf(diskActions),
     node: isText,
@@ -45,7 +47,7 @@ const shapes: { readonly [M in Method]: { readonly [F in keyof Methods[M]['param
   load: { plan: isPlan, pid: isNumber },
   'load-end': { id: isText, figures: isFacts },
   'load-start': { plan: isPlan, withinMs: isNumber },
-  'load-stop': { id: (value) => value === null || isText(value) },
+  'load-stop': { id: isTextOrNull },
   loads: {},
   down: { keep: isFlag },
 };
@@ -87,6 +89,10 @@ function isNumber(value: unknown): boolean {
 
 function isText(value: unknown): value is string {
   return typeof value === 'string';
+}
+
+function isTextOrNull(value: unknown): boolean {
+  return value === null || isText(value);
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

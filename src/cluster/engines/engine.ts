@@ -1,6 +1,6 @@
 import type { ProcessIdentity, ProcessState } from '../control/process-identity.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
-import type { NodeInit, NodeReport } from '../../node/process/ipc.ts';
+import type { MemberAddresses, NodeInit, NodeReport } from '../../node/process/ipc.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
@@ -73,6 +73,8 @@ export interface NodeProcess {
    * deadline: a stopped process applies them when it runs again.
    */
   condition(conditions: NodeConditions, deadlineMs: number): Promise<ConditionHits | null>;
+  /** Tells the node which nodes the cluster has now. A stopped process learns it when it runs again. */
+  changeMembers(addresses: MemberAddresses): void;
   /** The state that the operating system shows; null once the process has ended. */
   state(): ProcessState | null;
   /** Asks the node to stop, then sends SIGTERM, then SIGKILL. Resolves when the process has ended. */

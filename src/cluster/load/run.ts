@@ -1,3 +1,4 @@
+import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { modeRules } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors.ts';
@@ -43,17 +44,9 @@ export async function runLoad(
   const { id, startTMs } = options;
   const generator = workload.create({ ...plan, prefix: id, rng: createRng(plan.seed) });
   const opening = await cluster.freshSnapshot();
+  const nodes = opening.nodes.map((node) => node.id);
   const model = modelIn(cluster, workload);
-  const header: Header = {
-    life: cluster.life(),
-    nodes: cluster.spec.nodes,
-    initial: null,
-    model,
-    claims: claimsOf(workload, model),
-    setup: setupOf(opening, cluster.spec.shards, plan),
-    ...(modeRules(cluster.spec).dropsWrites ? { dropsWrites: true } : {}),
-    appended: true,
-  };
+  const header = createHeader(cluster, opening, plan, workload);
   const beganAt = performance.now();
   const nowMs = (): number => performance.now() - beganAt;
   const history = new HistoryFile(
@@ -80,9 +73,14 @@ export async function runLoad(
       process: (recorded.length + 1) * plan.clients * plan.pipeline,
       settleMs: plan.settleMs,
     });
-    history.endWithHappened(await happenedSince(cluster, opening.events));
+    const happened = await happenedSince(cluster, opening.events);
+    history.endWithHappened(happened);
     const operations = renumber([...recorded.map(({ operation }) => operation), ...finals.operations]);
-    const found = findAnomalies({ header, operations, keyed: false, logs: finals.logs }, workload, model);
+    const found = findAnomalies(
+      { header, operations, keyed: false, logs: finals.logs, happened },
+      workload,
+      model,
+    );
     return reportOf({
       id,
       plan,
@@ -90,7 +88,7 @@ export async function runLoad(
       startTMs,
       tookMs,
       notBegun: pace.notBegun(),
-      nodes: cluster.spec.nodes,
+      nodes: [...new Set([...nodes, ...finals.logs.map(({ node }) => node)])],
       recorded,
       found,
       sessions,
@@ -102,6 +100,25 @@ export async function runLoad(
     live.close();
     history.close();
   }
+}
+
+function createHeader(
+  cluster: ClusterConnection,
+  opening: Snapshot,
+  plan: LoadPlan,
+  workload: Workload,
+): Header {
+  const model = modelIn(cluster, workload);
+  return {
+    life: cluster.life(),
+    nodes: opening.nodes.map(({ id }) => id),
+    initial: null,
+    model,
+    claims: claimsOf(workload, model),
+    setup: setupOf(opening, cluster.spec.shards, plan),
+    ...(modeRules(cluster.spec).dropsWrites ? { dropsWrites: true } : {}),
+    appended: true,
+  };
 }
 
 /** The type of the workload's keys in this cluster. */

@@ -20,9 +20,9 @@ import type {
  */
 export interface Proxy {
   /**
-   * Binds a listener for each link, for the life of the proxy. Returns the ports on 127.0.0.1 by link name. When
+   * Binds a listener for each link. Returns the ports on 127.0.0.1 by link name. When
    * clients have more than `mostClients` connections (default 10,000) on all links together, the quietest one is
-   * closed.
+   * closed. The first call sets this limit.
    */
   open(links: readonly OpenLink[], mostClients?: number): Promise<Readonly<Record<string, number>>>;
   /**
@@ -38,6 +38,8 @@ export interface Proxy {
   setFaults(faults: readonly ActiveFault[]): Promise<FaultsSet>;
   /** Call this when a node's machine has died. Drops what the node had sent and resets its connections, held or not. */
   discard(node: NodeId): Promise<LostInFlight>;
+  /** Closes all links from and to a node that was removed, and frees their ports. */
+  closeLinks(node: NodeId): Promise<void>;
   counters(): Promise<ProxyCounters>;
   /** Resets all connections, frees the ports and ends the worker. A second call does nothing more. */
   close(): Promise<void>;
@@ -96,6 +98,7 @@ export async function startProxy({
     upstream: async (node, ports) => void (await ask('upstream', { node, ports })),
     setFaults: (faults) => ask('setFaults', faults),
     discard: (node) => ask('discard', node),
+    closeLinks: async (node) => void (await ask('closeLinks', node)),
     counters: () => ask('counters', null),
     close() {
       closing ??= end(() => ask('close', null), worker);

@@ -19,8 +19,8 @@ import type {
 } from './message.ts';
 
 /**
- * All links of a cluster. Every function except `open` and `close` is synchronous, so no data passes halfway through
- * it.
+ * All links of a cluster. Every function that opens or closes no port is synchronous, so no data passes halfway
+ * through it.
  */
 export interface Links {
   open(params: ProxyMethods['open']['params']): Promise<Readonly<Record<string, number>>>;
@@ -29,6 +29,7 @@ export interface Links {
   upstream(node: NodeId, ports: UpstreamPorts | null): void;
   setFaults(faults: readonly ActiveFault[]): FaultsSet;
   discard(node: NodeId): LostInFlight;
+  closeLinks(node: NodeId): Promise<void>;
   counters(): ProxyCounters;
   close(): Promise<void>;
 }
@@ -50,15 +51,9 @@ export function createLinks(): Links {
     return changed.includes(true);
   };
 
-  /** A node answers on the link in the other direction. A client gets its answer on the same connection. */
-  const roundTripMs = ({ id, forward, back }: Link): number => {
-    const answers = isClientPlace(id.from)
-      ? back
-      : links.get(linkName({ from: id.to, to: id.from }))?.forward;
-    return delayMsOf(forward) + (answers === undefined ? 0 : delayMsOf(answers));
-  };
-
-  const viewOf = (link: Link): LinkView => ({ ...link.view(), roundTripMs: roundTripMs(link) });
+  const linksAt = (node: NodeId): readonly Link[] =>
+    [...links.values()].filter(({ id }) => id.from === node || id.to === node);
+  const viewOf = (link: Link): LinkView => ({ ...link.view(), roundTripMs: roundTripMs(link, links) });
 
   return {
     async open({ links: ids, mostClients }) {
@@ -114,13 +109,17 @@ export function createLinks(): Links {
 
     /** Resets every connection from and to a node whose machine died. */
     discard(node) {
-      const lost = [...links.values()]
-        .filter(({ id }) => id.from === node || id.to === node)
-        .map((link) => link.discard(node));
+      const lost = linksAt(node).map((link) => link.discard(node));
       return {
         frames: lost.reduce((sum, each) => sum + each.frames, 0),
         bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
       };
+    },
+
+    async closeLinks(node) {
+      const closing = linksAt(node);
+      for (const { id } of closing) links.delete(linkName(id));
+      await Promise.all(closing.map((link) => link.close()));
     },
 
     counters: () => ({ links: [...links.values()].map(viewOf), hits: viewsOf(hits) }),
@@ -131,6 +130,12 @@ export function createLinks(): Links {
       links.clear();
     },
   };
+}
+
+/** A node answers on the link in the other direction. A client gets its answer on the same connection. */
+function roundTripMs({ id, forward, back }: Link, links: ReadonlyMap<string, Link>): number {
+  const answers = isClientPlace(id.from) ? back : links.get(linkName({ from: id.to, to: id.from }))?.forward;
+  return delayMsOf(forward) + (answers === undefined ? 0 : delayMsOf(answers));
 }
 
 function reachOf(fault: string, links: readonly Link[]): Reach {

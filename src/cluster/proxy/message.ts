@@ -66,6 +66,7 @@ export interface ProxyMethods {
   upstream: { params: { readonly node: NodeId; readonly ports: UpstreamPorts | null }; result: null };
   setFaults: { params: readonly ActiveFault[]; result: FaultsSet };
   discard: { params: NodeId; result: LostInFlight };
+  closeLinks: { params: NodeId; result: null };
   counters: { params: null; result: ProxyCounters };
   close: { params: null; result: null };
 }

@@ -30,6 +30,10 @@ const handlers: Handlers = {
   },
   setFaults: links.setFaults,
   discard: links.discard,
+  async closeLinks(node) {
+    await links.closeLinks(node);
+    return null;
+  },
   counters: links.counters,
   async close() {
     await links.close();

@@ -27,7 +27,7 @@ import {
 } from '../control/state-dir.ts';
 import { assert } from '../../lib/assert.ts';
 import { diskOf } from '../../replication/node-id.ts';
-import { removeOtherDisks } from './node-disk.ts';
+import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
 import { openRecordFile, type RecordFile } from './record-file.ts';
 import { completeSpec } from './spec.ts';
 
@@ -66,6 +66,7 @@ export async function claimCluster(dir: string, name: string, spec: ClusterSpec 
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));
       await removeOtherDisks(dir, node.id, node.disk);
     }
+    for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
     return { lock, record, kept: existing !== null, reaped };
   } catch (error) {
     // The directory has no data of a cluster, so this claim has created it.

@@ -1,5 +1,4 @@
-import { clientAt, clientPlace, linkName, linksOf, type ClientPlace } from '../../model/place.ts';
-import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
+import { regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { AddressView } from '../../model/snapshot.ts';
 import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
@@ -12,7 +11,6 @@ import { findMode } from '../../replication/modes.ts';
 import type { Observer } from '../../replication/observer.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
-import type { OpenLink } from '../proxy/message.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
 import { openClusterAddresses } from './cluster-addresses.ts';
 import { createFaultControl, type FaultControl } from './fault-control.ts';
@@ -24,6 +22,7 @@ import { NodeHits } from './node-hits.ts';
 import { startReaper, type Reaper } from './reaper-link.ts';
 import type { RecordFile } from './record-file.ts';
 import { replacedDisks } from './replaced-disks.ts';
+import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
 
 /** The parts of a running cluster. */
@@ -37,6 +36,7 @@ export interface RunningCluster {
   /** The port of every link, by the name of the link. */
   readonly ports: Readonly<Record<string, number>>;
   readonly nodes: readonly ManagedNode[];
+  readonly roster: Roster;
   readonly sampler: Sampler;
   readonly faults: FaultControl;
   readonly observer: Observer;
@@ -49,20 +49,20 @@ export interface RunningCluster {
 
 /** Creates all parts and opens every link, but starts no node. */
 export async function createCluster(dir: string, record: RecordFile, proxy: Proxy): Promise<RunningCluster> {
-  const { spec, token } = record.now;
+  const { token } = record.now;
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
-  const mostClients = clientsFor(spec.nodes.length);
-  const ports = await proxy.open(openLinks(spec), mostClients);
+  const mostClients = clientsFor(record.now.nodes.length);
+  const opened = await proxy.open(listLinks(record.now.spec), mostClients);
   const events = openEventLog(paths.events(dir), nowMs);
   const reaper = startReaper();
   const hits = new NodeHits();
   const world = {
-    cluster: spec.name,
+    cluster: record.now.spec.name,
     dir,
-    durability: spec.durability,
+    durability: record.now.spec.durability,
     hits,
-    engine: engines[spec.engine],
+    engine: engines[record.now.spec.engine],
     proxy,
     events,
     record,
@@ -71,9 +71,16 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     shutDown: (order: ShutDownOrder, by: NodeId): void =>
       nodes.find(({ id }) => id === order.node)?.shutDown(order, by),
     logFile: (node: NodeId) => paths.nodeLog(dir, node),
-    init: (node: NodeId, disk: DiskId) => nodeInit({ ...record.now, dir, ports, mostClients }, node, disk),
+    init: (node: NodeId, disk: DiskId): NodeInit =>
+      nodeInit({ ...record.now, dir, roster, mostClients }, node, disk),
   };
-  const nodes = record.now.nodes.map(({ id }) => new ManagedNode(id, world));
+  const roster: Roster = new Roster({
+    record,
+    proxy,
+    ports: opened,
+    createNode: (id) => new ManagedNode(id, world),
+  });
+  const { spec, nodes, ports } = roster;
   const mode = findMode(spec.mode)!;
   const { shards, options } = spec;
   const replaced = replacedDisks(events.after(0), record.now.nodes);
@@ -101,6 +108,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     reaper,
     ports,
     nodes,
+    roster,
     sampler,
     faults,
     observer,
@@ -111,45 +119,29 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   };
 }
 
-/** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
-function openLinks({ nodes, regions }: ClusterSpec): readonly OpenLink[] {
-  return linksOf(nodes, clientPlaces(regions)).map(({ from, to }) => ({
-    from,
-    to,
-    latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
-  }));
-}
-
 interface InitFacts extends Pick<ClusterRecord, 'spec' | 'token' | 'faults' | 'phase'> {
   readonly dir: string;
-  readonly ports: Readonly<Record<string, number>>;
+  readonly roster: Roster;
   readonly mostClients: number;
 }
 
-/** The configuration of a node. It has the ports of links, so the node does not know that a proxy listens there. */
 function nodeInit(
-  { spec, token, faults, phase, dir, ports, mostClients }: InitFacts,
+  { spec, token, faults, phase, dir, roster, mostClients }: InitFacts,
   self: NodeId,
   disk: DiskId,
 ): NodeInit {
-  const others = spec.nodes.filter((node) => node !== self);
-  const portsFrom = (from: ClientPlace): Readonly<Record<NodeId, number>> =>
-    Object.fromEntries(spec.nodes.map((to) => [to, ports[linkName({ from, to })]!]));
   return {
     type: 'init',
     cluster: spec.name,
     token,
     self,
-    members: spec.nodes,
+    ...roster.addressesFor(self),
     disk,
     shards: spec.shards,
     dir: paths.nodeData(dir, self, disk),
     mode: spec.mode,
     options: spec.options,
     durability: spec.durability,
-    peers: Object.fromEntries(others.map((to) => [to, ports[linkName({ from: self, to })]!])),
-    clientPorts: portsFrom(clientPlace),
-    listeners: Object.fromEntries(regionNames(spec.regions).map((name) => [name, portsFrom(clientAt(name))])),
     mostClients,
     // When the whole cluster starts, one damaged store must not stop all the other nodes.
     auditFirst: phase === 'ready',

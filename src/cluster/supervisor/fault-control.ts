@@ -12,6 +12,7 @@ import {
   nodeOf,
   parseFault,
 } from '../../faults/faults.ts';
+import { fitFaultToNodes } from '../../faults/fit-to-nodes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { FaultsSet } from '../proxy/message.ts';
@@ -26,6 +27,8 @@ export interface FaultControl {
   inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']>;
   /** Null: all faults. */
   heal(ids: readonly string[] | null): Promise<Methods['heal']['result']>;
+  /** Call it after the nodes have changed (see `fitFaultToNodes`). Returns the faults that end because of that. */
+  fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]>;
   /** Refuses all further changes, because the cluster goes down. Settles when the current change is complete. */
   stop(): Promise<void>;
   views(hits: Readonly<Record<string, HitView>>): readonly FaultView[];
@@ -54,7 +57,6 @@ export function createFaultControl(world: FaultDependencies): FaultControl {
  */
 class Control implements FaultControl {
   readonly #world: FaultDependencies;
-  readonly #ids: readonly NodeId[];
   /** When each fault began, in ms since `up`. */
   readonly #since = new Map<string, number>();
   readonly #endings: ExpiryTimers;
@@ -63,7 +65,6 @@ class Control implements FaultControl {
 
   constructor(world: FaultDependencies) {
     this.#world = world;
-    this.#ids = world.nodes.map(({ id }) => id);
     this.#turns = new SerialQueue(world.cluster);
     this.#endings = createExpiryTimers(world.nowMs, () => {
       // If the record cannot be written, the fault stays in force, as with `heal`.
@@ -81,6 +82,19 @@ class Control implements FaultControl {
     return this.#turns.run(() => this.#heal(ids));
   }
 
+  fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]> {
+    return this.#turns.run(async () => {
+      const { record, regions } = this.#world;
+      const fit = ({ params }: ActiveFault) => fitFaultToNodes(params, { nodes: this.#ids, regions }, beside);
+      const over = record.now.faults.filter((fault) => fit(fault) === null).map(({ id }) => id);
+      const { healed } = await this.#end(over, 'healed');
+      const { faults } = record.now;
+      record.change({ faults: faults.map((fault) => ({ ...fault, params: fit(fault)! })) });
+      await carryOut(this.#world, faults, record.now.faults);
+      return healed;
+    });
+  }
+
   stop(): Promise<void> {
     this.#endings.stop();
     return this.#turns.close();
@@ -95,6 +109,10 @@ class Control implements FaultControl {
       untilMs: this.#endings.of(fault.id),
       hit: hitOf(fault, hits, this.#world.hits),
     }));
+  }
+
+  get #ids(): readonly NodeId[] {
+    return this.#world.nodes.map(({ id }) => id);
   }
 
   async #inject({ fault, add, forMs }: Methods['fault']['params']): Promise<Methods['fault']['result']> {

@@ -32,11 +32,12 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
 }
 
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
-  const { nodes, sampler, events, spec } = cluster;
+  const { nodes, sampler, events, spec, roster } = cluster;
   const end = performance.now() + catchUpMs;
   const pauseMs = 5 + nodes.length;
   for (let said = ''; ; await wait(pauseMs)) {
     const round = await sampler.fresh();
+    roster.changes.refuseIfClosed();
     if (kept) await cluster.operator.finishEarlier(round);
     const missing = whatIsMissing(judgeRound(cluster, round));
     if (missing === null) return;
@@ -77,12 +78,13 @@ export async function takeDown(
   // A node that finishes by itself writes into the directory. So it may do that only in a directory that is kept.
   const orderlyMs = keep && record.lost() === null ? graceMs : 0;
   sampler.stop();
+  const changesEnded = cluster.roster.changes.close();
   const faultsEnded = cluster.faults.stop();
   const event = events.append(null, 'down', { keep });
   progress(`ending ${nodes.length} nodes`);
   const loads = await cluster.loads.close(orderlyMs);
   const ended = await Promise.all(nodes.map((node) => node.end(orderlyMs)));
-  await faultsEnded;
+  await Promise.all([faultsEnded, changesEnded]);
   await proxy.close();
   await reaper.close();
   const strays = await endProcesses(spec.name, record.now);

@@ -8,6 +8,7 @@ import type { RunningCluster } from './cluster.ts';
 import type { ManagedNode } from './node.ts';
 import { refuseTooManyClients } from './machine-limits.ts';
 import type { Acted } from './node-dependencies.ts';
+import { addNode, removeNode } from './node-changes.ts';
 import { resetCluster } from './reset.ts';
 import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { watchCluster } from './watch.ts';
@@ -39,6 +40,8 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     const lost = cluster.record.lost();
     if (lost !== null) throw lost;
   };
+  const changeNodes = <T>(change: () => Promise<T>): Promise<T> =>
+    whileUp().then(() => cluster.roster.changes.run(change));
 
   return {
     hello: () => Promise.resolve({ spec: cluster.spec, pid: process.pid }),
@@ -64,16 +67,15 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       if (['start', 'restart', 'resume'].includes(params.action)) await cluster.sampler.fresh();
       return done;
     },
+    'node-add': (params, call) => changeNodes(() => addNode(cluster, params, call)),
+    'node-rm': ({ node }, call) => changeNodes(() => removeNode(cluster, find(cluster, node), call)),
     async disk({ action, node: id, name }) {
       await whileUp();
       const node = find(cluster, id);
       const { event, bytes, frozenMs } = await node[action](name);
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },
-    async reset(_params, { item }) {
-      await whileUp();
-      return await resetCluster(cluster, (progress) => item({ progress }));
-    },
+    reset: (_params, { item }) => changeNodes(() => resetCluster(cluster, (progress) => item({ progress }))),
     async promote(params, call) {
       await whileUp();
       return await cluster.operator.promote(params, call);

@@ -11,7 +11,7 @@ import {
   type Synced,
 } from '../engines/engine.ts';
 import { conditionsOf } from '../../faults/faults.ts';
-import { diskOf, lifeOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
+import { diskOf, lifeOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { toDiskError } from '../engines/disk-failure.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RecordFile } from './record-file.ts';
@@ -64,7 +64,8 @@ export class NodeDisk {
   }
 
   get id(): DiskId {
-    return this.#world.record.now.nodes.find(({ id }) => id === this.node)!.disk;
+    // A command may still ask after the node was removed.
+    return this.#world.record.now.nodes.find(({ id }) => id === this.node)?.disk ?? noDisk;
   }
 
   get dir(): string {
@@ -221,6 +222,11 @@ export async function removeOtherDisks(dir: string, node: NodeId, disk: DiskId):
     ...copies.filter((name) => name.endsWith(aside)).map((name) => join(saved, name)),
   ].filter((path) => path !== paths.nodeData(dir, node, disk));
   await Promise.all(others.map(removeTree));
+}
+
+/** Removes all disks and saved copies of a node that the record no longer names. */
+export function removeNodeHome(dir: string, node: NodeId): Promise<void> {
+  return removeTree(paths.nodeHome(dir, node));
 }
 
 async function removeTree(path: string): Promise<void> {

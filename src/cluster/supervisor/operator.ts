@@ -5,6 +5,7 @@ import type { EventLog } from './event-log.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import type { Round, Sampler } from './sampler.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import { createLeadership } from './single-leader/leadership.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
@@ -20,6 +21,29 @@ export interface ClusterOperator {
     call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>,
   ): Promise<Methods['promote']['result']>;
   set(settings: SettingTexts): Promise<Methods['set']['result']>;
+  /** Null: the mode cannot change its nodes. */
+  readonly members: MemberOperator | null;
+}
+
+/** The part of `node add` and `node rm` that depends on the mode. */
+export interface MemberOperator {
+  /** The node from which a new node gets its data. Throws if there is none now. */
+  findSource(): Promise<NodeId>;
+  /** Returns when the replicas no longer count on this node. Throws if they cannot do without it. */
+  release(node: NodeId, removal: Removal): Promise<Released>;
+}
+
+export interface Removal extends Pick<MethodCall<'node-rm'>, 'item' | 'signal'> {
+  /** Tells all replicas that the node shall leave. */
+  announce(): void;
+  /** Throws if the command has ended or the cluster goes down. */
+  refuseIfEnded(): void;
+}
+
+export interface Released {
+  readonly handedOver: readonly Led[];
+  /** The options for a later `reset`: those of `up`, as far as they fit the remaining nodes. */
+  readonly options: SettingTexts;
 }
 
 /** A shard and its new leader. */
@@ -50,6 +74,7 @@ export function createOperator(dependencies: OperatorDependencies): ClusterOpera
   return (
     operators[mode as ModeName]?.(dependencies) ?? {
       setUp: () => Promise.resolve([]),
+      members: null,
       finishEarlier: () => Promise.resolve(),
       promote: () => refuse(`The mode ${mode} has no leaders: there is nothing to promote`),
       set: () => refuse(`In the mode ${mode}, only \`up\` sets options`),

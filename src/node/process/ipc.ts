@@ -15,6 +15,7 @@ import type { StoreErrorCode } from '../store/store-error.ts';
 /** Messages from the supervisor to a node process, over its IPC channel. The node ends when the channel closes. */
 export type ToNode =
   | NodeInit
+  | ({ readonly type: 'members' } & MemberAddresses)
   | { readonly type: 'probe'; readonly id: number }
   | {
       readonly type: 'operator';
@@ -60,6 +61,12 @@ export interface NodeInit {
   /** The faults of this node from its first step on. */
   readonly conditions: NodeConditions;
 }
+
+/**
+ * The part of a node's configuration that changes when nodes are added or removed. While a node leaves, it has ports but
+ * is not among `members`.
+ */
+export type MemberAddresses = Pick<NodeInit, 'members' | 'peers' | 'clientPorts' | 'listeners'>;
 
 export type FromNode =
   | { readonly type: 'loaded' }

@@ -24,6 +24,8 @@ const firstAuditMs = 250;
 
 const machine = new Machine();
 let node: RunningNode | null = null;
+/** The same node, but already while it opens its ports. */
+let createdNode: RunningNode | null = null;
 let watch: StoreWatch | null = null;
 let started = false;
 let pendingTraces = 0;
@@ -81,6 +83,7 @@ async function startNode(init: NodeInit): Promise<void> {
     onTrace: sendTraces,
     onShutDown: sendMessage,
   });
+  createdNode = starting;
   const opened = await starting.start();
   node = starting;
   watch = watching;
@@ -98,6 +101,7 @@ function haltNode(id: number): void {
   watch?.stop();
   node?.halt();
   node = null;
+  createdNode = null;
   started = false;
   sendMessage({ type: 'halted', id });
 }
@@ -119,6 +123,9 @@ function handleMessage(message: ToNode): void {
       if (started) return;
       started = true;
       startNode(message).catch(exitWithError);
+      break;
+    case 'members':
+      createdNode?.changeMembers(message);
       break;
     case 'probe':
       answerProbe(message.id);

@@ -6,7 +6,7 @@ import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { HostStore } from '../../replication/store.ts';
 import { ClientPort } from './client-port.ts';
 import { Counters } from './counters.ts';
-import type { NodeInit, NodeReport } from './ipc.ts';
+import type { MemberAddresses, NodeInit, NodeReport } from './ipc.ts';
 import type { Machine } from './machine.ts';
 import { ReplicaHost } from './replica-host.ts';
 import type { ServedNode } from './resp-commands/command.ts';
@@ -128,6 +128,15 @@ export class RunningNode {
     this.#hosts[shard]!.operate(command, answer);
   }
 
+  changeMembers({ members, peers, clientPorts, listeners = {} }: MemberAddresses): void {
+    // Open connections of clients refer to these tables. The port of a node never changes.
+    Object.assign(this.#init.clientPorts, clientPorts);
+    for (const [name, ports] of Object.entries(this.#init.listeners ?? {}))
+      Object.assign(ports, listeners[name]);
+    this.#transport.changePeers(peers);
+    for (const host of this.#hosts) host.changeMembers(members);
+  }
+
   /** Answers the open requests, gives clients time to read the replies, and closes the disk. */
   async stop(): Promise<void> {
     this.#stopParts();
@@ -171,13 +180,12 @@ export class RunningNode {
   }
 
   #createServedNode(): ServedNode {
-    const { self, cluster, members, clientPorts } = this.#init;
+    const { self, cluster, clientPorts } = this.#init;
     const { stores, machine, mode } = this.#parts;
     const { clock } = machine;
     return {
       self,
       cluster,
-      members,
       clientPorts,
       shards: stores.length,
       startedAt: clock.now(),

@@ -33,7 +33,7 @@ const strangersPerMember = 8;
  * accepts no message before the hello. An invalid frame closes the connection and is counted.
  */
 export class Receiver {
-  readonly #options: ReceiverOptions;
+  #options: ReceiverOptions;
   readonly #server: Server;
   readonly #strangers = new Set<Accepted>();
   readonly #identified = new Map<string, Accepted>();
@@ -46,6 +46,10 @@ export class Receiver {
   /** Returns the port on 127.0.0.1. */
   async listen(): Promise<number> {
     return listenLocally(this.#server);
+  }
+
+  acceptFrom(members: ReceiverOptions['members']): void {
+    this.#options = { ...this.#options, members };
   }
 
   close(): void {

@@ -41,10 +41,12 @@ export class ReplicaHost {
   readonly #host: TurnHost;
   readonly #loop: TurnLoop;
   #status: ReplicaStatus | null = null;
+  #members: NodeInit['members'];
 
   constructor(options: ReplicaHostOptions) {
     const { shard, store, clock, transport, requests, rng } = options;
     this.#options = options;
+    this.#members = options.init.members;
     this.#host = new TurnHost({
       store,
       create: () => this.#createReplica(rng),
@@ -84,6 +86,12 @@ export class ReplicaHost {
     this.#loop.wake();
   }
 
+  /** The answer does not matter: after a turn that fails, a new replica starts with these members. */
+  changeMembers(nodes: NodeInit['members']): void {
+    this.#members = nodes;
+    this.operate({ kind: 'members', nodes }, () => {});
+  }
+
   stop(): void {
     this.#loop.stop();
     this.#operators.stop();
@@ -115,7 +123,8 @@ export class ReplicaHost {
 
   #createReplica(rng: Rng) {
     const { mode, store, init } = this.#options;
-    const { self, members, options, token } = init;
+    const { self, options, token } = init;
+    const members = this.#members;
     // Clients see this id, so it is far too short to reveal the token.
     const clusterId = formatHash(hash48(token)).slice(-6);
     return mode.create({ clusterId, self, members, options, store, rng: rng.fork('replica') });

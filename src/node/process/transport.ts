@@ -30,7 +30,7 @@ export interface TransportOptions {
 
 /** Sends and receives messages between nodes. A message arrives at most once, in the order of its lane, or never. */
 export class Transport {
-  readonly #options: TransportOptions;
+  #options: TransportOptions;
   readonly #inbox: Inbox;
   readonly #receiver: Receiver;
   readonly #senders = new Map<NodeId, Map<Lane, LaneSender>>();
@@ -41,6 +41,7 @@ export class Transport {
     this.#inbox = new Inbox(options.counters, options.shards);
     this.#receiver = new Receiver({
       ...options,
+      members: [...new Set([...options.members, ...Object.keys(options.peers)])],
       inbox: this.#inbox,
       onMessage: (shard) => options.onMessage(shard),
     });
@@ -68,6 +69,17 @@ export class Transport {
       return [to, bytes];
     });
     return Object.fromEntries(sums);
+  }
+
+  /** Stops dialling the nodes that are gone, because another program may get their ports. */
+  changePeers(peers: TransportOptions['peers']): void {
+    this.#options = { ...this.#options, peers };
+    this.#receiver.acceptFrom([this.#options.self, ...Object.keys(peers)]);
+    for (const [to, byLane] of this.#senders) {
+      if (to in peers) continue;
+      for (const sender of byLane.values()) sender.close();
+      this.#senders.delete(to);
+    }
   }
 
   close(): void {

@@ -2,6 +2,7 @@ import { formatDuration, shortDuration } from '../../lib/duration.ts';
 import { objectShape, scalar, type ValueShape } from '../../lib/shape.ts';
 import { count } from '../../lib/text.ts';
 import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from '../observer.ts';
+import { formatCopied, memberStates } from './join-view.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';
 import type { FailoversView, LagView } from './view.ts';
 import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
@@ -55,6 +56,7 @@ export const singleLeaderFields: ModeFields = {
       screen: [{ ...indexColumn('received'), means: receivedMeans }],
       lasts: true,
     },
+    field('base', position),
     placeField('durable'),
     { ...placeField('applied', 'APPLIED'), screen: [{ ...indexColumn('applied'), isExtra: true }] },
     placeField('committed'),
@@ -90,6 +92,17 @@ export const singleLeaderFields: ModeFields = {
     field('lease', flag),
     field('rival', text),
     field('keptOut', flag),
+    field('member', scalar('string', memberStates)),
+    field(
+      'copy',
+      objectShape({
+        phase: scalar('string', ['copying', 'catching-up']),
+        from: text,
+        at: text,
+        bytes: number,
+        totalBytes: number,
+      }),
+    ),
     field('rewinding', flag),
     field('degraded', flag),
   ],
@@ -131,7 +144,8 @@ function indexColumn(name: PlaceName): ScreenColumn {
  * The number of entries that the replica lacks. While no node leads, it is in brackets, and compares the replica with
  * the furthest log.
  */
-function briefBehind({ lag, role, behind }: LogReplicaReport): Cell {
+function briefBehind({ lag, role, behind, copy }: LogReplicaReport): Cell {
+  if (copy?.phase === 'copying') return { text: formatCopied(copy), paint: 'caution' };
   if (lag.forked === true) return { text: 'forked', paint: 'bad' };
   if (role === 'leader' && lag.entries === 0) return { text: '-', paint: 'dim' };
   if (lag.entries === null) {
@@ -147,7 +161,8 @@ function behindFor({ lag: { entries, appliedMs, receivedMs } }: LogReplicaReport
   return ms === 0 ? { text: '-', paint: 'dim' } : { text: shortDuration(ms), paint: 'caution' };
 }
 
-function behindCell({ lag, role }: LogReplicaReport): Cell {
+function behindCell({ lag, role, copy }: LogReplicaReport): Cell {
+  if (copy?.phase === 'copying') return { text: `${formatCopied(copy)} copied`, paint: 'caution' };
   if (role === 'leader' && lag.entries === 0) return '-';
   if (lag.forked === true) return { text: 'forked', paint: 'bad' };
   if (lag.entries === null) return '?';

@@ -3,14 +3,17 @@ import type { ReplicaReport } from '../observer.ts';
 import { epochView, positionView, type EpochView, type PositionView } from '../position-view.ts';
 import { formatEpoch, formatPosition } from '../position.ts';
 import type { NodeId } from '../node-id.ts';
+import { listJoinTroubles, type JoinView } from './join-view.ts';
 import type { Role, SingleLeaderStatus } from './status.ts';
 import type { LagView } from './view.ts';
 
 /** The facts about a replica that answered, as snapshots contain them. */
-export interface LogReplicaReport extends ReplicaReport {
+export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly role: Role;
   readonly epoch: EpochView;
   readonly leader: NodeId | null;
+  /** The log begins after this position. Earlier entries were trimmed, or came in a snapshot. */
+  readonly base: PositionView;
   readonly received: PositionView;
   readonly durable: PositionView;
   readonly applied: PositionView;
@@ -38,22 +41,25 @@ export const unknownLag: LagView = {
 export function replicaView(
   status: SingleLeaderStatus,
   lag: LagView,
-  behind: number | null,
-  isAudited: boolean,
+  { behind, isAudited }: { readonly behind: number | null; readonly isAudited: boolean },
+  join: JoinView,
 ): LogReplicaReport {
   const { digest } = status;
   return {
     role: status.role,
     behind,
+    ...join,
     troubles: [
       ...(status.candidate ? ['candidate'] : []),
       ...(status.keptOut ? ['kept-out'] : []),
+      ...listJoinTroubles(join),
       ...(status.rewinding ? ['rewinding'] : []),
       ...(lag.forked === true ? ['forked'] : []),
       ...(status.degraded ? ['degraded'] : []),
     ],
     epoch: epochView(status.epoch),
     leader: status.leader,
+    base: positionView(status.base),
     received: positionView(status.received),
     durable: positionView(status.durable),
     applied: positionView(status.applied),

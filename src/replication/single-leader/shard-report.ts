@@ -10,6 +10,7 @@ import {
   sameEpoch,
   samePosition,
 } from '../position.ts';
+import { describeJoin, listJoinTroubles, viewJoin, type JoinView } from './join-view.ts';
 import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
 import { furthestOf, lastLeaderOf, type AnsweredNode } from './promotion.ts';
 import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
@@ -90,7 +91,12 @@ export function reportShard(seen: SeenShard): ShardReport {
     replicas: Object.fromEntries(
       answered.map(({ id, status, isAudited }): [NodeId, ReplicaReport] => [
         id,
-        replicaView(status, lags.get(id) ?? unknownLag, behindOf(status, seen), isAudited),
+        replicaView(
+          status,
+          lags.get(id) ?? unknownLag,
+          { behind: behindOf(status, seen), isAudited },
+          joinOf(status, seen),
+        ),
       ]),
     ),
   };
@@ -98,6 +104,10 @@ export function reportShard(seen: SeenShard): ShardReport {
 
 function idsOf(answered: readonly AnsweredNode[]): readonly NodeId[] {
   return answered.map(({ id }) => id).toSorted(compareNodes);
+}
+
+function joinOf(status: SingleLeaderStatus, { leader, answered }: SeenShard): JoinView {
+  return viewJoin(status, (leader ?? furthestOf(answered)!).status);
 }
 
 function lagFor(status: SingleLeaderStatus, { leader, history, nowMs }: SeenShard): LagView {
@@ -138,7 +148,8 @@ function findingsOf(
   const { answered, leader } = seen;
   if (contents === 'diverged') add('bad', null, 'diverged');
   for (const { id, status } of answered) {
-    const trouble = troubleOf(status, lags.get(id)!, leader);
+    const trouble =
+      describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
     if (status.keptOut)
       add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
     else if (trouble !== null) add('caution', id, trouble);
@@ -169,7 +180,9 @@ function missingIn({ nodes, answered, leader }: SeenShard): string | null {
   if (answered.some(({ status }) => status.rival !== null || status.keptOut)) return null;
   if (whyNotServing(leader.status) !== null) return `waiting for a majority to follow ${leader.id}`;
   const behind = answered.filter(
-    ({ status }) => status.stopped === null && !isCaughtUp(status, leader.status),
+    ({ status }) =>
+      status.stopped === null &&
+      (!isCaughtUp(status, leader.status) || listJoinTroubles(viewJoin(status, leader.status)).length > 0),
   );
   return behind.length === 0 ? null : `waiting for ${behind.map(({ id }) => id).join(', ')} to catch up`;
 }

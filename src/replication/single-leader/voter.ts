@@ -9,6 +9,8 @@ export function mayStand(core: Core, roles: Roles): boolean {
   if (roles.leader !== null || roles.stopped !== null || core.store.local.isFull()) return false;
   // Under quorum failover the votes decide, and a node with the longest log must be able to ask for them.
   if (roles.follower?.rejoin.isKeptOut === true && core.settings.failover === 'naive') return false;
+  // The leader sends no heartbeats to a node that it has removed.
+  if (core.settings.failover === 'naive' && !core.wantedMembers.includes(core.self)) return false;
   return core.configIndex > 0 && core.counts(core.disk);
 }
 

@@ -1,3 +1,5 @@
+import type { History } from '../history/operation.ts';
+
 const stops = ['killed', 'stopped', 'exited', 'paused'];
 const starts = ['started', 'resumed'];
 
@@ -5,4 +7,14 @@ const starts = ['started', 'resumed'];
 export function runsAfter(event: string): boolean | null {
   if (stops.includes(event)) return false;
   return starts.includes(event) ? true : null;
+}
+
+/** An added node has a record of its log. A missing record proves nothing, so only an event takes a node away. */
+export function listFinalNodes(
+  first: readonly string[],
+  { logs = [], happened = [] }: History,
+): readonly string[] {
+  const nodes = new Set([...first, ...logs.map(({ node }) => node)]);
+  for (const { name, node } of happened) if (name === 'node-removed' && node !== null) nodes.delete(node);
+  return [...nodes];
 }

@@ -3,6 +3,7 @@ import type { History, LogRecord, Operation } from '../history/operation.ts';
 import { onlyKey, stepsOf, type KeyStep, type StepKind } from '../history/steps.ts';
 import { Pieces, stringIn } from './pieces.ts';
 import { isList, isSiblings, printValue, type Value } from '../history/value.ts';
+import { listFinalNodes } from './node-events.ts';
 
 export const kinds = [
   'register',
@@ -28,7 +29,7 @@ export interface Subject {
   readonly transactional: boolean;
   /** The value of a register before the first write. */
   readonly initial: Value;
-  /** All nodes: those that the header names, or else those that answered. */
+  /** The nodes at the end. At the beginning they were those that the header names, or else those that answered. */
   readonly nodes: readonly string[];
   /** The final contents of the nodes' logs; empty if the history does not record them. */
   readonly logs: readonly LogRecord[];
@@ -101,7 +102,7 @@ export function subjectOf(history: History, options: SubjectOptions = {}): Subje
       ({ f, id }) => f === 'txn' && steps[id]!.length !== 1,
     ),
     initial: lists === null ? initial : null,
-    nodes: header.nodes ?? [...new Set(answered)].toSorted(),
+    nodes: listFinalNodes(header.nodes ?? [...new Set(answered)].toSorted(), history),
     logs: history.logs ?? [],
     marksFinal: header.setup !== undefined || operations.some(({ final }) => final),
     blindWrites: header.setup === undefined ? 'all' : 'none',

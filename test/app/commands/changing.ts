@@ -25,6 +25,8 @@ export const changing = [
   ['load register --for 60s --background', 'load-started'],
   ['load stop', 'load-stopped'],
   ['reset', 'reset'],
+  ['node add', 'node-added'],
+  ['node rm n4', 'node-removed'],
   ['down --keep', 'down'],
   ['up', 'up'],
 ] as const;

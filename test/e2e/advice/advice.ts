@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../src/cluster/control/error-table.ts';
 import { clusterAdvice } from './cluster-advice.ts';
+import { memberAdvice } from './member-advice.ts';
 import { nodeAdvice } from './node-advice.ts';
 import { labAdvice, loadAdvice, sessionAdvice, versionAdvice } from './other-advice.ts';
 import type { Advice } from './recipe.ts';
@@ -9,6 +10,7 @@ export const advice: Readonly<Record<ErrorCode, Advice>> = {
   ...clusterAdvice,
   ...labAdvice,
   ...loadAdvice,
+  ...memberAdvice,
   ...nodeAdvice,
   ...sessionAdvice,
   ...versionAdvice,

@@ -1,6 +1,6 @@
 import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
-import { followLog } from '../../../cluster/client/single-leader/log-follower.ts';
-import { type NodeReader, openNodeReader, readEntries } from '../../../cluster/client/node-reader.ts';
+import { followLog, listLog, type LogItem } from '../../../cluster/client/single-leader/log-follower.ts';
+import { type NodeReader, openNodeReader } from '../../../cluster/client/node-reader.ts';
 import { observedRoles, selectNode } from '../../../cluster/client/selectors.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import { ofShard } from '../../../model/shard-view.ts';
@@ -40,6 +40,7 @@ export const logCommand = defineCommand({
   summary: 'print the replication log of a node in a readable form',
   notes: [
     `Without --after, the command prints the newest ${shownAtFirst} entries. A position such as 1@n1/12 consists of the epoch, 1@n1 (its number and its leader), and the index in the log, 12. In 3@n1.2/5, n1 has its second disk: \`reset\` and \`kill --wipe\` replace a disk.`,
+    'A log may begin later than at index 1: nodes trim old entries (`--log-keep`), and a new node gets a snapshot instead of them. A line says so if entries that you asked for are gone.',
     '--discarded lists the entries that nodes discarded when they began to follow another leader, and whether the write had been acknowledged. `perhaps acknowledged` means that the process that knew it has ended. If no running node has the value of a lost write, only its position is shown.',
   ],
   args: {
@@ -79,12 +80,10 @@ export const logCommand = defineCommand({
     const last = view.received?.index ?? 0;
     const limit = options.limit ?? (options.after === null ? shownAtFirst : last);
     const from = Math.max(options.after ?? 0, last - limit);
-    const items = options.follow
-      ? following(reader, { from, shard }, context.signal)
-      : listed(reader, { from, last, shard });
+    const items = options.follow ? followLog(reader, from, context.signal) : listLog(reader, from, last);
     return {
       kind: 'stream',
-      items: closing(items, reader, cluster),
+      items: closing(describeItems(items, view.id, shard), reader, cluster),
       empty: 'There are no entries after this position.',
     };
   },
@@ -126,24 +125,25 @@ async function* closing(
   }
 }
 
-async function* listed(
-  reader: NodeReader,
-  { from, last, shard }: { readonly from: number; readonly last: number; readonly shard: number },
+async function* describeItems(
+  items: AsyncIterable<LogItem>,
+  node: string,
+  shard: number,
 ): AsyncGenerator<StreamItem> {
-  for (const entry of await readEntries(reader, from, last)) yield itemOf(reader.node, shard, entry);
-}
-
-async function* following(
-  reader: NodeReader,
-  { from, shard }: { readonly from: number; readonly shard: number },
-  signal: AbortSignal,
-): AsyncGenerator<StreamItem> {
-  for await (const item of followLog(reader, from, signal)) {
-    if (item.kind === 'entry') yield itemOf(reader.node, shard, item.entry);
-    else {
+  for await (const item of items) {
+    if (item.kind === 'entry') yield itemOf(node, shard, item.entry);
+    else if (item.kind === 'trimmed') {
       yield {
-        json: { schema: 'replab.log-rewound/1', node: reader.node, shard, index: item.index },
-        text: (style) => style.caution(`${reader.node} discarded the entries after index ${item.index}`),
+        json: { schema: 'replab.log-trimmed/1', node, shard, base: positionView(item.base) },
+        text: (style) =>
+          style.caution(
+            `the log of ${node} begins after ${formatPosition(item.base)}; it has only the result of earlier entries`,
+          ),
+      };
+    } else {
+      yield {
+        json: { schema: 'replab.log-rewound/1', node, shard, index: item.index },
+        text: (style) => style.caution(`${node} discarded the entries after index ${item.index}`),
       };
     }
   }

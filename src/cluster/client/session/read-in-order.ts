@@ -38,6 +38,8 @@ const movable: readonly ErrorCode[] = [
   'turn-failed',
   'timeout',
   'node-down',
+  'node-stopping',
+  'connection-lost',
   'unavailable',
   'versions-missing',
 ];

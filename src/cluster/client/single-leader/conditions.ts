@@ -2,6 +2,7 @@ import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/sing
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
 import { whyNotServing } from '../../../replication/single-leader/leadership-findings.ts';
+import { describeJoin } from '../../../replication/single-leader/join-view.ts';
 import {
   chosen,
   firstMissing,
@@ -55,6 +56,8 @@ function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
     return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
   if (node.stopped !== null) return `stopped: ${node.stopped}`;
   if (node.keptOut === true) return 'stays out with writes that the leader lacks';
+  const joins = describeJoin({ member: node.member!, copy: node.copy }, node.behind);
+  if (joins !== null) return joins;
   if (node.rewinding === true) return 'waits for the leader, to compare logs';
   if (node.lag.forked) return 'has entries that the leader lacks';
   return node.applied.index >= mark.index

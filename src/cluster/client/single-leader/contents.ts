@@ -3,14 +3,14 @@ import { compareText } from '../../../lib/text.ts';
 import { comparePositions, samePosition } from '../../../replication/position.ts';
 import type { LogContents } from './diff-contents.ts';
 import { keyChanges } from './key-changes.ts';
-import { readEntries, type NodeReader, type KeyPage } from '../node-reader.ts';
+import { catchTrimmed, readEntries, type NodeReader, type KeyPage } from '../node-reader.ts';
 
 /** The number of keys in one request. The node also limits the size of a page. */
 const pageKeys = 1000;
 
 /**
- * While a log is rewound, its pages may show data that the log no longer contains. The node is then read again, up to
- * this number of tries.
+ * While a log is rewound or trimmed, its pages may show data that the log no longer contains. The node is then read
+ * again, up to this number of tries.
  */
 const maxTries = 5;
 
@@ -22,8 +22,9 @@ type Source = Pick<NodeReader, 'node' | 'page' | 'log'>;
  */
 export async function readContents(reader: Source): Promise<LogContents> {
   for (let tries = 1; tries <= maxTries; tries += 1) {
-    const contents = await together(reader, await readPages(reader));
-    if (contents !== null) return contents;
+    const reading = together(reader, await readPages(reader));
+    const contents = await (tries < maxTries ? reading.catch(catchTrimmed) : reading);
+    if (contents !== null && 'pairs' in contents) return contents;
   }
   throw new ReplabError('rewinding', { node: reader.node });
 }

@@ -1,11 +1,18 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { Entry } from '../../../replication/entry.ts';
-import { comparePositions, formatPosition, sameEpoch, type Position } from '../../../replication/position.ts';
+import {
+  comparePositions,
+  formatPosition,
+  parsePosition,
+  sameEpoch,
+  samePosition,
+  type Position,
+} from '../../../replication/position.ts';
 import { readContents } from './contents.ts';
 import type { ClusterDiff, NodeResult } from '../diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
-import { openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
+import { catchTrimmed, openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
 
 interface Read {
   readonly view: NodeView;
@@ -79,6 +86,7 @@ async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
 
 function reasonOf({ code, facts }: ReplabError): string {
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
+  if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
   if (code === 'stopped') return `it does not serve clients: ${facts['detail'] ?? 'it stopped'}`;
   return 'it does not answer';
 }
@@ -92,18 +100,26 @@ function unknownOf(one: Read | Failed): NodeResult {
 }
 
 async function compare(reference: Read, { view, contents }: Read): Promise<NodeResult> {
-  const entries = view.id === reference.view.id ? [] : await entriesBetween(reference, contents.at);
+  const entries = await entriesBetween(reference, contents.at).catch(catchTrimmed);
+  if (entries !== null && 'base' in entries) {
+    // Without the entries in between, a key that is behind looks like one that has diverged.
+    const reason = `it is behind at ${formatPosition(contents.at)}, and ${reference.view.id} has trimmed the entries that would explain its differences`;
+    return { node: view.id, state: 'unknown', reason };
+  }
   const diff = diffContents(reference.contents, contents, entries);
   return { node: view.id, at: contents.at, size: contents.pairs.size, ...diff };
 }
 
-/** The reference's entries after `from`; null when its log does not contain that position. */
+/** The reference's entries after `from`; null if that position was never in its log. */
 async function entriesBetween({ reader, contents }: Read, from: Position): Promise<readonly Entry[] | null> {
+  if (samePosition(from, contents.at)) return [];
   if (from.index > contents.at.index) return null;
-  const entries = await readEntries(reader, Math.max(0, from.index - 1), contents.at.index);
-  if (from.index === 0) return entries;
-  const [same, ...after] = entries;
-  return same !== undefined && sameEpoch(same.at.epoch, from.epoch) ? after : null;
+  // A node remembers where each epoch began, even after it has trimmed these entries.
+  const log = await reader.contents();
+  if (log === null) throw new ReplabError('node-silent', { node: reader.node });
+  const start = log.starts.map((text) => parsePosition(text)!).findLast(({ index }) => index <= from.index);
+  if (start !== undefined && !sameEpoch(start.epoch, from.epoch)) return null;
+  return await readEntries(reader, from.index, contents.at.index);
 }
 
 function inOrder(snapshot: Snapshot, results: readonly NodeResult[]): readonly NodeResult[] {

@@ -1,9 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Entry } from '../../../replication/entry.ts';
-import type { NodeReader } from '../node-reader.ts';
+import { samePosition, type Position } from '../../../replication/position.ts';
+import { catchTrimmed, type NodeReader } from '../node-reader.ts';
 
 export type LogItem =
   | { readonly kind: 'entry'; readonly entry: Entry }
+  /** The log begins after `base`, so entries up to there are left out. */
+  | { readonly kind: 'trimmed'; readonly base: Position }
   /** The node has discarded entries that it had shown. Those after `index` no longer count. */
   | { readonly kind: 'rewound'; readonly index: number };
 
@@ -19,31 +22,57 @@ export async function* followLog(
   index: number,
   signal: AbortSignal,
 ): AsyncGenerator<LogItem> {
-  const shown: { readonly index: number; readonly chain: number }[] = [];
-  for (;;) {
+  let shown: Shown[] = [];
+  for (let after = index; ;) {
     signal.throwIfAborted();
     const last = shown.at(-1);
-    const read = await reader.log(last === undefined ? index : last.index - 1, readBytes);
-    const fits = last === undefined || (read[0]?.at.index === last.index && read[0].chain === last.chain);
-    if (!fits) {
+    const read = await reader
+      .log(last === undefined ? after : last.at.index - 1, readBytes)
+      .catch(catchTrimmed);
+    if ('base' in read) {
+      if (last === undefined || !samePosition(last.at, read.base)) yield { kind: 'trimmed', ...read };
+      [shown, after] = [[], read.base.index];
+    } else if (last !== undefined && !isSame(read[0], last)) {
       shown.pop();
       while (shown.length > 0 && !(await holds(reader, shown.at(-1)!))) shown.pop();
-      yield { kind: 'rewound', index: shown.at(-1)?.index ?? index };
-      continue;
+      yield { kind: 'rewound', index: shown.at(-1)?.at.index ?? after };
+    } else {
+      const fresh = last === undefined ? read : read.slice(1);
+      for (const entry of fresh) {
+        shown.push({ at: entry.at, chain: entry.chain });
+        yield { kind: 'entry', entry };
+      }
+      if (fresh.length === 0) await pause(pollMs, undefined, { signal }).catch(() => {});
     }
-    const fresh = last === undefined ? read : read.slice(1);
-    for (const entry of fresh) {
-      shown.push({ index: entry.at.index, chain: entry.chain });
-      yield { kind: 'entry', entry };
-    }
-    if (fresh.length === 0) await pause(pollMs, undefined, { signal }).catch(() => {});
   }
 }
 
-async function holds(
+/** The entries after `index` up to `last`, as far as the log still has them. */
+export async function* listLog(
   reader: Pick<NodeReader, 'log'>,
-  at: { readonly index: number; readonly chain: number },
-): Promise<boolean> {
-  const [entry] = await reader.log(at.index - 1, 1);
-  return entry?.at.index === at.index && entry.chain === at.chain;
+  index: number,
+  last: number,
+): AsyncGenerator<LogItem> {
+  for (let after = index; after < last;) {
+    const read = await reader.log(after, readBytes).catch(catchTrimmed);
+    if ('base' in read) {
+      yield { kind: 'trimmed', ...read };
+      after = read.base.index;
+    } else {
+      for (const entry of read) if (entry.at.index <= last) yield { kind: 'entry', entry };
+      after = read.at(-1)?.at.index ?? last;
+    }
+  }
+}
+
+type Shown = Pick<Entry, 'at' | 'chain'>;
+
+function isSame(entry: Entry | undefined, { at, chain }: Shown): boolean {
+  return entry?.at.index === at.index && entry.chain === chain;
+}
+
+/** A trimmed entry cannot be compared, and is not known to be discarded. */
+async function holds(reader: Pick<NodeReader, 'log'>, shown: Shown): Promise<boolean> {
+  const read = await reader.log(shown.at.index - 1, 1).catch(catchTrimmed);
+  return 'base' in read || isSame(read[0], shown);
 }

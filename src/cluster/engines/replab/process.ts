@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { processStateOf, type ProcessIdentity, type ProcessState } from '../../control/process-identity.ts';
 import { unreachable } from '../../../lib/assert.ts';
 import type { NodeConditions } from '../../../faults/conditions.ts';
-import type { FromNode, NodeInit, NodeReport, ToNode } from '../../../node/process/ipc.ts';
+import type { FromNode, MemberAddresses, NodeInit, NodeReport, ToNode } from '../../../node/process/ipc.ts';
 import type { ConditionHits } from '../../../faults/machine.ts';
 import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
@@ -88,6 +88,10 @@ export class ReplabProcess implements NodeProcess {
     const { id, answer } = this.#conditions.open(deadlineMs);
     this.#send({ type: 'conditions', id, conditions });
     return answer;
+  }
+
+  changeMembers(addresses: MemberAddresses): void {
+    this.#send({ type: 'members', ...addresses });
   }
 
   async halt(deadlineMs: number): Promise<boolean> {

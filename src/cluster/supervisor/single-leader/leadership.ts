@@ -9,6 +9,7 @@ import type { ClusterOperator, OperatorDependencies, SettingTexts } from '../ope
 import { liveOptions, refuseSettings } from '../spec.ts';
 import { brokenPromotions, shardsWithoutEpoch } from './first-leaders.ts';
 import { logsOf } from './logs.ts';
+import { createMemberOperator } from './members.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ManagedNode } from '../node.ts';
 import { promoteNode, type PromoteOptions } from './promote.ts';
@@ -53,6 +54,7 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
         await promote({ node, shard, force: false });
     },
     promote: (what, call) => promote(what, call === undefined ? {} : { call }),
+    members: createMemberOperator(dependencies, (what, call) => promote(what, call && { call })),
     set: (settings) => set(dependencies, settings),
   };
 }

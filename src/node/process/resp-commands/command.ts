@@ -82,7 +82,6 @@ export interface ConnectionSession {
 export interface ServedNode {
   readonly self: NodeId;
   readonly cluster: string;
-  readonly members: readonly NodeId[];
   readonly clientPorts: ClientPorts;
   readonly shards: number;
   readonly startedAt: number;

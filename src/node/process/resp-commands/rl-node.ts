@@ -87,7 +87,8 @@ export const rlNodeCommands: readonly RespCommand[] = [
   {
     name: 'RL.LOG',
     usage: logUsage,
-    summary: "Entries of this node's log after an index, each as JSON.",
+    summary:
+      "Entries of this node's log after an index, each as JSON. If the log begins later, the error is `TRIMMED position`.",
     arity: [2, 4],
     kind: 'node',
     keys: 'none',
@@ -215,7 +216,7 @@ function readLog(afterText: string, maxText: string, shard: number, node: Served
   if (node.status(shard) === null) return error('REFUSED turn-failed this node runs no replica of the shard');
   const log = node.log(shard);
   const base = log.base();
-  if (index < base.index) return error(`ERR the log begins after ${formatPosition(base)}`);
+  if (index < base.index) return error(`TRIMMED ${formatPosition(base)} the log begins after this position`);
   if (index >= log.last().index) return array([]);
   const entries = log.read({ epoch: epochAt(log.epochs(), index), index }, maxBytes);
   return array(entries.map((entry) => respBulk(JSON.stringify(entry))));

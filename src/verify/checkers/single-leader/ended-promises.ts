@@ -23,7 +23,16 @@ export interface EndedPromises {
 
 const none: Copies = { count: 0, node: null };
 
-const otherEvents = ['promote', 'failover-chosen', 'members', 'set', 'sync-degraded', 'designated', 'reset'];
+const otherEvents = [
+  'promote',
+  'failover-chosen',
+  'members',
+  'node-removed',
+  'set',
+  'sync-degraded',
+  'designated',
+  'reset',
+];
 
 export function canEndPromises(event: HappenedEvent): boolean {
   return otherEvents.includes(event.name) || runsAfter(event.name) !== null || diskLossBy(event) !== null;
@@ -94,6 +103,8 @@ class Replay {
     const runs = runsAfter(name);
     if (runs === false) this.#down.add(node);
     if (runs === true) this.#down.delete(node);
+    // The removed disk may have held the only copy beside that of the leader.
+    if (name === 'node-removed') this.#lostDisks.add(node);
     const loss = diskLossBy(event);
     if (loss === 'unsynced') this.#recordLoss(`the disk of ${node} forgot writes that it had not synced`);
     else if (loss !== null) {

@@ -18,12 +18,14 @@ export class FailoverCourse {
   readonly #sizes: Set<number>;
   readonly #happened: readonly Happening[];
 
-  constructor({ options }: ClusterSetup, nodes: readonly string[], happened: readonly Happening[]) {
+  constructor({ options, troubles }: ClusterSetup, nodes: readonly string[], happened: readonly Happening[]) {
     let texts = textsIn(options);
     const members = new Set(nodes);
     this.#happened = happened;
     this.#settings = [readSettings(texts)];
     this.#sizes = new Set([members.size]);
+    // A node that is still joining does not count yet.
+    if (troubles.includes('joining')) this.#sizes.add(members.size - 1);
     for (const { name, fields } of happened) {
       const { change, node } = fields;
       if (name === 'set') {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { followLog, type LogItem } from '../../../../src/cluster/client/single-leader/log-follower.ts';
+import { ReplabError } from '../../../../src/cluster/control/errors.ts';
 import type { Entry } from '../../../../src/replication/entry.ts';
 
 function entry(index: number, chain: number): Entry {
@@ -19,6 +20,8 @@ async function follow(
   const reader = {
     log: (index: number) => {
       looks += 1;
+      const base = (log[0]?.at.index ?? 1) - 1;
+      if (index < base) return Promise.reject(new ReplabError('log-trimmed', { base: `1@n1/${base}` }));
       const read = log.filter(({ at }) => at.index > index);
       if (looks > 1 && read.length <= 1) {
         const next = left.shift();
@@ -30,7 +33,13 @@ async function follow(
   };
   const seen: string[] = [];
   const note = (item: LogItem): number =>
-    seen.push(item.kind === 'entry' ? `${item.entry.at.index}:${item.entry.chain}` : `back to ${item.index}`);
+    seen.push(
+      item.kind === 'entry'
+        ? `${item.entry.at.index}:${item.entry.chain}`
+        : item.kind === 'rewound'
+          ? `back to ${item.index}`
+          : `trimmed to ${item.base.index}`,
+    );
   const items = followLog(reader, after, ended.signal);
   await expect(
     (async () => {
@@ -70,4 +79,11 @@ test('a log that was rewound says so, and shows what came instead', async () => 
 
 test('a log that only became shorter says so too', async () => {
   expect(await follow([e1, e2, e3], [[e1]])).toEqual(['1:11', '2:12', '3:13', 'back to 1']);
+});
+
+test.for([
+  { base: 1, expected: ['1:11', '2:12', '3:13'] },
+  { base: 2, expected: ['1:11', 'trimmed to 2', '3:13'] },
+])('a trim to $base is reported only if it hides an entry', async ({ base, expected }) => {
+  expect(await follow([e1], [[e1, e2, e3].slice(base)])).toEqual(expected);
 });

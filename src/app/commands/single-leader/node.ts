@@ -1,0 +1,163 @@
+import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/single-leader/join.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { parseRate } from '../../../faults/measures.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { count, describeBytes } from '../../../lib/text.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { fixed, nodeWords, regionWords, type Completes } from '../completes.ts';
+import { opening } from '../opening.ts';
+import { completing, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
+
+const actions = ['add', 'rm'];
+/** A large copy may take long. Without `--timeout`, the command gives up earlier only if the copy stands still. */
+const longestCopyMs = 3_600_000;
+
+const removableWords: Completes = {
+  kind: 'words',
+  separators: '',
+  words: (known, before) =>
+    before.includes('rm') && nodeWords.kind === 'words'
+      ? nodeWords.words(known, before).filter(({ word }) => word !== 'all')
+      : [],
+};
+
+export const nodeCommand = defineCommand({
+  name: 'node',
+  summary: 'add a follower to a running cluster, or remove a node for good',
+  notes: [
+    '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact position of its log, and then the entries after that position. Writes go on meanwhile. The node counts for `sync` and for majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node goes on joining.',
+    '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
+    'Changes run one after the other, and need a leader. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
+    '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `backlog` counts the entries that the node applied after that, in `catchUpMs`. With `--background`, `copies` is null.',
+  ],
+  args: {
+    action: completing(fixed(...actions), required('ACTION', 'add or rm', parseAction)),
+    node: completing(removableWords, optional('NODE', 'rm: a node, or a selector that matches one')),
+  },
+  options: {
+    region: completing(
+      regionWords,
+      text('REGION', 'add: the region of the node; the default is that of the leader'),
+    ),
+    bandwidth: text(
+      'RATE',
+      'add: slow the copy down to a rate such as 1MB/s, with a `link` fault',
+      checkRate,
+    ),
+    background: flag('add: return as soon as the node runs'),
+  },
+  look: () => 'status',
+  waitMs: () => longestCopyMs,
+  examples: [
+    { run: 'replab node add', does: 'add a follower, and wait until it has caught up' },
+    {
+      run: 'replab node add --bandwidth 1MB/s --background',
+      does: 'begin a slow copy that `watch` can show',
+    },
+    { run: 'replab node rm n3', does: 'remove n3 and its data' },
+    { run: 'replab node rm @leader', does: 'let the leader hand over, and remove it' },
+  ],
+  run(context, { args: { action, node }, options: { region, bandwidth, background } }) {
+    if (action === 'add') {
+      if (node !== null)
+        throw usage('`node add` takes no name: the node gets the next one that was never used.');
+      return withCluster(opening(context), (cluster) =>
+        add(context, cluster, { region, bandwidth }, !background),
+      );
+    }
+    if (node === null) throw usage('`node rm` needs a node, such as n3.');
+    if (region !== null || bandwidth !== null || background)
+      throw usage('--region, --bandwidth and --background are options of `node add`.');
+    return withCluster(opening(context), (cluster) => remove(context, cluster, node));
+  },
+});
+
+async function add(
+  context: Context,
+  cluster: ClusterConnection,
+  asked: { readonly region: string | null; readonly bandwidth: string | null },
+  waits: boolean,
+): Promise<DocumentResult> {
+  const { name, spec } = cluster;
+  const beganMs = performance.now();
+  const answer = await cluster.request('node-add', asked, {
+    onItem: ({ progress }) => context.progress(progress),
+  });
+  const { node, nodes, region, fault, event } = answer;
+  if (waits) await awaitJoin(cluster, node, context);
+  const tookMs = Math.round(performance.now() - beganMs);
+  const copies = waits ? await readCopies(cluster, node, event) : null;
+  const state = waits ? `joined after ${formatDuration(tookMs)}` : 'is joining';
+  const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, tookMs };
+  return {
+    kind: 'document',
+    json,
+    text: (style) =>
+      [
+        `${node}${region === null ? '' : ` in ${region}`} ${state}; the cluster has ${count(nodes.length, 'node')}`,
+        ...(copies ?? []).flatMap((copy) =>
+          describeCopy(copy).map((line) => `  ${spec.shards > 1 ? `shard ${copy.shard}  ` : ''}${line}`),
+        ),
+        ...(copies?.length === 0 ? ['  it needed no snapshot, only the log'] : []),
+        ...(fault === null
+          ? []
+          : [`${fault} limits copies to ${node} to ${asked.bandwidth} until you heal it`]),
+        style.dim(`event ${event}`),
+      ].join('\n'),
+    next: waits
+      ? [`replab status -c ${name}`, `replab diff -c ${name}`]
+      : [`replab watch -c ${name}`, `replab wait -c ${name} caught-up ${node}`],
+  };
+}
+
+function describeCopy({ from, at, keys, bytes, copyMs, backlog, catchUpMs }: CopyReport): readonly string[] {
+  return [
+    `snapshot  of ${from} at ${at}, ${count(keys, 'key')}`,
+    `copy      ${describeBytes(bytes)} in ${formatDuration(copyMs)}`,
+    ...(backlog === null || catchUpMs === null
+      ? []
+      : [`backlog   ${count(backlog, 'entry')} in ${formatDuration(catchUpMs)}`]),
+  ];
+}
+
+async function remove(context: Context, cluster: ClusterConnection, word: string): Promise<DocumentResult> {
+  const { name, spec } = cluster;
+  const node = selectNode(word, await cluster.freshSnapshot(), { chance: context.chance });
+  const answer = await cluster.request(
+    'node-rm',
+    { node },
+    { onItem: ({ progress }) => context.progress(progress) },
+  );
+  const json = { schema: 'replab.node-rm/1', cluster: name, ...answer };
+  return {
+    kind: 'document',
+    json,
+    text: (style) =>
+      [
+        `${node} removed, with its data; the cluster has ${count(answer.nodes.length, 'node')}`,
+        ...answer.handedOver.map(
+          ({ shard, node: heir, epoch }) =>
+            `it handed ${spec.shards > 1 ? `shard ${shard} ` : ''}over to ${heir}, which leads epoch ${epoch}`,
+        ),
+        ...answer.healed.map((fault) => `${fault.id} (${fault.text}) ended with it`),
+        style.dim(`event ${answer.event}`),
+      ].join('\n'),
+    next: [`replab status -c ${name}`],
+  };
+}
+
+function parseAction(word: string): string {
+  if (actions.includes(word)) return word;
+  throw word === 'remove' ? new UsageError('add or rm', actions, 'rm') : notOneOf(actions);
+}
+
+function checkRate(rate: string): string {
+  if (parseRate(rate) === null) throw new UsageError('a rate from 1KB/s to 10GB/s, such as 1MB/s');
+  return rate;
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'node', message });
+}

@@ -1,0 +1,89 @@
+import { formatDuration } from '../../../lib/duration.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { ReplabError } from '../../control/errors.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import { isDown } from '../cluster-view.ts';
+import { waitFor } from '../wait-for.ts';
+import { leaderConditions } from './conditions.ts';
+import { withLeaders } from './snapshot.ts';
+
+/** The snapshot that a new node got for one shard. */
+export interface CopyReport {
+  readonly shard: number;
+  readonly from: NodeId;
+  readonly at: string;
+  readonly keys: number;
+  readonly bytes: number;
+  readonly copyMs: number;
+  /** The entries after the snapshot that the node applied until it had caught up; null if it did not report them. */
+  readonly backlog: number | null;
+  readonly catchUpMs: number | null;
+}
+
+export interface JoinWait {
+  /** The wait ends with `not-joined` if the node receives nothing for this long. */
+  readonly timeoutMs: number;
+  progress(line: string): void;
+}
+
+/** Waits until a new node has caught up and is a full member in every shard. */
+export async function awaitJoin(
+  cluster: ClusterConnection,
+  node: NodeId,
+  { timeoutMs, progress }: JoinWait,
+): Promise<void> {
+  const facts = { cluster: cluster.name, node };
+  const findMissing = leaderConditions['caught-up'].create([node]);
+  let last = { reached: '', atMs: 0 };
+  await waitFor(
+    cluster.freshSnapshot,
+    (snapshot) => {
+      const { nodes } = withLeaders(snapshot, 'new followers');
+      const view = nodes.find(({ id }) => id === node);
+      if (view === undefined)
+        throw new ReplabError('no-such-node', { ...facts, nodes: nodes.map(({ id }) => id).join(', ') });
+      const missing = isDown(view) ? `${node} is ${view.state}` : findMissing(snapshot);
+      if (missing === null) return null;
+      progress(missing);
+      const reached = view.replicas.map(({ copy, applied }) => `${copy?.bytes} ${applied?.index}`).join();
+      if (reached !== last.reached) last = { reached, atMs: performance.now() };
+      if (!isDown(view) && performance.now() - last.atMs < timeoutMs) return missing;
+      const detail = isDown(view)
+        ? missing
+        : `${missing}, and has received nothing for ${formatDuration(timeoutMs)}`;
+      throw new ReplabError('not-joined', { ...facts, awaited: node, detail });
+    },
+    Number.POSITIVE_INFINITY,
+  );
+}
+
+/** The last snapshot of each shard that the node has installed since an event. A shard without data needs none. */
+export async function readCopies(
+  cluster: ClusterConnection,
+  node: NodeId,
+  after: number,
+): Promise<readonly CopyReport[]> {
+  const copies = new Map<number, CopyReport>();
+  const onItem = ({ name, fields, node: reporter }: ClusterEvent): void => {
+    if (reporter !== node) return;
+    const { from, at, keys, bytes, entries, ms } = fields;
+    const shard = Number(fields['shard'] ?? 0);
+    const copy = copies.get(shard);
+    if (name === 'snapshot-installed') {
+      const sizes = { keys: Number(keys), bytes: Number(bytes), copyMs: Number(ms) };
+      copies.set(shard, {
+        shard,
+        from: String(from),
+        at: String(at),
+        ...sizes,
+        backlog: null,
+        catchUpMs: null,
+      });
+    } else if (name === 'caught-up' && copy !== undefined) {
+      copies.set(shard, { ...copy, backlog: Number(entries), catchUpMs: Number(ms) });
+    }
+  };
+  await cluster.request('events', { after, follow: false }, { onItem });
+  return [...copies.values()].toSorted((a, b) => a.shard - b.shard);
+}

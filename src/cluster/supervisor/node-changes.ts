@@ -1,0 +1,122 @@
+import type { FaultParams } from '../../faults/fault.ts';
+import { parseFault } from '../../faults/faults.ts';
+import { regionNames, regionOf } from '../../model/regions.ts';
+import { maxNodes } from '../../model/spec.ts';
+import { compareNodes, diskOf, isNodeId, type NodeId } from '../../replication/node-id.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import { ReplabError } from '../control/errors.ts';
+import type { Methods } from '../control/message.ts';
+import type { MethodCall } from '../control/server.ts';
+import { makePrivateDir, paths } from '../control/state-dir.ts';
+import type { RunningCluster } from './cluster.ts';
+import { refuseTooLowLimits } from './machine-limits.ts';
+import { removeNodeHome } from './node-disk.ts';
+import type { ManagedNode } from './node.ts';
+import type { MemberOperator } from './operator.ts';
+
+/** Adds a node with an empty disk and starts it. The replicas do the rest. A node that cannot start is removed again. */
+export async function addNode(
+  cluster: RunningCluster,
+  asked: Methods['node-add']['params'],
+  { item, signal }: MethodCall<'node-add'>,
+): Promise<Methods['node-add']['result']> {
+  const { spec, roster, faults, events, dir } = cluster;
+  const members = findMemberOperator(cluster, spec.nodes.length + 1);
+  const id = chooseName(cluster);
+  const regions = regionNames(spec.regions);
+  if (asked.region !== null && !regions.includes(asked.region))
+    throw new ReplabError('no-such-region', {
+      cluster: spec.name,
+      region: asked.region,
+      regions: regions.join(', '),
+    });
+  refuseTooLowLimits(spec.nodes.length + 1);
+  const limit = asked.bandwidth === null ? null : parseCopyLimit(spec.nodes, id, asked.bandwidth);
+  const source = await members.findSource();
+  const region = asked.region ?? regionOf(spec.regions, source);
+  refuseIfEnded(cluster, signal);
+  item({ progress: `starting ${id}` });
+  const node = await roster.add(id, region);
+  const event = events.append(id, 'node-added', {
+    nodes: spec.nodes.join(),
+    ...(region === null ? {} : { region }),
+  });
+  try {
+    makePrivateDir(paths.nodeData(dir, id, diskOf(id)));
+    await faults.fitToNodes(source);
+    const fault = limit === null ? null : (await faults.inject({ fault: limit })).id;
+    await node.start();
+    roster.announce(null);
+    await cluster.sampler.fresh();
+    return { changed: true, event, node: id, nodes: spec.nodes, region, fault };
+  } catch (error) {
+    // While the cluster goes down, the node stays. It joins at the next `up`.
+    roster.changes.refuseIfClosed();
+    await deleteNode(cluster, node, spec.options);
+    throw error;
+  }
+}
+
+/** The node keeps its process and its data until the replicas no longer count on it. After an error they take it back. */
+export async function removeNode(
+  cluster: RunningCluster,
+  node: ManagedNode,
+  { item, signal }: MethodCall<'node-rm'>,
+): Promise<Methods['node-rm']['result']> {
+  const { spec, roster } = cluster;
+  const members = findMemberOperator(cluster, Math.max(1, spec.nodes.length - 1));
+  try {
+    const { handedOver, options } = await members.release(node.id, {
+      item,
+      signal,
+      announce: () => roster.announce(node.id),
+      refuseIfEnded: () => refuseIfEnded(cluster, signal),
+    });
+    item({ progress: `stopping ${node.id}` });
+    await node.stop();
+    const deleted = await deleteNode(cluster, node, options);
+    return { changed: true, node: node.id, nodes: spec.nodes, handedOver, ...deleted };
+  } catch (error) {
+    roster.announce(null);
+    throw error;
+  }
+}
+
+async function deleteNode(
+  { roster, events, faults, sampler, spec, dir }: RunningCluster,
+  node: ManagedNode,
+  options: ModeOptions,
+): Promise<Pick<Methods['node-rm']['result'], 'event' | 'healed'>> {
+  await roster.remove(node, options);
+  const event = events.append(node.id, 'node-removed', { nodes: spec.nodes.join() });
+  const healed = await faults.fitToNodes(null);
+  await removeNodeHome(dir, node.id);
+  await sampler.fresh();
+  return { event, healed };
+}
+
+function findMemberOperator({ operator, spec }: RunningCluster, wanted: number): MemberOperator {
+  if (operator.members !== null) return operator.members;
+  throw new ReplabError('nodes-fixed', { cluster: spec.name, mode: spec.mode, wanted });
+}
+
+function chooseName({ spec, record }: RunningCluster): NodeId {
+  const refusal = (detail: string) => new ReplabError('too-many-nodes', { cluster: spec.name, detail });
+  if (spec.nodes.length >= maxNodes) throw refusal(`A cluster has at most ${maxNodes} nodes`);
+  const last = [...spec.nodes, ...(record.now.removed ?? [])].toSorted(compareNodes).at(-1)!;
+  const name = `n${Number(last.slice(1)) + 1}`;
+  if (!isNodeId(name)) throw refusal(`A name is never used twice, and ${last} was the last one`);
+  return name;
+}
+
+function parseCopyLimit(others: readonly NodeId[], node: NodeId, rate: string): FaultParams {
+  const words = [`${others.join()}:${node}`, '--bandwidth', rate, '--lane', 'bulk'];
+  const fault = parseFault('link', words, [...others, node]);
+  if (typeof fault === 'string') throw new ReplabError('usage', { command: 'node', message: `${fault}.` });
+  return fault;
+}
+
+function refuseIfEnded({ roster, spec }: RunningCluster, signal: AbortSignal): void {
+  roster.changes.refuseIfClosed();
+  if (signal.aborted) throw new ReplabError('interrupted', { cluster: spec.name });
+}

@@ -1,0 +1,117 @@
+import { clientAt, clientPlace, linkName, linksOf, type ClientPlace } from '../../model/place.ts';
+import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { MemberAddresses } from '../../node/process/ipc.ts';
+import { diskOf, type NodeId } from '../../replication/node-id.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import type { Proxy } from '../proxy/host.ts';
+import type { OpenLink } from '../proxy/message.ts';
+import type { ManagedNode } from './node.ts';
+import type { RecordFile } from './record-file.ts';
+import { SerialQueue } from './serial-queue.ts';
+
+export interface RosterDependencies {
+  readonly record: RecordFile;
+  readonly proxy: Pick<Proxy, 'open' | 'closeLinks'>;
+  /** The ports of the links that are open. */
+  readonly ports: Readonly<Record<string, number>>;
+  createNode(id: NodeId): ManagedNode;
+}
+
+/**
+ * The nodes of a cluster and their links. All parts of the supervisor share `spec`, `nodes` and `ports`. Only this class
+ * changes them, in place and in the same step as the record, so they always agree.
+ */
+export class Roster {
+  readonly spec: ClusterSpec;
+  readonly nodes: ManagedNode[];
+  readonly ports: Record<string, number>;
+  /** Runs `node add`, `node rm` and `reset` one after the other. */
+  readonly changes: SerialQueue;
+  readonly #world: RosterDependencies;
+  #leaving: NodeId | null = null;
+
+  constructor(world: RosterDependencies) {
+    const { spec, nodes } = world.record.now;
+    this.#world = world;
+    this.spec = { ...spec };
+    this.nodes = nodes.map(({ id }) => world.createNode(id));
+    this.ports = { ...world.ports };
+    this.changes = new SerialQueue(spec.name);
+  }
+
+  /** These are the ports of links, so the node does not know that a proxy listens there. */
+  addressesFor(self: NodeId): MemberAddresses {
+    const { nodes, regions } = this.spec;
+    const portsFrom = (from: ClientPlace | NodeId): Readonly<Record<NodeId, number>> =>
+      Object.fromEntries(
+        nodes.filter((to) => to !== from).map((to) => [to, this.ports[linkName({ from, to })]!]),
+      );
+    return {
+      members: nodes.filter((node) => node !== this.#leaving),
+      peers: portsFrom(self),
+      clientPorts: portsFrom(clientPlace),
+      listeners: Object.fromEntries(regionNames(regions).map((name) => [name, portsFrom(clientAt(name))])),
+    };
+  }
+
+  /** Adds a node without a process. If this throws, nothing has changed. */
+  async add(id: NodeId, region: string | null): Promise<ManagedNode> {
+    const { record, proxy } = this.#world;
+    const spec = withNodes(this.spec, [...this.spec.nodes, id], region);
+    try {
+      const ports = await proxy.open(listLinks(spec).filter(({ from, to }) => from === id || to === id));
+      record.change({ spec, nodes: [...record.now.nodes, { id, disk: diskOf(id), process: null }] });
+      Object.assign(this.ports, ports);
+    } catch (error) {
+      await proxy.closeLinks(id);
+      throw error;
+    }
+    Object.assign(this.spec, spec);
+    const node = this.#world.createNode(id);
+    this.nodes.push(node);
+    return node;
+  }
+
+  /** Removes a node and its links. `options` replace those of `up`. */
+  async remove(node: ManagedNode, options: ModeOptions): Promise<void> {
+    const { record, proxy } = this.#world;
+    const nodes = record.now.nodes.filter(({ id }) => id !== node.id);
+    const spec = withNodes(
+      { ...this.spec, options },
+      nodes.map(({ id }) => id),
+      null,
+    );
+    record.change({ spec, nodes, removed: [...(record.now.removed ?? []), node.id] });
+    Object.assign(this.spec, spec);
+    this.nodes.splice(this.nodes.indexOf(node), 1);
+    this.announce(null);
+    await node.end(0);
+    await proxy.closeLinks(node.id);
+  }
+
+  /**
+   * Tells all processes that the cluster should have its nodes, except `leaving`. The record does not name a leaving
+   * node: if the supervisor dies, the replicas take that node back at the next `up`.
+   */
+  announce(leaving: NodeId | null): void {
+    this.#leaving = leaving;
+    for (const { id, process } of this.nodes) process?.changeMembers(this.addressesFor(id));
+  }
+}
+
+/** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
+export function listLinks({ nodes, regions }: ClusterSpec): readonly OpenLink[] {
+  return linksOf(nodes, clientPlaces(regions)).map(({ from, to }) => ({
+    from,
+    to,
+    latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
+  }));
+}
+
+function withNodes(spec: ClusterSpec, nodes: readonly NodeId[], regionOfNew: string | null): ClusterSpec {
+  const { regions } = spec;
+  if (regions === undefined) return { ...spec, nodes };
+  const of = Object.fromEntries(nodes.map((id) => [id, regions.of[id] ?? regionOfNew!]));
+  return { ...spec, nodes, regions: { ...regions, of } };
+}

@@ -1,0 +1,118 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { longestRoundTripMs } from '../../../model/regions.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { shardsOf } from '../../../replication/shard.ts';
+import { newestLeader } from '../../../replication/single-leader/promotion.ts';
+import {
+  chooseHeir,
+  findObstacle,
+  findUnconfirmed,
+  type LedShard,
+} from '../../../replication/single-leader/removal.ts';
+import { parseSettings } from '../../../replication/single-leader/settings.ts';
+import { ReplabError } from '../../control/errors.ts';
+import type {
+  ClusterOperator,
+  Led,
+  MemberOperator,
+  OperatorDependencies,
+  Removal,
+  SettingTexts,
+} from '../operator.ts';
+import { logsOf } from './logs.ts';
+import { shardField } from './running-node.ts';
+
+/** The remaining nodes have this long to confirm a removal, plus some round trips between regions. */
+const confirmMs = 10_000;
+const lookEveryMs = 10;
+/** An old leader lives on for this time and sends its clients to the new one. A write that meets its end is unknown. */
+const redirectMs = 500;
+
+/** The leaders change the members in their logs by themselves. This code checks a change before, and waits for it. */
+export function createMemberOperator(
+  dependencies: OperatorDependencies,
+  promote: ClusterOperator['promote'],
+): MemberOperator {
+  const { spec } = dependencies;
+  return {
+    findSource: async () => (await findLeaders(dependencies))[0]!.leader.id,
+    async release(node, removal) {
+      const shards = await findLeaders(dependencies);
+      for (const [shard, seen] of shards.entries()) {
+        const obstacle = findObstacle(node, seen);
+        if (obstacle === null) continue;
+        const { code, ...facts } = obstacle;
+        throw new ReplabError(code, {
+          cluster: spec.name,
+          node,
+          ...facts,
+          ...shardField(dependencies, shard),
+        });
+      }
+      const handedOver: Led[] = [];
+      for (const [shard, seen] of shards.entries()) {
+        removal.refuseIfEnded();
+        if (seen.leader.id !== node) continue;
+        const heir = chooseHeir(seen);
+        removal.item({ progress: `${node} hands over to ${heir}` });
+        const { epoch } = await promote({ node: heir, shard, force: false }, removal);
+        handedOver.push({ shard, node: heir, epoch });
+      }
+      if (handedOver.length > 0) await wait(redirectMs);
+      removal.announce();
+      await awaitRemoval(dependencies, node, removal);
+      const remaining = spec.nodes.filter((id) => id !== node);
+      return { handedOver, options: fitOptions(spec.options, shards[0]!.leader.status.settings, remaining) };
+    },
+  };
+}
+
+async function findLeaders(dependencies: OperatorDependencies): Promise<readonly LedShard[]> {
+  return (await lookAtShards(dependencies)).map((seen, shard) => {
+    if (seen !== null) return seen;
+    throw new ReplabError('no-leader', {
+      cluster: dependencies.spec.name,
+      ...shardField(dependencies, shard),
+    });
+  });
+}
+
+/** Null for a shard without a leader. */
+async function lookAtShards({ sampler, spec }: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
+  const { reports } = await sampler.fresh();
+  return shardsOf(spec.shards).map((shard) => {
+    const answered = logsOf(reports, shard);
+    const leader = newestLeader(answered);
+    return leader === null ? null : { leader, answered };
+  });
+}
+
+async function awaitRemoval(
+  dependencies: OperatorDependencies,
+  node: NodeId,
+  removal: Removal,
+): Promise<void> {
+  const { name: cluster, regions } = dependencies.spec;
+  const endMs = performance.now() + confirmMs + 4 * longestRoundTripMs(regions);
+  removal.item({ progress: `waiting until the other nodes no longer count on ${node}` });
+  for (; ; await wait(lookEveryMs)) {
+    const open = (await lookAtShards(dependencies)).map((seen) =>
+      seen === null ? { detail: 'the leader was lost during the change' } : findUnconfirmed(node, seen),
+    );
+    const shard = open.findIndex((one) => one !== null);
+    if (shard < 0) return;
+    removal.refuseIfEnded();
+    if (performance.now() >= endMs)
+      throw new ReplabError('too-few-left', {
+        cluster,
+        node,
+        ...open[shard],
+        ...shardField(dependencies, shard),
+      });
+  }
+}
+
+function fitOptions(ofUp: SettingTexts, inForce: SettingTexts, nodes: readonly NodeId[]): SettingTexts {
+  if (typeof parseSettings(ofUp, nodes) !== 'string') return ofUp;
+  return { ...ofUp, sync: inForce['sync']!, 'on-sync-lost': inForce['on-sync-lost']! };
+}

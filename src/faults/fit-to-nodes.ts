@@ -1,0 +1,30 @@
+import { isClientPlace, type Place } from '../model/place.ts';
+import type { NodeId } from '../replication/node-id.ts';
+import type { FaultParams } from './fault.ts';
+import { formatFault, parseFault } from './faults.ts';
+import type { Named } from './places.ts';
+
+/**
+ * The fault for a cluster whose nodes have changed; null if nothing is left of it. A fault forgets removed nodes. A
+ * partition puts a new node into the group of `beside`, and a ring or a bridge is formed again from all nodes.
+ */
+export function fitFaultToNodes(
+  params: FaultParams,
+  named: Named,
+  beside: NodeId | null,
+): FaultParams | null {
+  const words = formatFault(replacePlaces(params, named.nodes, beside)).split(' ');
+  const fitted = parseFault(params.kind, words.slice(1), named.nodes, named.regions);
+  return typeof fitted === 'string' ? null : fitted;
+}
+
+function replacePlaces(params: FaultParams, nodes: readonly NodeId[], beside: NodeId | null): FaultParams {
+  const exists = (place: Place): boolean => isClientPlace(place) || nodes.includes(place);
+  if ('from' in params) return { ...params, from: params.from.filter(exists), to: params.to.filter(exists) };
+  if (!('groups' in params)) return params;
+  const added = nodes.filter((node) => !params.groups.flat().includes(node));
+  const groups = params.groups
+    .map((group) => [...group.filter(exists), ...(group.some((place) => place === beside) ? added : [])])
+    .filter((group) => group.length > 0);
+  return { ...params, groups };
+}

@@ -1,0 +1,27 @@
+import type { memberErrors } from '../../../src/cluster/control/member-errors.ts';
+import type { Advice, Recipe } from './recipe.ts';
+
+/** A `reset` keeps the names of the nodes, so each recipe starts a cluster of its own. */
+function inNewCluster(
+  flags: string,
+  before: readonly string[],
+  line: string,
+  then: Recipe['then'] = [],
+): Recipe {
+  return { restarts: true, before: ['down', `up ${flags}`, ...before], line, then };
+}
+
+export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> = {
+  'nodes-fixed': [inNewCluster('--mode leaderless --nodes 1', [], 'node add', ['put -c resized x 1'])],
+  'log-trimmed': { forPeople: 'how much of the log is needed' },
+  'too-many-nodes': { forPeople: 'what the additional node was for' },
+  'not-joined': [
+    inNewCluster('--nodes 2', ['isolate n1'], 'node add --timeout 3s', ['get x --read n3', 'put x 1']),
+  ],
+  'last-node': [inNewCluster('--nodes 1', [], 'node rm n1', [undefined, 'ls'])],
+  'node-needed': [
+    inNewCluster('--nodes 2 --sync 1', [], 'node rm n2'),
+    inNewCluster('--sync n2 --on-sync-lost handover', [], 'node rm n2'),
+  ],
+  'too-few-left': [inNewCluster('--sync 1', ['kill n3'], 'node rm n2')],
+};
