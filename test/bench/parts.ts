@@ -8,6 +8,7 @@ import { checkers } from './checkers.ts';
 import { cut } from './cut.ts';
 import { delay } from './delay.ts';
 import { hop } from './hop.ts';
+import { joinAt } from './join.ts';
 import { reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { stores } from './stores.ts';
@@ -31,6 +32,9 @@ export const parts = {
   delay,
   watch,
   checkers,
+  'join-10mb': joinAt(10),
+  'join-100mb': joinAt(100),
+  'join-1gb': joinAt(1000),
 } as const satisfies Record<string, Part>;
 
 /** `up` to all caught up, beside as many bare Node.js processes, in turn, so that a noisy machine hits both. */

@@ -1,4 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { judgeFlow } from '../../../faults/faults.ts';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardsOf } from '../../../replication/shard.ts';
@@ -77,13 +78,23 @@ async function findLeaders(dependencies: OperatorDependencies): Promise<readonly
   });
 }
 
-/** Null for a shard without a leader. */
-async function lookAtShards({ sampler, spec }: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
+/**
+ * Null for a shard without a leader. Nodes that a fault cuts off from the leader are left out, because it may not suspect
+ * them yet, and a majority that needs them would stop the cluster.
+ */
+async function lookAtShards({
+  sampler,
+  spec,
+  record,
+}: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
   const { reports } = await sampler.fresh();
+  const passes = (from: NodeId, to: NodeId): boolean =>
+    from === to || judgeFlow(record.now.faults, { from, to, direction: 'forward' }).state === 'pass';
   return shardsOf(spec.shards).map((shard) => {
     const answered = logsOf(reports, shard);
     const leader = newestLeader(answered);
-    return leader === null ? null : { leader, answered };
+    if (leader === null) return null;
+    return { leader, answered: answered.filter(({ id }) => passes(id, leader.id) && passes(leader.id, id)) };
   });
 }
 
