@@ -5,6 +5,7 @@ import { host } from './host.ts';
 import { leader } from './leader.ts';
 import { operator } from './operator.ts';
 import { session } from './session.ts';
+import { snapshots } from './snapshots.ts';
 
 export const singleLeaderBugs: readonly Planted[] = [
   ...host,
@@ -13,4 +14,5 @@ export const singleLeaderBugs: readonly Planted[] = [
   ...disk,
   ...operator,
   ...session,
+  ...snapshots,
 ];
