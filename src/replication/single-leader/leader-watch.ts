@@ -12,6 +12,7 @@ export class LeaderWatch {
   /** The newest heartbeat. */
   echo: Echo | null = null;
   readonly #core: Core;
+  #sinceMs = 0;
   #dueMs = 0;
 
   constructor(core: Core) {
@@ -35,15 +36,21 @@ export class LeaderWatch {
   }
 
   /** Begins a timeout. Its random part keeps the followers from standing for election all at once. */
-  arm(): void {
-    const { now, settings, rng } = this.#core;
-    this.#dueMs = now + settings.electionTimeoutMs + rng.below(Math.floor(settings.electionTimeoutMs / 2));
+  arm(sinceMs = this.#core.now): void {
+    const { settings, rng } = this.#core;
+    this.#sinceMs = sinceMs;
+    this.#dueMs =
+      sinceMs + settings.electionTimeoutMs + rng.below(Math.floor(settings.electionTimeoutMs / 2));
     this.#core.timer('suspect', this.#dueMs);
   }
 
-  /** False if the timer is out of date, because a heartbeat came earlier in the same turn. */
+  /** False if the timer is out of date, because a heartbeat came earlier in the same turn, or the timeout has grown. */
   suspectIfSilent(): boolean {
     if (this.#dueMs - this.#core.now > this.#core.settings.electionTimeoutMs / 2) return false;
+    if (this.#dueMs < this.#sinceMs + this.#core.settings.electionTimeoutMs) {
+      this.arm(this.#sinceMs);
+      return false;
+    }
     if (this.leader !== null && !this.isSuspected) {
       this.isSuspected = true;
       this.#core.trace('suspected', { node: this.leader, epoch: formatEpoch(this.#core.promised) });
