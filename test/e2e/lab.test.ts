@@ -18,6 +18,22 @@ describe('lab run', () => {
     expect(await own.json('ls')).toMatchObject({ clusters: [] });
   });
 
+  test('a second cluster has its own data and results, ends with the lab, and takes no faults', async () => {
+    const own = shell();
+    const weak = `${bitten}\nup -c cache --nodes 1\nget -c cache x --save there\nget -c db x --save here`;
+    const two = labOf({ weak, explain: '{{ here.found }} {{ there.found }}' }).replace(
+      'up --',
+      'up -c db --',
+    );
+    const dir = folderOf({ two, faulty: two.replace('isolate n2', 'isolate -c cache n1') });
+    const [ran] = (await runJson(own, 'two', '--dir', dir, '--keep')).labs;
+    expect(ran).toMatchObject({ verdict: 'passed', explained: ['true false'] });
+    expect(readdirSync(join(ran!.dir!, 'clusters', 'cache'))).toContain('events.ndjson');
+    expect(readdirSync(join(ran!.dir!, 'replab'))).toEqual([]);
+    const { exit, stdout, stderr } = await own.say(['lab', 'run', 'faulty', '--dir', dir, '--ci']);
+    expect([exit, stdout + stderr]).toEqual([3, expect.stringContaining('only in its first cluster')]);
+  });
+
   test('without its fix: 1, at the expectation after it', async () => {
     const own = shell();
     const dir = folderOf({

@@ -1,6 +1,8 @@
+import { faultKinds } from '../../faults/faults.ts';
 import { faultyLab, type Opened } from './catalogue.ts';
 import { blocksOf, type CommandLine, type Lab } from './lab.ts';
 import { mistake } from './mistake.ts';
+import { findClusterName, findFirstCluster } from './named-clusters.ts';
 
 /** Says why a command line is not valid; null if it is valid. */
 export type LineFault = (words: readonly string[]) => Promise<string | null>;
@@ -8,7 +10,10 @@ export type LineFault = (words: readonly string[]) => Promise<string | null>;
 /** Checks all command lines of a lab before any of them runs. Throws `bad-lab`. */
 export async function checkLines(lab: Lab, lineFault: LineFault): Promise<void> {
   for (const { commands } of blocksOf(lab)) {
-    for (const command of commands) await checkLine(lab.file, command, lineFault);
+    for (const command of commands) {
+      await checkLine(lab.file, command, lineFault);
+      checkFaultPlace(lab, command);
+    }
   }
 }
 
@@ -45,6 +50,13 @@ async function checkLine(file: string, { line, words }: CommandLine, lineFault: 
   const fault =
     lineRefusal(words) ?? (await lineFault(words)) ?? (inner === null ? null : await lineFault(inner));
   if (fault !== null) throw mistake(file, line, fault);
+}
+
+/** A run reads the hits of faults only from its first cluster. */
+function checkFaultPlace(lab: Lab, { line, words }: CommandLine): void {
+  const name = findClusterName(words);
+  if (Object.hasOwn(faultKinds, words[0] ?? '') && name !== null && name !== findFirstCluster(lab))
+    throw mistake(lab.file, line, `A lab can use \`${words[0]}\` only in its first cluster, not in ${name}.`);
 }
 
 /** The command line inside `expect-exit`. */

@@ -60,5 +60,7 @@ export class FaultWatch {
 
 function hadEffect(hit: HitView): boolean {
   const onLinks = Object.keys(hit.byClass).length > 0 || hit.bytes > 0 || hit.connections > 0;
-  return onLinks ? hit.payload > 0 : Object.values(hit.counts).some((count) => count > 0);
+  // A poll begins an election, so a fault that hit one has kept a node out of that election.
+  const hitElection = (hit.byClass['poll'] ?? 0) > 0;
+  return onLinks ? hit.payload > 0 || hitElection : Object.values(hit.counts).some((count) => count > 0);
 }

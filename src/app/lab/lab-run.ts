@@ -13,6 +13,7 @@ import { lineRefusal } from './check-lines.ts';
 import { FaultWatch } from './fault-watch.ts';
 import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
 import { mistake } from './mistake.ts';
+import { findFirstCluster, renameCluster } from './named-clusters.ts';
 import { noStep } from './other-steps.ts';
 import { fill } from './placeholders.ts';
 import { makeRunDir, type RunDir } from './run-dir.ts';
@@ -155,33 +156,47 @@ export class LabRun {
   }
 
   /**
-   * Takes the cluster down. `dir`: the folder with the artifacts, or null. `left`: why the cluster is still up, or
+   * Takes the clusters down. `dir`: the folder with the artifacts, or null. `left`: why a cluster is still up, or
    * null.
    */
   async close(keep: boolean): Promise<{ readonly dir: string | null; readonly left: string | null }> {
     if (keep) this.place.collect();
-    const first = await this.#invoke(['down']);
-    // Ctrl-C or a closed terminal can interrupt the first `down`, but not the second, because a signal aborts only
-    // once.
-    const isInterrupted = first.exit === exitCodes.interrupted || first.exit === exitCodes.terminated;
-    const down = isInterrupted ? await this.#invoke(['down']) : first;
-    const isDown = down.exit === exitCodes.ok || down.exit === exitCodes.notFound;
-    if (!isDown) return { dir: this.place.dir, left: down.err.trimEnd() };
+    const reasons: string[] = [];
+    for (const cluster of this.place.clusters()) {
+      const reason = await this.#takeDown(cluster);
+      if (reason !== null) reasons.push(reason);
+    }
+    if (reasons.length > 0) return { dir: this.place.dir, left: reasons.join('\n') };
     if (keep) this.place.keep();
     else this.place.remove();
     return { dir: keep ? this.place.dir : null, left: null };
   }
 
+  /** Says why the cluster is still up; null if it is down. */
+  async #takeDown(cluster: string): Promise<string | null> {
+    const words = ['down', '-c', cluster];
+    const first = await this.#invoke(words);
+    // Ctrl-C or a closed terminal can interrupt the first `down`, but not the second, because a signal aborts only
+    // once.
+    const isInterrupted = first.exit === exitCodes.interrupted || first.exit === exitCodes.terminated;
+    const down = isInterrupted ? await this.#invoke(words) : first;
+    const isDown = down.exit === exitCodes.ok || down.exit === exitCodes.notFound;
+    return isDown ? null : down.err.trimEnd();
+  }
+
   #invoke(words: readonly string[]): Promise<Invoked> {
     const { invoke, seed } = this.#settings;
     const { cluster, root } = this.place;
-    const named = ['-c', cluster, '--seed', String(seed), ...words];
+    // The last `-c` counts, so a line can name another cluster in the state directory of this run.
+    const own = renameCluster(words, findFirstCluster(this.lab), cluster);
+    const named = ['-c', cluster, '--seed', String(seed), ...own];
     return invoke(named, { root, last: this.#last, bound: true });
   }
 
   /** Keeps saved results in memory, because a lab may take its cluster down and use them afterwards. */
   #keepSaved(): void {
-    this.#saved = { ...this.#saved, ...readSaved(clusterDir(this.place.root, this.place.cluster)) };
+    for (const cluster of this.place.clusters())
+      this.#saved = { ...this.#saved, ...readSaved(clusterDir(this.place.root, cluster)) };
   }
 
   #results(): Beside {

@@ -5,7 +5,7 @@ import { labClusterName, labPlaces, stateOfPlace } from '../../cluster/control/l
 import { placeRecord } from '../../cluster/control/lab-places.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors.ts';
-import { makePrivateDir, paths } from '../../cluster/control/state-dir.ts';
+import { listClusters, makePrivateDir, paths } from '../../cluster/control/state-dir.ts';
 import type { Lab } from './lab.ts';
 
 /** The folder of a run. It contains the state directory of its cluster, and later the artifacts. */
@@ -14,7 +14,9 @@ export interface RunDir {
   readonly cluster: string;
   /** The state directory in this folder. Only commands that name the cluster look here. */
   readonly root: string;
-  /** Copies the events, histories and logs of the cluster into the folder, while the cluster is up. */
+  /** `cluster`, and the other clusters that the lab has started. */
+  clusters(): readonly string[];
+  /** Copies the events, histories and logs of the clusters into the folder, while they are up. */
   collect(): void;
   write(name: string, text: string): void;
   /** Marks the run as over, so that other runs do not remove its folder. */
@@ -41,17 +43,24 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
   record(unseen, identify(process.pid));
   renameSync(unseen, dir);
   const state = stateOfPlace(dir);
+  const clusters = (): readonly string[] => [
+    ...new Set([cluster, ...listClusters(state).map((one) => one.name)]),
+  ];
   return {
     dir,
     cluster,
+    clusters,
     root: state,
     write: (file, text) => write(dir, file, text),
     collect() {
-      const from = join(state, cluster);
-      copy(paths.events(from), join(dir, 'events.ndjson'));
-      copy(join(from, 'history'), join(dir, 'history'));
-      copy(join(from, 'logs'), join(dir, 'logs'));
-      copy(paths.saved(from), join(dir, 'saved'));
+      for (const one of clusters()) {
+        const from = join(state, one);
+        const to = one === cluster ? dir : join(dir, 'clusters', one);
+        copy(paths.events(from), join(to, 'events.ndjson'));
+        copy(join(from, 'history'), join(to, 'history'));
+        copy(join(from, 'logs'), join(to, 'logs'));
+        copy(paths.saved(from), join(to, 'saved'));
+      }
     },
     keep: () => record(dir, null),
     remove: () => rmSync(dir, { recursive: true, force: true }),
