@@ -2,66 +2,19 @@ import type { NodeId } from '../node-id.ts';
 import { compareEpochs, containsAt, type Epoch, type Position } from '../position.ts';
 import { aheadOf, currentLeader, type AnsweredNode } from './promotion.ts';
 import type { SingleLeaderStatus } from './status.ts';
-import type { ModeOptions, OperatorCommand } from '../protocol.ts';
+import {
+  findAnswer,
+  lookAtNodes,
+  pauseSteps,
+  sendCommand,
+  type Gap,
+  type NodeAnswers,
+  type OperatorSteps,
+  type Promoted,
+  type PromotionPlan,
+  type PromotionSteps,
+} from './promotion-plan.ts';
 import type { Outcome } from '../request.ts';
-
-/**
- * The steps by which an operator makes a node the leader. The supervisor takes them in real time and the simulator's
- * operator in virtual time, so the simulator tests the same code that clusters run. `next` gets the result of each
- * step.
- */
-export type PromotionStep =
-  /** Ask every node for its status, leaders first. The result is `NodeAnswers`. */
-  | { readonly do: 'look' }
-  /** Send the same command to some nodes. The result has one `Outcome` for each node, or null if it did not answer. */
-  | { readonly do: 'command'; readonly nodes: readonly NodeId[]; readonly command: OperatorCommand }
-  | { readonly do: 'wait'; readonly ms: number };
-
-export interface NodeAnswers {
-  readonly answered: readonly AnsweredNode[];
-  readonly nowMs: number;
-}
-
-export type StepResult = NodeAnswers | readonly (Outcome | null)[] | null;
-type Steps<T> = Generator<PromotionStep, T, StepResult>;
-export type PromotionSteps = Steps<Promoted>;
-
-export interface PromotionPlan {
-  readonly node: NodeId;
-  /** Promote at once, whatever entries the node lacks and whichever node leads. */
-  readonly force: boolean;
-  readonly settings?: ModeOptions;
-  /**
-   * Draws a new epoch for the node's disk, above all epochs in `answered`, and records it before any node hears of it.
-   */
-  draw(node: NodeId, answered: readonly AnsweredNode[]): Epoch;
-  /** True when nothing waits for the result any more. */
-  isCancelled(): boolean;
-  /** Called while the node still lacks `missing` entries of the leader's log. */
-  onWaiting(leader: NodeId, missing: number): void;
-}
-
-/** How far the node's log was behind the leader's. */
-export interface Gap {
-  readonly leader: NodeId;
-  readonly has: Position;
-  readonly leaderHas: Position;
-}
-
-export type Promoted =
-  /** `from` is the leader that handed over, or null if none did. */
-  | { readonly type: 'promoted'; readonly epoch: Epoch; readonly from: NodeId | null }
-  | { readonly type: 'led-already'; readonly epoch: Epoch }
-  | { readonly type: 'silent' }
-  /** Another node has entries that this one lacks, and no leader could send them. */
-  | { readonly type: 'behind'; readonly ahead: AnsweredNode; readonly own: AnsweredNode }
-  /** The leader remains the leader, because this node did not receive the entries that it lacked. */
-  | ({ readonly type: 'not-reached' } & Gap)
-  /** The leader stopped answering while it handed over. */
-  | ({ readonly type: 'leader-lost' } & Gap)
-  /** The leader had stepped down, and the node did not take over. `leader` is the node that leads again, or null. */
-  | { readonly type: 'not-taken'; readonly outcome: Outcome | null; readonly leader: NodeId | null }
-  | { readonly type: 'cancelled' };
 
 /** The leader holds new writes back only once the node lacks no more than this: as much as one stream has in flight. */
 const near = { entries: 1024, bytes: 1024 * 1024 };
@@ -79,13 +32,13 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
   const plan = shareEpoch(givenPlan);
   let result: Promoted | 'again' = 'again';
   for (let tries = 1; result === 'again'; tries += 1) {
-    if (tries > 1) yield* pause(pauseMs.catchingUp);
-    const seen = yield* look();
-    const own = findNode(seen, plan.node);
+    if (tries > 1) yield* pauseSteps(pauseMs.catchingUp);
+    const seen = yield* lookAtNodes();
+    const own = findAnswer(seen, plan.node);
     if (own === null) return { type: 'silent' };
     const leader = currentLeader(seen.answered);
     if (leader?.id === plan.node) return { type: 'led-already', epoch: own.status.epoch };
-    if (plan.force) return yield* promoteNode(plan, plan.draw(plan.node, seen.answered), null, seen);
+    if (plan.force) return yield* beginLeadership(plan, plan.draw(plan.node, seen.answered), null, seen);
     if (leader === null) result = yield* takeOver(plan, seen, own, tries < maxTries);
     else if (tries <= maxTries) result = yield* switchOver(plan, seen, leader, own);
     else return { type: 'not-reached', ...gapOf(leader, own) };
@@ -121,16 +74,16 @@ function* takeOver(
   seen: NodeAnswers,
   own: AnsweredNode,
   mayRepeat: boolean,
-): Steps<Promoted | 'again'> {
+): OperatorSteps<Promoted | 'again'> {
   const ahead = aheadOf(own, seen.answered);
   if (ahead !== null) return { type: 'behind', ahead, own };
   const epoch = plan.draw(plan.node, seen.answered);
   const others = seen.answered.filter(({ id, status }) => id !== plan.node && status.role === 'follower');
   if (others.length > 0 && seen.answered.some(({ status }) => status.received.index > 0)) {
     const nodes = others.map(({ id }) => id);
-    yield* command(nodes, { kind: 'promise', epoch, at: null });
-    const now = yield* look();
-    const ownNow = findNode(now, plan.node);
+    yield* sendCommand(nodes, { kind: 'promise', epoch, at: null });
+    const now = yield* lookAtNodes();
+    const ownNow = findAnswer(now, plan.node);
     if (ownNow === null) return { type: 'silent' };
     const aheadNow = aheadOf(ownNow, now.answered);
     if (aheadNow !== null) return { type: 'behind', ahead: aheadNow, own: ownNow };
@@ -139,12 +92,12 @@ function* takeOver(
     const oneWriter = currentLeader(now.answered) !== null;
     if (mayRepeat && (oneWriter || now.answered.some(hasNotPromised))) return 'again';
   }
-  return yield* promoteNode(plan, epoch, null, isFirst(seen, own) ? seen : null);
+  return yield* beginLeadership(plan, epoch, null, isFirst(seen, own) ? seen : null);
 }
 
 /** True if the cluster certainly has no log yet, and so no voters. */
 function isFirst(seen: NodeAnswers, own: AnsweredNode): boolean {
-  return own.status.membership.members.every((id) => findNode(seen, id)?.status.received.index === 0);
+  return own.status.membership.members.every((id) => findAnswer(seen, id)?.status.received.index === 0);
 }
 
 /**
@@ -156,18 +109,18 @@ function* switchOver(
   first: NodeAnswers,
   leader: AnsweredNode,
   own: AnsweredNode,
-): Steps<Promoted | 'again'> {
+): OperatorSteps<Promoted | 'again'> {
   const reached = yield* catchUp(plan, first, leader, own);
   if (reached !== 'near') return reached;
   const epoch = plan.draw(plan.node, first.answered);
-  const [held] = yield* command([leader.id], { kind: 'hold-writes', forMs: holdMs });
+  const [held] = yield* sendCommand([leader.id], { kind: 'hold-writes', forMs: holdMs });
   if (held?.type !== 'ok') return 'again';
   const missed = yield* awaitRest(plan, leader, own, held.at);
   if (missed === null) {
-    const [promised] = yield* command([leader.id], { kind: 'promise', epoch, at: held.at });
-    if (promised?.type === 'ok') return yield* promoteNode(plan, epoch, leader.id);
+    const [promised] = yield* sendCommand([leader.id], { kind: 'promise', epoch, at: held.at });
+    if (promised?.type === 'ok') return yield* beginLeadership(plan, epoch, leader.id);
   }
-  yield* command([leader.id], { kind: 'hold-writes', forMs: 0 });
+  yield* sendCommand([leader.id], { kind: 'hold-writes', forMs: 0 });
   return missed ?? 'again';
 }
 
@@ -180,7 +133,7 @@ function* catchUp(
   first: NodeAnswers,
   leader: AnsweredNode,
   own: AnsweredNode,
-): Steps<Promoted | 'near'> {
+): OperatorSteps<Promoted | 'near'> {
   const goal = leader.status.received;
   let gap = gapOf(leader, own);
   let least = { missing: countMissing(gap), atMs: first.nowMs };
@@ -188,9 +141,9 @@ function* catchUp(
   while (!hasDurably(node.status, goal) || !isNear(node.status, current.status)) {
     if (plan.isCancelled()) return { type: 'cancelled' };
     plan.onWaiting(leader.id, countMissing(gap));
-    yield* pause(pauseMs.catchingUp);
-    const seen = yield* look();
-    const [leaderNow, nodeNow] = [findNode(seen, leader.id), findNode(seen, plan.node)];
+    yield* pauseSteps(pauseMs.catchingUp);
+    const seen = yield* lookAtNodes();
+    const [leaderNow, nodeNow] = [findAnswer(seen, leader.id), findAnswer(seen, plan.node)];
     if (nodeNow === null) return { type: 'silent' };
     if (leaderNow === null) return { type: 'leader-lost', ...gap };
     [current, node] = [leaderNow, nodeNow];
@@ -212,14 +165,14 @@ function* awaitRest(
   leader: AnsweredNode,
   own: AnsweredNode,
   end: Position,
-): Steps<Promoted | null> {
+): OperatorSteps<Promoted | null> {
   let sinceMs: number | null = null;
   let receivedMs: number | null = null;
-  for (let node = own; ; yield* pause(pauseMs.held)) {
-    const seen = yield* look();
+  for (let node = own; ; yield* pauseSteps(pauseMs.held)) {
+    const seen = yield* lookAtNodes();
     sinceMs ??= seen.nowMs;
-    const current = findNode(seen, leader.id);
-    const nodeNow = findNode(seen, plan.node);
+    const current = findAnswer(seen, leader.id);
+    const nodeNow = findAnswer(seen, plan.node);
     if (nodeNow === null) return { type: 'silent' };
     node = nodeNow;
     const gap = { leader: leader.id, has: node.status.durable, leaderHas: end };
@@ -234,12 +187,12 @@ function* awaitRest(
 }
 
 /** `voters`: the node asks for no votes, and the disks of these nodes vote from now on. */
-function* promoteNode(
+function* beginLeadership(
   plan: PromotionPlan,
   epoch: Epoch,
   from: NodeId | null,
   voters: NodeAnswers | null = null,
-): Steps<Promoted> {
+): OperatorSteps<Promoted> {
   const { node, settings } = plan;
   const disks = voters === null ? {} : { disks: voters.answered.map(({ status }) => status.disk) };
   const promote = {
@@ -248,37 +201,25 @@ function* promoteNode(
     ...disks,
     ...(settings === undefined ? {} : { settings }),
   } as const;
-  const [outcome] = yield* command([node], promote);
+  const [outcome] = yield* sendCommand([node], promote);
   if (outcome?.type === 'ok') return { type: 'promoted', epoch, from };
   return yield* restoreLeader(plan, outcome ?? null, from);
 }
 
 /** The node died or refused instead of taking over. The old leader still has every entry, so it is promoted again. */
-function* restoreLeader(plan: PromotionPlan, outcome: Outcome | null, from: NodeId | null): Steps<Promoted> {
-  const seen = yield* look();
+function* restoreLeader(
+  plan: PromotionPlan,
+  outcome: Outcome | null,
+  from: NodeId | null,
+): OperatorSteps<Promoted> {
+  const seen = yield* lookAtNodes();
   const leader = currentLeader(seen.answered);
-  const before = from === null ? null : findNode(seen, from);
+  const before = from === null ? null : findAnswer(seen, from);
   if (leader !== null || before === null || aheadOf(before, seen.answered) !== null)
     return { type: 'not-taken', outcome, leader: leader?.id ?? null };
   const epoch = plan.draw(before.id, seen.answered);
-  const [again] = yield* command([before.id], { kind: 'promote', epoch });
+  const [again] = yield* sendCommand([before.id], { kind: 'promote', epoch });
   return { type: 'not-taken', outcome, leader: again?.type === 'ok' ? before.id : null };
-}
-
-function* look(): Steps<NodeAnswers> {
-  return (yield { do: 'look' }) as NodeAnswers;
-}
-
-function* command(nodes: readonly NodeId[], what: OperatorCommand): Steps<readonly (Outcome | null)[]> {
-  return (yield { do: 'command', nodes, command: what }) as readonly (Outcome | null)[];
-}
-
-function* pause(ms: number): Steps<void> {
-  yield { do: 'wait', ms };
-}
-
-function findNode({ answered }: NodeAnswers, node: NodeId): AnsweredNode | null {
-  return answered.find(({ id }) => id === node) ?? null;
 }
 
 function hasDurably({ epochs, durable }: SingleLeaderStatus, position: Position): boolean {

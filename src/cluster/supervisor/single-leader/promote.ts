@@ -3,13 +3,13 @@ import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import type { MethodCall } from '../../control/server.ts';
 import { formatEpoch, formatPosition } from '../../../replication/position.ts';
-import {
-  promotionSteps,
-  type Promoted,
-  type PromotionSteps,
-  type PromotionStep,
-  type StepResult,
-} from '../../../replication/single-leader/promotion-steps.ts';
+import type {
+  Promoted,
+  PromotionSteps,
+  PromotionStep,
+  StepResult,
+} from '../../../replication/single-leader/promotion-plan.ts';
+import { promotionSteps } from '../../../replication/single-leader/promotion-steps.ts';
 import { nextEpochNumber } from '../../../replication/single-leader/promotion.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { shardsOf } from '../../../replication/shard.ts';

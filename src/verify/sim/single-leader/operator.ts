@@ -2,11 +2,8 @@ import { unreachable } from '../../../lib/assert.ts';
 import type { Rng } from '../../../lib/rng.ts';
 import { diskName, type NodeId } from '../../../replication/node-id.ts';
 import { formatEpoch, type Epoch } from '../../../replication/position.ts';
-import {
-  promotionSteps,
-  type PromotionStep,
-  type StepResult,
-} from '../../../replication/single-leader/promotion-steps.ts';
+import type { PromotionStep, StepResult } from '../../../replication/single-leader/promotion-plan.ts';
+import { promotionSteps } from '../../../replication/single-leader/promotion-steps.ts';
 import {
   nextEpochNumber,
   successorOf,
