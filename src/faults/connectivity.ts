@@ -26,6 +26,14 @@ export interface Connectivity {
 export function connectivityOf({ nodes, faults }: Pick<Snapshot, 'nodes' | 'faults'>): Connectivity {
   const ids = nodes.map(({ id }) => id);
   const regions = Object.keys(nodes[0]?.address.clientAt ?? {});
+  return connectivityAmong(ids, regions, faults);
+}
+
+export function connectivityAmong(
+  ids: readonly NodeId[],
+  regions: readonly string[],
+  faults: Snapshot['faults'],
+): Connectivity {
   const active = faults.flatMap(({ id, kind, text, sinceMs }) => {
     if (!Object.hasOwn(faultKinds, kind)) return [];
     const params = parseFault(kind as FaultKindName, text.split(' ').slice(1), ids, regions);

@@ -31,6 +31,7 @@ export const commands = {
   events: { group: 'look', load: async () => (await import('./events.ts')).eventsCommand },
   logs: { group: 'look', load: async () => (await import('./logs.ts')).logsCommand },
   log: { group: 'look', load: async () => (await import('./single-leader/log.ts')).logCommand },
+  lost: { group: 'look', load: async () => (await import('./single-leader/lost.ts')).lostCommand },
   diff: { group: 'look', load: async () => (await import('./diff.ts')).diffCommand },
   put: { group: 'data', load: async () => (await import('./put.ts')).putCommand },
   get: { group: 'data', load: async () => (await import('./get.ts')).getCommand },
@@ -55,6 +56,14 @@ export const commands = {
   skew: { group: 'machine', load: async () => (await import('./skew.ts')).skewCommand },
   limit: { group: 'machine', load: async () => (await import('./limit.ts')).limitCommand },
   disk: { group: 'machine', load: async () => (await import('./disk.ts')).diskCommand },
+  switchover: {
+    group: 'settings',
+    load: async () => (await import('./single-leader/switchover.ts')).switchoverCommand,
+  },
+  failover: {
+    group: 'settings',
+    load: async () => (await import('./single-leader/failover.ts')).failoverCommand,
+  },
   promote: {
     group: 'settings',
     load: async () => (await import('./single-leader/promote.ts')).promoteCommand,

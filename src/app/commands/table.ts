@@ -14,7 +14,9 @@ export function table(
   right: readonly number[] = [],
 ): string {
   const texts = [head, ...rows.map((row) => row.map(textOf))];
-  const widths = head.map((_, i) => Math.max(...texts.map((row) => [...(row[i] ?? '')].length)));
+  const widths = head.map((_, i) =>
+    texts.reduce((most, row) => Math.max(most, [...(row[i] ?? '')].length), 0),
+  );
   const line = (cells: readonly TableCell[], paint?: keyof Style): string =>
     cells
       .map((cell, i) => {

@@ -5,6 +5,7 @@ import {
 } from '../../cluster/client/cluster-connection.ts';
 import type { ConditionName } from '../../cluster/client/conditions.ts';
 import type { ClusterEvent } from '../../model/event.ts';
+import type { LostReport } from '../../model/lost-report.ts';
 import type { HitView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { splitWords } from '../../lib/shell-words.ts';
@@ -180,6 +181,23 @@ export class Cluster implements AsyncDisposable {
   /** Makes a node the leader of a new epoch. */
   promote(node: string, options: { readonly shard?: number; readonly force?: boolean } = {}): Promise<Ran> {
     return this.run(['promote', node, ...optionWords(options)]);
+  }
+
+  /** Replaces the leader now, as if it had died. */
+  failover(
+    options: { readonly to?: string; readonly killOld?: boolean; readonly shard?: number } = {},
+  ): Promise<Ran> {
+    return this.run(['failover', ...optionWords(options)]);
+  }
+
+  /** Lets the leader hand over without a loss: to this node, or to the best follower. */
+  switchover(node?: string, options: { readonly shard?: number } = {}): Promise<Ran> {
+    return this.run(['switchover', ...(node === undefined ? [] : [node]), ...optionWords(options)]);
+  }
+
+  /** The acknowledged writes that are gone. A `count` of 0 means "none" only if `complete` is true. */
+  async lost(): Promise<LostReport> {
+    return (await this.run(['lost'])).document as unknown as LostReport;
   }
 
   /** Changes settings while the cluster runs: `{ sync: 'all', writeTimeout: '1s' }`. */

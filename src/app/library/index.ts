@@ -15,3 +15,4 @@ export type { Document, Ran, Settings } from './command-line.ts';
 export type { SessionToken } from '../../cluster/client/session/token.ts';
 export type { Snapshot } from '../../model/snapshot.ts';
 export type { ClusterEvent } from '../../model/event.ts';
+export type { LostReport, LostChange } from '../../model/lost-report.ts';

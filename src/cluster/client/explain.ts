@@ -8,7 +8,7 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import { errorsWithoutWriter } from '../control/single-leader/errors.ts';
 import { isDown } from './cluster-view.ts';
 import { suspectsIn } from '../../replication/leaderless/suspicion.ts';
-import { findElectionTrouble } from './single-leader/election-trouble.ts';
+import { findElectionTrouble, findVoterTrouble } from './single-leader/election-trouble.ts';
 import { diskTrouble, troubleOf, type Trouble } from './trouble.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
@@ -73,6 +73,8 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
   // The command has already given the remedy.
   if (typeof remedy === 'string') return null;
   if (code === 'selector-empty' && selector !== '@leader') return null;
+  if (code === 'no-majority' || code === 'no-follower')
+    return (snapshot) => ({ ...findVoterTrouble(snapshot, typeof node === 'string' ? node : null) });
   if (ofWriter.includes(code)) return (snapshot, from) => writerFacts(snapshot, node ?? null, from);
   // In a mode where any node takes writes, the answer names the nodes that have this write.
   if (code === 'not-replicated' && holders === undefined) return silentReplicaFacts;

@@ -28,6 +28,8 @@ export type Facts = Readonly<Record<string, string | number | boolean | null>>;
 export const nodeActions = ['kill', 'stop', 'start', 'restart', 'pause', 'resume'] as const;
 export type NodeAction = (typeof nodeActions)[number];
 
+export const promotionWays = ['failover', 'switchover'] as const;
+
 export const diskActions = ['save', 'restore'] as const;
 
 /** The result of every request that changes something: whether it did, and the number of its event. */
@@ -167,13 +169,25 @@ export interface Methods {
   };
   promote: {
     /** `shard`: the first one when left out. */
-    params: { readonly node: NodeId; readonly shard?: number; readonly force: boolean };
+    params: {
+      /** Null: the supervisor chooses the node. */
+      readonly node: NodeId | null;
+      readonly shard?: number;
+      readonly force: boolean;
+      /** Without it, the old leader hands over if it answers. */
+      readonly way?: (typeof promotionWays)[number];
+      /** For `failover`. */
+      readonly killsOld?: boolean;
+    };
     result: Changed & {
       readonly node: NodeId;
       readonly shard: number;
       readonly epoch: string;
       /** The leader that handed over; null when no leader was asked. */
       readonly from: NodeId | null;
+      /** For `failover` and `switchover`: the node that led before, and whether it was killed. */
+      readonly replaced: NodeId | null;
+      readonly killed: boolean;
       /** How long writes had to wait for the handover. */
       readonly heldMs: number | null;
     };

@@ -1,4 +1,4 @@
-import { diskActions, nodeActions, type Method, type Methods } from './message.ts';
+import { diskActions, nodeActions, promotionWays, type Method, type Methods } from './message.ts';
 import { copyNamePattern } from './state-dir.ts';
 
 /** The longest time for a fault or a pause that ends by itself: a year. */
@@ -42,7 +42,13 @@ const shapes: { readonly [M in Method]: { readonly [F in keyof Methods[M]['param
     name: (value) => isText(value) && copyNamePattern.test(value),
   },
   reset: {},
-  promote: { node: isText, shard: isCountIfAny, force: isFlag },
+  promote: {
+    node: (value) => value === null || isText(value),
+    shard: isCountIfAny,
+    force: isFlag,
+    way: (value) => value === undefined || isOneOf(promotionWays)(value),
+    killsOld: isFlagIfAny,
+  },
   set: { settings: (value) => isObject(value) && Object.values(value).every(isText) },
   load: { plan: isPlan, pid: isNumber },
   'load-end': { id: isText, figures: isFacts },

@@ -7,8 +7,11 @@ import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replicati
 import type { Outcome } from '../../replication/request.ts';
 import type { StoreErrorCode } from '../../node/store/store-error.ts';
 import { nothingSynced, type LostUnsynced, type Synced } from '../../node/store/disk-files.ts';
+import type { InspectedLog } from '../../node/store/inspect-disk.ts';
+import type { DiscardedEntry } from '../../replication/discarded.ts';
+import type { LogHistory } from '../../replication/survival.ts';
 
-export { nothingSynced, type LostUnsynced, type Synced };
+export { nothingSynced, type InspectedLog, type LostUnsynced, type Synced };
 
 /** A program that can serve as the nodes of a cluster. Each engine has a row in `engines.ts`. */
 export interface Engine {
@@ -37,6 +40,9 @@ export interface EngineDisk {
     what: { readonly from: string; readonly synced: Synced },
     copy: { readonly to: string; readonly as: DiskId },
   ): Promise<LostUnsynced>;
+  /** Reads a log, even while a process writes, with the entries that `other` lacks. Null: the disk is empty. */
+  inspectLog(dir: string, shard: number, other: LogHistory | null): InspectedLog | null;
+  inspectDiscarded(dir: string, shard: number): readonly DiscardedEntry[];
 }
 
 export interface NodeStart {

@@ -97,7 +97,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     events,
     nowMs,
   });
-  const operator = createOperator({ spec, nodes, sampler, record, events });
+  const operator = createOperator({ spec, nodes, sampler, record, events, faults });
   const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(token) });
   return {
     spec,

@@ -2,6 +2,7 @@ import type { Methods } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { EventLog } from './event-log.ts';
+import type { FaultControl } from './fault-control.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import type { Round, Sampler } from './sampler.ts';
@@ -57,6 +58,7 @@ export interface OperatorDependencies {
   readonly sampler: Sampler;
   readonly record: RecordFile;
   readonly events: EventLog;
+  readonly faults: Pick<FaultControl, 'views'>;
 }
 
 /** Null: the replicas of the mode serve as soon as they run, and their settings do not change. */

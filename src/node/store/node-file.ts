@@ -187,7 +187,7 @@ function openNode(
         addDiscarded.run(shard, epoch.number, epoch.disk, index, entry.chain, JSON.stringify(entry));
       }
     },
-    discarded: () => readDiscarded(sql, shard),
+    discarded: () => readDiscardedRows(sql, shard),
   });
   const locals = epochs.map(localOf);
   return {
@@ -203,7 +203,7 @@ function openNode(
   };
 }
 
-function readDiscarded(sql: DatabaseSync, shard: number): readonly DiscardedEntry[] {
+export function readDiscardedRows(sql: DatabaseSync, shard: number): readonly DiscardedEntry[] {
   const rows = sql
     .prepare('select entry from replab_discarded where shard = ? order by number, disk, idx, chain')
     .all(shard);

@@ -2,6 +2,7 @@ import type { NodeId } from '../node-id.ts';
 import type { Epoch, Position } from '../position.ts';
 import type { ModeOptions, OperatorCommand } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
+import type { Reaches } from './electorate.ts';
 import type { AnsweredNode } from './promotion.ts';
 
 /**
@@ -14,6 +15,7 @@ export type PromotionStep =
   | { readonly do: 'look' }
   /** Send the same command to some nodes. The result has one `Outcome` for each node, or null if it did not answer. */
   | { readonly do: 'command'; readonly nodes: readonly NodeId[]; readonly command: OperatorCommand }
+  | { readonly do: 'kill'; readonly node: NodeId }
   | { readonly do: 'wait'; readonly ms: number };
 
 export interface NodeAnswers {
@@ -29,7 +31,12 @@ export interface PromotionPlan {
   readonly node: NodeId;
   /** Promote at once, whatever entries the node lacks and whichever node leads. */
   readonly force: boolean;
+  /** Refuse unless a leader hands over. */
+  readonly needsHandover?: boolean;
+  /** The settings of a new cluster. */
   readonly settings?: ModeOptions;
+  /** The cuts in the network, if the operator knows them. */
+  readonly reaches?: Reaches;
   /**
    * Draws a new epoch for the node's disk, above all epochs in `answered`, and records it before any node hears of it.
    */
@@ -52,6 +59,10 @@ export type Promoted =
   | { readonly type: 'promoted'; readonly epoch: Epoch; readonly from: NodeId | null }
   | { readonly type: 'led-already'; readonly epoch: Epoch }
   | { readonly type: 'silent' }
+  /** No leader can hand over, or no follower can take over. */
+  | { readonly type: 'no-leader' | 'no-follower' }
+  /** Under quorum failover, the node could get only the votes of `voters`. */
+  | { readonly type: 'no-majority'; readonly voters: readonly NodeId[]; readonly needed: number }
   /** Another node has entries that this one lacks, and no leader could send them. */
   | { readonly type: 'behind'; readonly ahead: AnsweredNode; readonly own: AnsweredNode }
   /** The leader remains the leader, because this node did not receive the entries that it lacked. */

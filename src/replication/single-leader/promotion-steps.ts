@@ -1,5 +1,6 @@
 import type { NodeId } from '../node-id.ts';
 import { compareEpochs, containsAt, type Epoch, type Position } from '../position.ts';
+import { findElectorate, findVoters } from './electorate.ts';
 import { aheadOf, currentLeader, type AnsweredNode } from './promotion.ts';
 import type { SingleLeaderStatus } from './status.ts';
 import {
@@ -27,6 +28,7 @@ const settleMs = 500;
 /** The pause between two looks, while the leader holds writes back and while it does not. */
 const pauseMs = { held: 2, catchingUp: 50 };
 const maxTries = 5;
+const maxFirstTries = 40;
 
 export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
   const plan = shareEpoch(givenPlan);
@@ -37,13 +39,32 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
     const own = findAnswer(seen, plan.node);
     if (own === null) return { type: 'silent' };
     const leader = currentLeader(seen.answered);
-    if (leader?.id === plan.node) return { type: 'led-already', epoch: own.status.epoch };
+    const refusal = isFirst(seen, own) ? null : refuseMinority(plan, seen.answered);
+    // Force also gives new voters to a leader that has lost its majority.
+    if (leader?.id === plan.node && (refusal === null || !plan.force))
+      return { type: 'led-already', epoch: own.status.epoch };
     if (plan.force) return yield* beginLeadership(plan, plan.draw(plan.node, seen.answered), null, seen);
+    // The first leader needs the disks of all nodes, and a node that has just started may be slow to answer.
+    if (refusal !== null && plan.settings !== undefined && tries < maxFirstTries) continue;
+    if (refusal !== null) return refusal;
+    if (leader === null && plan.needsHandover === true) return { type: 'no-leader' };
     if (leader === null) result = yield* takeOver(plan, seen, own, tries < maxTries);
     else if (tries <= maxTries) result = yield* switchOver(plan, seen, leader, own);
     else return { type: 'not-reached', ...gapOf(leader, own) };
   }
   return result;
+}
+
+/** An attempt without enough votes would only depose the leader, so it is refused before anything changes. */
+export function refuseMinority(
+  { node, reaches }: PromotionPlan,
+  answered: readonly AnsweredNode[],
+): Promoted | null {
+  const electorate = findElectorate(answered);
+  const voters = findVoters(electorate, node, reaches);
+  return voters.length < electorate.needed
+    ? { type: 'no-majority', voters, needed: electorate.needed }
+    : null;
 }
 
 /**
@@ -187,7 +208,7 @@ function* awaitRest(
 }
 
 /** `voters`: the node asks for no votes, and the disks of these nodes vote from now on. */
-function* beginLeadership(
+export function* beginLeadership(
   plan: PromotionPlan,
   epoch: Epoch,
   from: NodeId | null,
@@ -214,6 +235,8 @@ function* restoreLeader(
 ): OperatorSteps<Promoted> {
   const seen = yield* lookAtNodes();
   const leader = currentLeader(seen.answered);
+  // An election may have had the same result first.
+  if (leader?.id === plan.node) return { type: 'promoted', epoch: leader.status.epoch, from };
   const before = from === null ? null : findAnswer(seen, from);
   if (leader !== null || before === null || aheadOf(before, seen.answered) !== null)
     return { type: 'not-taken', outcome, leader: leader?.id ?? null };

@@ -21,6 +21,8 @@ export const changing = [
   ['disk n3 restore before', 'disk-restored'],
   ['set sync=1', 'set'],
   ['promote n2', 'promote'],
+  ['switchover', 'promote'],
+  ['failover', 'promote'],
   ['load register --ops 5', 'load-stopped'],
   ['load register --for 60s --background', 'load-started'],
   ['load stop', 'load-stopped'],
@@ -38,5 +40,5 @@ export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas'];
 export const others: readonly CommandName[] = [
   ...(['ls', 'status', 'watch', 'events', 'logs', 'log', 'diff', 'get', 'ring', 'token', 'faults'] as const),
   ...(['expect', 'wait', 'check', 'sim', 'modes', 'errors', 'doctor', 'completion', 'version'] as const),
-  ...(['lab', 'expect-exit', 'shell'] as const),
+  ...(['lost', 'lab', 'expect-exit', 'shell'] as const),
 ];

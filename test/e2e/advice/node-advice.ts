@@ -25,6 +25,8 @@ async function depose(user: User): Promise<void> {
   n1.close();
 }
 
+const quorum = ['set failover=quorum', 'wait caught-up'];
+
 export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof leaderErrors, Advice>> = {
   'node-down': [
     { before: ['kill n2'], line: 'get x --read n2' },
@@ -44,6 +46,11 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'no-quorum': [
     { before: ['set lease=on read-level=barrier write-timeout=300ms', 'partition n1/n2,n3'], line: 'get x' },
   ],
+  'no-majority': [
+    { before: [...quorum, 'isolate n3'], line: 'promote n3' },
+    { before: [...quorum, 'kill n1,n2 --wipe', 'start n1,n2'], line: 'promote n3', then: ['put x 1'] },
+  ],
+  'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
     { before: ['disk n1 full'], line: 'promote n2' },
@@ -61,6 +68,8 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'no-leader': [
     { before: ['kill n1'], line: 'put x 1' },
     { before: ['stop n1'], line: 'set sync=1' },
+    { before: ['set election-timeout=3s', ...quorum, 'kill n1'], line: 'set sync=1' },
+    { before: [...quorum, 'kill n1,n2'], line: 'put x 1' },
     { before: ['kill n1 --wipe', 'start n1'], line: 'put x 1' },
     { before: ['pause n1', "expect '$count(leaders)=0' --within 5s"], line: 'get x' },
     { before: ['promote n2', 'kill all'], line: 'put x 1' },

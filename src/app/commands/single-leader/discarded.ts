@@ -3,15 +3,24 @@ import { shardCount } from '../../../model/shard-view.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import type { DiscardedEntry } from '../../../replication/discarded.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
+import { nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import { comparePositions, formatPosition, sameEpoch, type Position } from '../../../replication/position.ts';
-import { parseShards } from '../../../replication/token.ts';
+import { judgeAcknowledged } from '../../../replication/single-leader/losses.ts';
+import { parseShards, withSeen } from '../../../replication/token.ts';
+
+/** An entry as one disk has it. */
+export interface EntryCopy extends DiscardedEntry {
+  readonly disk: DiskId;
+  /** The node has not discarded it yet. */
+  readonly isInLog?: true;
+}
 
 /** An entry that nodes discarded, with the names of all these nodes. */
 export interface GivenUp {
   readonly nodes: readonly NodeId[];
   readonly shard: number;
   readonly entry: DiscardedEntry;
+  readonly copies: readonly EntryCopy[];
   /** Null: the write may have been acknowledged. */
   readonly acknowledged: boolean | null;
 }
@@ -33,28 +42,50 @@ export async function readDiscarded(
   const shards =
     asked.shard === null ? Array.from({ length: shardCount(snapshot) }, (_, i) => i) : [asked.shard];
   const all: GivenUp[] = [];
+  const unread = snapshot.nodes.filter((node) => !views.includes(node)).map(({ disk }) => disk);
   for (const shard of shards) {
-    const upTo = snapshot.lost.upTo.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
-    const found = new Map<string, GivenUp>();
-    for (const view of views) {
-      for (const entry of await entriesOf(view, cluster, shard)) {
-        const key = formatPosition(entry.at);
-        const { nodes = [], acknowledged = null } = found.get(key) ?? {};
-        const told = isUpTo(entry.at, upTo) ? true : (entry.acknowledged ?? null);
-        found.set(key, {
-          nodes: [...nodes, view.id],
-          shard,
-          entry,
-          acknowledged: better(acknowledged, told),
-        });
-      }
-    }
-    all.push(...[...found.values()].toSorted((a, b) => comparePositions(a.entry.at, b.entry.at)));
+    const copies: EntryCopy[] = [];
+    for (const view of views)
+      for (const entry of await askDiscarded(view, cluster, shard))
+        copies.push({ ...entry, disk: view.disk });
+    for (const one of joinCopies(copies, { snapshot, shard, unread })) all.push(one);
   }
   return all;
 }
 
-async function entriesOf(
+interface Evidence {
+  readonly snapshot: SingleLeaderSnapshot;
+  readonly shard: number;
+  /** The present disks whose entries were not read. */
+  readonly unread: readonly DiskId[];
+  /** Positions for which clients have recorded an `ok`. */
+  readonly recorded?: readonly Position[];
+}
+
+/** Joins the copies of each entry, in the order of positions, and judges whether it was acknowledged. */
+export function joinCopies(
+  all: readonly EntryCopy[],
+  { snapshot, shard, unread, recorded = [] }: Evidence,
+): readonly GivenUp[] {
+  // A leader acknowledges the writes of its epoch in order.
+  const upTo = recorded.reduce(withSeen, readAcknowledged(snapshot, shard));
+  const mayHave = [...unread, ...snapshot.lost.former.map((name) => parseDisk(name)!)];
+  return [...Map.groupBy(all, ({ at }) => formatPosition(at)).values()]
+    .map((copies): GivenUp => {
+      const { disk: _, needs: __, isInLog: ___, ...entry } = copies[0]!;
+      const acknowledged = isUpTo(entry.at, upTo) ? true : judgeAcknowledged(entry.at.epoch, copies, mayHave);
+      const nodes = [...new Set(copies.map(({ disk }) => nodeOfDisk(disk)))];
+      return { nodes, shard, entry, copies, acknowledged };
+    })
+    .toSorted((a, b) => comparePositions(a.entry.at, b.entry.at));
+}
+
+/** For each epoch, the last position that a node has reported as acknowledged. */
+export function readAcknowledged({ lost }: SingleLeaderSnapshot, shard: number): readonly Position[] {
+  return lost.upTo.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
+}
+
+export async function askDiscarded(
   view: SingleLeaderNode,
   cluster: string,
   shard: number,
@@ -67,9 +98,4 @@ async function entriesOf(
 
 function isUpTo(at: Position, upTo: readonly Position[]): boolean {
   return upTo.some(({ epoch, index }) => sameEpoch(epoch, at.epoch) && at.index <= index);
-}
-
-/** Combines the knowledge of two nodes: "acknowledged" counts most, then "never acknowledged". */
-function better(a: boolean | null, b: boolean | null): boolean | null {
-  return a === true || b === true ? true : (a ?? b);
 }

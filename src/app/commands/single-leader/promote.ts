@@ -1,12 +1,8 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
-import { shardCount } from '../../../model/shard-view.ts';
 import { defineCommand } from '../command.ts';
-import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { opening } from '../opening.ts';
 import { nodeWords } from '../completes.ts';
 import { completing, flag, required } from '../params.ts';
-import { checkedShard, shardOption } from '../shards.ts';
+import { shardOption } from '../shards.ts';
+import { changeLeader } from './change-leader.ts';
 
 export const promoteCommand = defineCommand({
   name: 'promote',
@@ -14,7 +10,8 @@ export const promoteCommand = defineCommand({
   notes: [
     'If the old leader answers, it hands over: it holds new writes back until the node has received the rest of its log. No acknowledged write is lost, and clients wait for some milliseconds. If the node does not receive everything, the old leader stays the leader.',
     'If no leader answers, replab refuses a node that is behind another node that answers, because the entries in between would be lost.',
-    '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it hears of the new epoch, and discards the entries that only it has (`replab log --discarded` lists them).',
+    '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it hears of the new epoch, and discards the entries that only it has (`replab lost` lists them).',
+    'With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the votes, and lets the disks of the nodes that answer vote from now on. Use it when a majority of the disks is gone for good. It ends the promises of quorum failover.',
     '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it. Both are null if no leader handed over.',
   ],
   args: { node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
@@ -32,34 +29,5 @@ export const promoteCommand = defineCommand({
     },
   ],
   run: (context, { args, options }) =>
-    withCluster(opening(context), async (cluster) => {
-      const snapshot = await cluster.freshSnapshot();
-      const shard = checkedShard(options.shard ?? 0, snapshot);
-      const node = selectNode(args.node, snapshot, { chance: context.chance });
-      const answer = await cluster.request(
-        'promote',
-        { node, shard, force: options.force },
-        { onItem: ({ progress }) => context.progress(progress) },
-      );
-      const losses = await findLosses(cluster, snapshot);
-      return {
-        kind: 'document',
-        json: { schema: 'replab.promote/1', cluster: cluster.name, ...answer, lost: losses.lost },
-        text: (style) => {
-          const where = shardCount(snapshot) === 1 ? '' : ` shard ${shard} in`;
-          const said = answer.changed
-            ? `${answer.node} leads${where} epoch ${answer.epoch}`
-            : `${answer.node} already led${where} epoch ${answer.epoch}`;
-          const { from, heldMs } = answer;
-          const handedOver = from === null ? [] : [`${from} handed over, and writes waited ${heldMs} ms`];
-          return [
-            said,
-            ...handedOver,
-            ...losses.lines.map((line) => style.caution(line)),
-            style.dim(`event ${answer.event}`),
-          ].join('\n');
-        },
-        next: [`replab status -c ${cluster.name}`, `replab events -c ${cluster.name}`, ...losses.next],
-      };
-    }),
+    changeLeader(context, { node: args.node, shard: options.shard ?? 0, force: options.force }),
 });

@@ -1,7 +1,9 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
+import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
-import { faultTrouble, troubleIn, type Trouble } from '../trouble.ts';
+import { isDown } from '../cluster-view.ts';
+import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../trouble.ts';
 
 /** Why automatic failover has not given a shard a leader yet; null if it is the user's turn to promote a node. */
 export function findElectionTrouble(snapshot: Snapshot): Trouble | null {
@@ -29,4 +31,23 @@ function findCuts(snapshot: Snapshot): Trouble | null {
     snapshot,
   );
   return trouble === null ? null : { ...trouble, because: `No node reaches a majority: ${trouble.because}` };
+}
+
+/** Why a promotion lacks votes, or a node to promote. `node` is the candidate, if there was one. */
+export function findVoterTrouble(snapshot: Snapshot, node: string | null): Trouble | null {
+  const election = findElectionTrouble(snapshot);
+  if (election !== null && !election.remedy.startsWith('replab wait ')) return election;
+  const others = snapshot.nodes.filter(({ id }) => id !== node);
+  const down = others.filter(isDown).map(({ id }) => id);
+  if (down.length > 1)
+    return {
+      because: `${someOf(down)} are down`,
+      remedy: `replab start -c ${snapshot.cluster} ${down.join()}`,
+    };
+  const [trouble] = others.flatMap(({ id }) => troubleOf(id, snapshot, node ?? id) ?? []);
+  if (trouble !== undefined || node === null) return trouble ?? null;
+  return {
+    because: 'A new disk votes once it has caught up',
+    remedy: `replab wait -c ${snapshot.cluster} caught-up`,
+  };
 }

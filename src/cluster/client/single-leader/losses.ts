@@ -10,7 +10,7 @@ import { count } from '../../../lib/text.ts';
 
 /** The command that lists lost writes with their values. */
 export function listLost(cluster: string): string {
-  return `replab log -c ${cluster} --discarded`;
+  return `replab lost -c ${cluster}`;
 }
 
 const pauseMs = 20;

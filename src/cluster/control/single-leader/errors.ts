@@ -54,6 +54,28 @@ export const leaderErrors = {
       return `Promote ${f.ahead}: ${lead(f.ahead)}. Or let ${f.node} catch up first: ${steps.join(', then ')}. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`;
     },
   ),
+  'no-majority': row(
+    refused,
+    (f) => `Node ${f.node} cannot get the votes of a majority.`,
+    (f) => {
+      const votes =
+        f.voters === ''
+          ? 'its disk may not vote before it has caught up'
+          : `only ${f.voters} can vote for it`;
+      return `With quorum failover a leader needs ${f.needed} votes, and ${votes}. ${because(f, '')}`.trim();
+    },
+    (f) => {
+      const force = `\`replab promote${c(f)} ${f.node}${inShard(f)} --force\``;
+      const isForced = String(f.remedy).endsWith(' --force') || f.remedy === undefined;
+      return isForced ? `Skip the votes, which may lose writes: ${force}.` : endCause(f, '');
+    },
+  ),
+  'no-follower': row(
+    refused,
+    'No follower can take over.',
+    (f) => because(f, 'None of the nodes that answer is a follower that may lead.'),
+    (f) => endCause(f, seeStatus(f)),
+  ),
   'not-reached': row(
     refused,
     (f) =>
@@ -167,6 +189,7 @@ export const errorsWithoutWriter = [
 
 /** Errors of `promote` that `--force` overrides, at the cost of lost writes. */
 export const forcibleErrors: readonly string[] = [
+  'no-majority',
   'behind',
   'not-reached',
   'leader-lost',

@@ -3,6 +3,7 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../control/errors.ts';
 import { identify, markVariable } from '../../control/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../node/store/disk-files.ts';
+import { inspectDiscarded, inspectLog } from '../../../node/store/inspect-disk.ts';
 import type { Engine } from '../engine.ts';
 import { entryFile } from '../entries.ts';
 import { parentDeathCommand } from '../parent-death.ts';
@@ -15,7 +16,7 @@ const nodeFlags = ['--max-semi-space-size=4'];
 export const replabEngine: Engine = {
   name: 'replab',
   summary: 'built in: a process and an SQLite store per node',
-  disk: { copy: copyDisk, sync: syncDisk, loseUnsynced },
+  disk: { copy: copyDisk, sync: syncDisk, loseUnsynced, inspectLog, inspectDiscarded },
   start({ node, logFile, mark, onTrace, onShutDown }) {
     const log = openSync(logFile, 'a', 0o600);
     try {

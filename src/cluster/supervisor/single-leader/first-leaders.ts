@@ -51,6 +51,7 @@ export function brokenPromotions(
   return shardsOf(spec.shards).flatMap((shard) => {
     const answered = logsOf(reports, shard);
     const next = wasBrokenOff(answered) ? successorOf(answered) : null;
-    return next === null ? [] : [{ node: next.id, shard }];
+    // With automatic failover the nodes choose a leader themselves.
+    return next?.status.settings['failover'] !== 'manual' ? [] : [{ node: next.id, shard }];
   });
 }

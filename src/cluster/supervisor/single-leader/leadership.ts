@@ -1,6 +1,6 @@
 import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
-import { formatPosition } from '../../../replication/position.ts';
+import { formatPosition, parseEpoch } from '../../../replication/position.ts';
 import { newestLeader } from '../../../replication/single-leader/promotion.ts';
 import type { OperatorCommand } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
@@ -39,6 +39,7 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
     return await promoted;
   };
   const { spec } = dependencies;
+  recordElectedEpochs(dependencies);
   return {
     async setUp(kept) {
       const shards = kept ? await shardsWithoutEpoch(dependencies) : shardsOf(spec.shards);
@@ -59,6 +60,14 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
   };
 }
 
+/** The next promotion, also that of a `reset`, must be above the epochs that the nodes have chosen themselves. */
+function recordElectedEpochs({ events, record }: OperatorDependencies): void {
+  events.subscribe(({ name, fields }) => {
+    const number = name === 'failover-chosen' ? parseEpoch(String(fields['epoch']))!.number : 0;
+    if (number > record.now.highestEpoch) record.tryChange({ highestEpoch: number });
+  });
+}
+
 async function set(
   dependencies: OperatorDependencies,
   settings: SettingTexts,
@@ -74,8 +83,22 @@ async function set(
   const before = leaders[0]!.status.settings;
   refuseSettings(spec, settings, before);
   const differing = leaders.filter(({ status }) => !holds(status.settings, settings));
-  const caused = differing.map(({ id, shard }) =>
+  // Without fencing an old leader goes on under the settings of its own log, so it gets the change too.
+  const rivals = leaders.flatMap(({ id: newest, shard }) =>
+    logsOf(reports, shard)
+      .filter(({ id, status }) => id !== newest && status.role === 'leader')
+      .filter(({ status }) => status.settings['fencing'] === 'off' && !holds(status.settings, settings))
+      .map(({ id }) => ({ id, shard })),
+  );
+  const caused = [...differing, ...rivals].map(({ id, shard }) =>
     events.append(id, 'set', { ...settings, ...shardField(dependencies, shard) }),
+  );
+  // An old leader may step down before the change arrives. It then gets the settings from the new one.
+  const toldRivals = Promise.allSettled(
+    rivals.map(
+      async ({ id, shard }) =>
+        await operate(dependencies, findRunning(dependencies, id), shard, { kind: 'set', settings }),
+    ),
   );
   const positions = await Promise.all(
     leaders.map(async (leader) => {
@@ -85,8 +108,11 @@ async function set(
       return formatPosition(at);
     }),
   );
+  await toldRivals;
+  // If a leader dies next, the observer judges its writes by the settings of its last answer.
+  await sampler.fresh();
   return {
-    changed: differing.length > 0,
+    changed: caused.length > 0,
     event: caused[0] ?? events.last,
     settings: { ...before, ...settings },
     at: positions[0]!,

@@ -2,7 +2,16 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import type { MethodCall } from '../../control/server.ts';
-import { formatEpoch, formatPosition } from '../../../replication/position.ts';
+import { connectivityAmong } from '../../../faults/connectivity.ts';
+import { regionNames } from '../../../model/regions.ts';
+import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import type { Reaches } from '../../../replication/single-leader/electorate.ts';
+import {
+  failoverSteps,
+  switchoverSteps,
+  type ReplacementPlan,
+} from '../../../replication/single-leader/failover-steps.ts';
+import { formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
 import type {
   Promoted,
   PromotionSteps,
@@ -10,7 +19,7 @@ import type {
   StepResult,
 } from '../../../replication/single-leader/promotion-plan.ts';
 import { promotionSteps } from '../../../replication/single-leader/promotion-steps.ts';
-import { nextEpochNumber } from '../../../replication/single-leader/promotion.ts';
+import { nextEpochNumber, type AnsweredNode } from '../../../replication/single-leader/promotion.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../operator.ts';
@@ -32,32 +41,28 @@ const sayEveryMs = 1000;
 /** Runs the steps of a promotion (`promotion-steps.ts`) in real time. Each new epoch causes an event. */
 export async function promoteNode(
   dependencies: OperatorDependencies,
-  { node: id, shard, force }: Params,
+  params: Params,
   { settings, call }: PromoteOptions,
 ): Promise<Methods['promote']['result']> {
-  const { spec, record, events } = dependencies;
+  const { spec, events, nodes } = dependencies;
   const { name: cluster, shards } = spec;
+  const { shard } = params;
   if (!shardsOf(shards).includes(shard)) throw new ReplabError('no-such-shard', { cluster, shard, shards });
-  const node = findRunning(dependencies, id);
+  let id = params.node === null ? null : findRunning(dependencies, params.node).id;
+  let replaced: NodeId | null = null;
   let event: number | null = null;
   let saidMs = performance.now();
-  const steps = promotionSteps({
+  const steps = chooseSteps(params, {
     node: id,
-    force,
     ...(settings === undefined ? {} : { settings }),
+    reaches: readCuts(dependencies),
     draw(leader, answered) {
-      const number = nextEpochNumber(answered, record.now.highestEpoch);
-      const epoch = { number, disk: findRunning(dependencies, leader).disk };
-      // The record has the epoch before the node gets it. So an epoch is never used twice, even after a crash.
-      record.change({ highestEpoch: number });
-      const name = formatEpoch(epoch);
-      const drawn = events.append(leader, 'promote', {
-        epoch: name,
-        force,
-        ...shardField(dependencies, shard),
-      });
-      event ??= drawn;
-      return epoch;
+      const drawn = drawEpoch(dependencies, { ...params, node: leader }, answered);
+      event ??= drawn.event;
+      return drawn.epoch;
+    },
+    onChosen(node, old) {
+      [id, replaced] = [node, old];
     },
     isCancelled: () => call?.signal.aborted === true,
     onWaiting(leader, missing) {
@@ -66,24 +71,49 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  const { promoted, heldMs } = await carryOut(dependencies, shard, steps);
-  if (promoted.type === 'promoted') {
-    const epoch = formatEpoch(promoted.epoch);
-    return { changed: true, event: event!, node: id, shard, epoch, from: promoted.from, heldMs };
+  const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps);
+  if (promoted.type === 'promoted' || promoted.type === 'led-already') {
+    const changed = promoted.type === 'promoted';
+    const led = { node: nodeOfDisk(promoted.epoch.disk), shard, epoch: formatEpoch(promoted.epoch) };
+    const before = changed ? { from: promoted.from, replaced } : { from: null, replaced: null };
+    return { changed, event: event ?? events.last, ...led, ...before, killed, heldMs };
   }
-  if (promoted.type === 'led-already') {
-    const epoch = formatEpoch(promoted.epoch);
-    return { changed: false, event: events.last, node: id, shard, epoch, from: null, heldMs };
-  }
-  const error = errorOf(promoted, {
-    cluster,
-    node: id,
-    state: node.state,
-    ...shardField(dependencies, shard),
-  });
+  const state = nodes.find((one) => one.id === id)?.state ?? null;
+  const error = errorOf(promoted, { cluster, node: id, state, ...shardField(dependencies, shard) });
   if (event !== null)
     events.append(id, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
   throw error;
+}
+
+function chooseSteps({ node, way, force, killsOld = false }: Params, plan: ReplacementPlan): PromotionSteps {
+  if (way === 'failover') return failoverSteps({ ...plan, killsOld });
+  return way === 'switchover' || node === null
+    ? switchoverSteps(plan)
+    : promotionSteps({ ...plan, node, force });
+}
+
+function readCuts({ spec, faults }: OperatorDependencies): Reaches {
+  const wires = connectivityAmong(spec.nodes, regionNames(spec.regions), faults.views({}));
+  return (a, b) => wires.cutBy(a, b).length + wires.cutBy(b, a).length === 0;
+}
+
+function drawEpoch(
+  dependencies: OperatorDependencies,
+  { node, shard, force, way }: Params & { readonly node: NodeId },
+  answered: readonly AnsweredNode[],
+): { readonly epoch: Epoch; readonly event: number } {
+  const { record, events } = dependencies;
+  const number = nextEpochNumber(answered, record.now.highestEpoch);
+  const epoch = { number, disk: findRunning(dependencies, node).disk };
+  // The record has the epoch before the node gets it. So an epoch is never used twice, even after a crash.
+  record.change({ highestEpoch: number });
+  const event = events.append(node, 'promote', {
+    epoch: formatEpoch(epoch),
+    force,
+    ...(way === 'failover' && { handover: false }),
+    ...shardField(dependencies, shard),
+  });
+  return { epoch, event };
 }
 
 /** `heldMs`: how long the old leader delayed writes; null if it did not. */
@@ -91,11 +121,17 @@ async function carryOut(
   { nodes, sampler }: OperatorDependencies,
   shard: number,
   steps: PromotionSteps,
-): Promise<{ readonly promoted: Promoted; readonly heldMs: number | null }> {
+): Promise<{ readonly promoted: Promoted; readonly heldMs: number | null; readonly killed: boolean }> {
+  let killed = false;
   const take = async (step: PromotionStep): Promise<StepResult> => {
     if (step.do === 'wait') return await wait(step.ms, null);
     if (step.do === 'look')
       return { answered: logsOf((await sampler.fresh()).reports, shard), nowMs: performance.now() };
+    if (step.do === 'kill') {
+      const acted = await nodes.find(({ id }) => id === step.node)?.kill({ process: false, wipe: false });
+      killed = acted?.changed === true;
+      return null;
+    }
     const told = nodes.filter(({ id }) => step.nodes.includes(id));
     return await Promise.all(
       told.map(
@@ -110,7 +146,7 @@ async function carryOut(
     const { done, value } = steps.next(result);
     if (done === true) {
       const heldMs = heldAtMs === null ? null : Math.round(performance.now() - heldAtMs);
-      return { promoted: value, heldMs };
+      return { promoted: value, heldMs, killed };
     }
     if (value.do === 'command' && value.command.kind === 'hold-writes') heldAtMs ??= performance.now();
     result = await take(value);
@@ -123,6 +159,15 @@ function errorOf(failed: Failed, facts: Facts): ReplabError {
   switch (failed.type) {
     case 'silent':
       return new ReplabError('node-silent', facts);
+    case 'no-leader':
+    case 'no-follower':
+      return new ReplabError(failed.type, facts);
+    case 'no-majority':
+      return new ReplabError('no-majority', {
+        ...facts,
+        voters: failed.voters.join(),
+        needed: failed.needed,
+      });
     case 'cancelled':
       return new ReplabError('interrupted', facts);
     case 'behind':

@@ -192,6 +192,10 @@ export class SingleLeaderOperator extends Operator {
       case 'wait':
         clock.after(value.ms, () => goOn(null));
         return;
+      case 'kill':
+        this.#world.kill(value.node);
+        goOn(null);
+        return;
       case 'look': {
         const answered = this.#answering();
         clock.after(drawMs(this.#rng, controlMs), () => goOn({ answered, nowMs: clock.now }, answered));

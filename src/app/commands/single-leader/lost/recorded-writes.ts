@@ -1,0 +1,76 @@
+import { createReadStream } from 'node:fs';
+import { createInterface } from 'node:readline';
+import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { paths } from '../../../../cluster/control/state-dir.ts';
+import type { Position } from '../../../../replication/position.ts';
+import { parseShards } from '../../../../replication/token.ts';
+import { historiesOf } from '../../histories.ts';
+
+/** A write for which one of replab's own clients has recorded `ok`. */
+export interface RecordedWrite {
+  readonly shard: number;
+  readonly at: Position;
+  readonly client: string;
+  readonly operation: string;
+  readonly key: string | null;
+  readonly value: string | null;
+}
+
+interface Line {
+  readonly life?: string;
+  readonly type?: string;
+  readonly at?: string;
+  readonly process?: number;
+  readonly session?: string;
+  readonly f?: string;
+  readonly key?: string | null;
+  readonly value?: unknown;
+}
+
+/** Finds the lost writes in the histories since the last `reset`. It reads line by line, because they can be large. */
+export async function findRecordedWrites(
+  cluster: ClusterConnection,
+  isLost: (shard: number, at: Position) => boolean,
+): Promise<readonly RecordedWrite[]> {
+  const found: RecordedWrite[] = [];
+  for (const history of historiesOf(cluster.dir)) {
+    for await (const line of readAcknowledgements(paths.history(cluster.dir, history), cluster.life())) {
+      const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
+      if (at === undefined || !isLost(Number(shard), at)) continue;
+      const { session, process, f = '', key = null, value = null } = line;
+      found.push({
+        shard: Number(shard),
+        at,
+        client: session ?? `${history}/${process}`,
+        operation: f,
+        key,
+        value: value === null || typeof value === 'string' ? value : JSON.stringify(value),
+      });
+    }
+  }
+  return found;
+}
+
+async function* readAcknowledgements(file: string, life: string): AsyncGenerator<Line> {
+  const input = createReadStream(file);
+  try {
+    let isHeader = true;
+    for await (const text of createInterface({ input })) {
+      if (isHeader && parseLine(text).life !== life) return;
+      isHeader = false;
+      const line = text.includes('"at":') ? parseLine(text) : {};
+      if (line.type === 'ok') yield line;
+    }
+  } finally {
+    input.destroy();
+  }
+}
+
+/** The last line is torn while a load writes it. */
+function parseLine(text: string): Line {
+  try {
+    return JSON.parse(text) as Line;
+  } catch {
+    return {};
+  }
+}

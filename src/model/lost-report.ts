@@ -1,0 +1,46 @@
+import type { NodeId } from '../replication/node-id.ts';
+
+/** The acknowledged writes that a cluster has lost since `up` or `reset`. `replab lost --json` prints it. */
+export interface LostReport {
+  /** The number of lost writes that were acknowledged, including `unlisted` ones. */
+  readonly count: number;
+  /** The number of further lost writes that may have been acknowledged. */
+  readonly perhaps: number;
+  /** True if `count` is exact: `perhaps` is 0, and `unknown` is empty. */
+  readonly complete: boolean;
+  /** A write of several keys has one element for each key. */
+  readonly writes: readonly LostChange[];
+  /** Runs of lost writes with a known position, whose keys and values no disk and no history has. */
+  readonly unlisted: readonly {
+    readonly shard: number;
+    readonly first: string;
+    readonly count: number;
+    readonly acknowledged: true | null;
+  }[];
+  /** The reasons why more writes may be lost. */
+  readonly unknown: readonly string[];
+}
+
+export interface LostChange {
+  readonly shard: number;
+  readonly at: string;
+  readonly key: string | null;
+  /** Null for a deletion. If `operation` is not null, this is its argument. */
+  readonly value: string | null;
+  /** The value before the write; null if there was none, or if the write is `gone`. */
+  readonly was: string | null;
+  /** The operation, such as `incr`, if only a history has the write. */
+  readonly operation: string | null;
+  /** A user (`--as`), or a history and its process: `l1/3`. Null for a Redis client without a name. */
+  readonly client: string | null;
+  /** By the clock of the node that took the write. Null if the write is `gone`. */
+  readonly time: string | null;
+  /** Null: the write may have been acknowledged. */
+  readonly acknowledged: true | null;
+  /**
+   * `stranded`: `nodes` still have it in their logs. `discarded` and `kept`: they have cut it off, and with `kept` it
+   * can be written back. `gone`: no disk has it.
+   */
+  readonly state: 'stranded' | 'discarded' | 'kept' | 'gone';
+  readonly nodes: readonly NodeId[];
+}

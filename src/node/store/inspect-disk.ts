@@ -1,0 +1,57 @@
+/** Reads a disk from outside, whether its node runs, is paused or is dead. The data on the disk do not change. */
+import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import type { DiscardedEntry } from '../../replication/discarded.ts';
+import type { Entry } from '../../replication/entry.ts';
+import { forkOf, type Position } from '../../replication/position.ts';
+import type { LogHistory } from '../../replication/survival.ts';
+import { withStoreErrors } from './database.ts';
+import { dataFileName, nodeFileName } from './disk-names.ts';
+import { loadHead } from './head.ts';
+import { readConfigUpTo, readEntriesAfter } from './log-rows.ts';
+import { readDiscardedRows } from './node-file.ts';
+
+export interface InspectedLog extends LogHistory {
+  readonly base: Position;
+  /** The newest config entry. */
+  readonly config: Entry | null;
+  /** The entries that the other log lacks, as far as they are not trimmed. */
+  readonly tail: readonly Entry[];
+}
+
+/** Null for a disk that was never opened. Without an `other` log, no entries are read. */
+export function inspectLog(dir: string, shard: number, other: LogHistory | null): InspectedLog | null {
+  const file = join(dir, dataFileName(shard));
+  if (existsSync(dir) && !existsSync(join(dir, nodeFileName)) && !existsSync(file)) return null;
+  return readFile(file, (sql) => {
+    const { epochs, last, base } = loadHead(sql, file);
+    const fork = other === null ? last : forkOf(epochs, last, other.epochs, other.last);
+    const tail = [...readEntriesAfter(sql, Math.max(fork.index, base.index))];
+    return { epochs, last, base, config: readConfigUpTo(sql, last.index), tail };
+  });
+}
+
+/** Reads a copy of node.db, because a paused node has locked the file, and a node that starts needs the lock. */
+export function inspectDiscarded(dir: string, shard: number): readonly DiscardedEntry[] {
+  const copy = mkdtempSync(join(dirname(dir), 'inspect-'));
+  try {
+    for (const name of [nodeFileName, `${nodeFileName}-wal`])
+      if (existsSync(join(dir, name))) copyFileSync(join(dir, name), join(copy, name));
+    return readFile(join(copy, nodeFileName), (sql) => readDiscardedRows(sql, shard));
+  } finally {
+    rmSync(copy, { recursive: true, force: true });
+  }
+}
+
+function readFile<T>(file: string, read: (sql: DatabaseSync) => T): T {
+  return withStoreErrors(file, () => {
+    const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
+    try {
+      sql.exec('begin');
+      return read(sql);
+    } finally {
+      sql.close();
+    }
+  });
+}
