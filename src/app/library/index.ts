@@ -9,7 +9,8 @@ export type {
   Swapped,
   WriteDone,
 } from './client.ts';
-export { Cluster, type Fault, type FaultOptions, type UpOptions } from './cluster.ts';
+export { Cluster } from './cluster.ts';
+export type { Duration, Fault, FaultOptions, UpOptions } from './options.ts';
 export { ReplabError } from '../../cluster/control/errors.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
 export type { SessionToken } from '../../cluster/client/session/token.ts';

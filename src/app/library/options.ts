@@ -1,0 +1,37 @@
+import type { HitView } from '../../model/snapshot.ts';
+import type { Settings } from './command-line.ts';
+
+/** The options of `replab up`, in camel case: `{ nodes: 3, sync: 1, writeTimeout: '2s' }`. */
+export interface UpOptions extends Settings {
+  /** If absent, the cluster gets a new name, so that several clusters can run at the same time. */
+  readonly name?: string;
+  readonly nodes?: number;
+  /** The number of parts into which the keys are divided. Each part has its own leader. */
+  readonly shards?: number;
+  /** The followers that must have a write before it is acknowledged: `none`, a number, `all`, `majority`, or a node. */
+  readonly sync?: string | number;
+  /** Several settings at once, such as `consensus`. A setting that is given beside it wins. */
+  readonly preset?: string;
+  /** The way in which a silent leader is replaced. */
+  readonly failover?: 'manual' | 'naive' | 'quorum';
+  readonly durability?: 'normal' | 'full';
+  /** The regions: `eu,us,ap`, or `eu:n1,n2/us:n3`. `latency`: a preset, `150ms`, `eu:us=80ms,…`, or a file. */
+  readonly regions?: string;
+  readonly latency?: string;
+}
+
+/** A duration as on the command line: `250ms`, `10s`, `1m`. */
+export type Duration = string;
+
+export interface FaultOptions extends Settings {
+  /** The time after which the fault ends by itself. */
+  readonly for?: Duration;
+}
+
+/** An active fault. `heal` ends it and returns its effects. */
+export interface Fault {
+  readonly id: string;
+  /** The fault as users type it. */
+  readonly text: string;
+  heal(): Promise<HitView | null>;
+}
