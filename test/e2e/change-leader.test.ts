@@ -1,0 +1,83 @@
+import { expect, test } from 'vitest';
+import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
+import { cluster } from './replab.ts';
+
+interface Changed {
+  readonly node: string;
+  readonly from: string | null;
+  readonly replaced: string | null;
+}
+
+/** The timeout is so long that only commands change the leader. */
+const quorum = ['--nodes', '3', '--sync', '1', '--failover', 'quorum', '--election-timeout', '30s'];
+
+test('under quorum and load, failover and switchover get their votes and lose nothing', async () => {
+  const { ok, json } = await cluster(...quorum);
+  await ok('load', 'register', '--background');
+  const first = await json<Changed>('failover');
+  expect(first).toMatchObject({ replaced: 'n1', from: null });
+  expect(await json('switchover', 'n1')).toMatchObject({ node: 'n1', from: first.node });
+  await ok('wait', 'caught-up');
+  expect(await json('failover', '--to', 'n3', '--kill-old')).toMatchObject({ node: 'n3', killed: true });
+  // n2 needs the vote of n3 now.
+  expect(await json('failover')).toMatchObject({ node: 'n2', from: 'n3' });
+  expect(await json('load', 'stop')).toMatchObject({ lostWrites: 0 });
+  await ok('lost');
+});
+
+test('a change that would lack votes, entries or a handover is refused before anything changes', async () => {
+  const { ok, say, json } = await cluster(...quorum);
+  const refuse = async (line: string, code: string): Promise<void> =>
+    expect(await say(line.split(' '))).toMatchObject({ exit: 8, document: { error: { code } } });
+  const { event } = await json<{ event: number }>('isolate', 'n3');
+  for (const line of ['promote n3', 'switchover n3', 'failover --to n3', 'failover --kill-old'])
+    await refuse(line, 'no-majority');
+  await ok('put', 'x', '1');
+  await refuse('failover --to n3', 'behind');
+  expect(await ok('events', '--after', String(event))).not.toMatch(/promote|voted|stepped-down|killed/);
+  await ok('kill', 'n1');
+  await refuse('switchover n2', 'no-leader');
+});
+
+test('automatic failovers are timed and counted, and reset and kept data work after them', async () => {
+  const { ok, json } = await cluster('--nodes', '3', '--failover', 'quorum', '--election-timeout', '600ms');
+  await ok('pause', 'n1');
+  await ok('wait', 'leader');
+  await ok('expect', 'failovers.list[0].(from = "n1" and unnecessary and detectionMs >= 590)');
+  await ok('resume', 'n1');
+  await ok('wait', 'caught-up');
+  await ok('kill', '@leader');
+  await ok('expect', 'failovers.count - failovers.unnecessary = 1', '--within', '20s');
+  await ok('wait', 'leader');
+  expect(await ok('status')).toMatch(/\d automatic failovers, \d unnecessary/);
+  expect(await ok('events')).toMatch(/detection took \d.*choice took \d.*reconfiguration took \d/s);
+
+  const { failovers } = await json<SingleLeaderSnapshot>('status');
+  const { epoch } = await json<{ epoch: string }>('reset');
+  expect(Number.parseInt(epoch, 10)).toBeGreaterThan(Number.parseInt(failovers.list.at(-1)!.epoch, 10));
+  await ok('expect', 'failovers.count = failovers.unnecessary');
+  await ok('set', 'sync=1');
+  await ok('put', 'x', '1');
+  await ok('kill', '@followers');
+  await ok('wait', 'no-leader');
+  await ok('down', '--keep');
+  await ok('up');
+  expect(await ok('get', 'x')).toBe('1\n');
+});
+
+test('a split brain says how it ends, survives with kept data, and a setting reaches both leaders', async () => {
+  const { ok, say } = await cluster('--nodes', '3', '--fencing', 'off');
+  expect(await ok('failover', '--to', 'n2')).toContain('fencing is off, so n1 does not step down');
+  await ok('down', '--keep');
+  await ok('up');
+  const { stdout, stderr } = await say(['status']);
+  expect(stdout).toContain('2 leaders: n1 (1@n1) and n2 (2@n2), a split brain');
+  expect(stderr).toContain('fencing=on');
+  // Only the older leader acts on this setting.
+  await ok('set', 'catch=older');
+  await ok('expect', 'nodes[0].state = "killed"', '--within', '20s');
+  expect(await ok('status')).toContain('n1 was shut down (its safety catch saw the newer leader n2)');
+  await ok('start', 'n1');
+  await ok('wait', 'caught-up');
+  expect(await ok('status')).not.toContain('shut down');
+});

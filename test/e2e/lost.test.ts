@@ -1,0 +1,114 @@
+import { expect, test } from 'vitest';
+import { openResp } from '../../src/cluster/client/resp-connection.ts';
+import type { LostReport } from '../../src/model/lost-report.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { until } from '../support/until.ts';
+import { cluster } from './replab.ts';
+
+/** n1 acknowledges a write of alice and one of a plain Redis client, which no follower receives. Then n2 leads. */
+async function strandWrites(...flags: readonly string[]) {
+  const shell = await cluster('--nodes', '3', ...flags);
+  const { ok, json, say } = shell;
+  const lost = async (): Promise<LostReport & { readonly exit: number }> => {
+    const { exit, stdout } = await say(['lost', '--json']);
+    return { ...(JSON.parse(stdout) as LostReport), exit };
+  };
+  await ok('put', 'x', 'old');
+  await ok('wait', 'caught-up');
+  await ok('partition', 'n1/n2,n3');
+  await ok('put', 'x', 'mine', '--as', 'alice');
+  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
+  await redis.ask(['SET', 'y', 'plain'], 5000);
+  redis.close();
+  expect(await lost()).toMatchObject({ exit: 0, count: 0, complete: true });
+  await ok('failover', '--to', 'n2');
+  return { ...shell, lost };
+}
+
+function bothWrites(state: string): object {
+  const writes = [
+    { key: 'x', value: 'mine', was: 'old', client: 'alice', acknowledged: true, state, nodes: ['n1'] },
+    { key: 'y', value: 'plain', was: null, client: null, acknowledged: true, state, nodes: ['n1'] },
+  ];
+  return { exit: 1, count: 2, complete: true, writes };
+}
+
+test('lost lists the same writes while the old leader is cut off, dead, back and paused', async () => {
+  const began = Date.now();
+  const { ok, say, lost } = await strandWrites();
+  const first = await lost();
+  expect(first).toMatchObject(bothWrites('stranded'));
+  expect(Date.parse(first.writes[0]!.time!)).toBeGreaterThan(began);
+  await ok('kill', 'n1');
+  expect(await lost()).toEqual(first);
+  await ok('heal');
+  await ok('start', 'n1');
+  await ok('wait', 'caught-up');
+  expect(await lost()).toMatchObject(bothWrites('discarded'));
+  await ok('pause', 'n1');
+  expect(await lost()).toMatchObject(bothWrites('discarded'));
+  expect((await say(['lost'])).stdout).toMatch(/^1@n1\/4 +x +"mine" +alice +[\d:.]{12} +discarded by n1$/m);
+  expect(await say(['lost', '--restore'])).toMatchObject({ exit: 1, document: { restored: 0, notKept: 2 } });
+});
+
+test('after a wipe, lost lists what a history has, counts the rest, and does not claim to know all', async () => {
+  const { ok, lost } = await strandWrites();
+  await ok('kill', 'n1', '--wipe');
+  expect(await lost()).toMatchObject({
+    exit: 1,
+    count: 2,
+    complete: false,
+    writes: [{ key: 'x', value: 'mine', client: 'alice', state: 'gone' }],
+    unlisted: [{ first: '1@n1/5', count: 1, acknowledged: true }],
+  });
+  await ok('reset');
+  expect(await lost()).toMatchObject({ exit: 0, count: 0 });
+  await ok('kill', 'n1', '--wipe');
+  await ok('failover');
+  expect(await lost()).toMatchObject({ exit: 2, count: 0, complete: false });
+});
+
+test.for(['the log', 'a snapshot'])(
+  'the new leader refuses a node, then lets it keep its writes and join by %s',
+  async (way) => {
+    const { ok, say, lost } = await strandWrites('--election-timeout', '600ms');
+    await ok('set', 'rejoin=refuse');
+    await ok('put', 'y', 'newer');
+    if (way === 'a snapshot') {
+      await ok('set', 'log-keep=1KB');
+      for (const key of ['a', 'b', 'c']) await ok('put', key, 'v'.repeat(2000));
+      await until(
+        'the log is trimmed',
+        async () => (await ok('events', '--node', 'n2', '--name', 'trimmed', '--json')) !== '',
+      );
+    }
+    await ok('heal');
+    await ok('expect', 'nodes[0].keptOut and nodes[0].received.text = "1@n1/5"', '--within', '20s');
+    expect((await say(['status'])).stderr).toContain('rejoin=keep');
+    expect((await say(['get', 'x', '--read', 'n1'])).stderr).toContain('rejoin=keep');
+    expect(await lost()).toMatchObject(bothWrites('stranded'));
+
+    await ok('set', 'rejoin=keep');
+    await ok('wait', 'caught-up');
+    expect((await ok('events', '--node', 'n1')).includes('snapshot-installed')).toBe(way === 'a snapshot');
+    expect(await lost()).toMatchObject(bothWrites('kept'));
+    const conflicts = [{ key: 'y', value: 'plain', now: 'newer' }];
+    expect(await say(['lost', '--restore'])).toMatchObject({ exit: 1, document: { restored: 1, conflicts } });
+    expect([await ok('get', 'x'), await ok('get', 'y')]).toEqual(['mine\n', 'newer\n']);
+    expect(await say(['lost', '--restore'])).toMatchObject({ document: { restored: 0, unchanged: 1 } });
+  },
+);
+
+test('a write that still waited for a follower when its leader died is no loss', async () => {
+  const { ok, say, json } = await cluster('--nodes', '3', '--sync', '1', '--write-timeout', '100ms');
+  await ok('partition', 'n1/n2,n3');
+  expect((await say(['put', 'x', '1'])).exit).toBe(9);
+  expect(await json('failover', '--kill-old')).toMatchObject({ replaced: 'n1', killed: true, from: null });
+  expect(await ok('lost')).toBe('no acknowledged write is lost\n');
+  await ok('heal');
+  await ok('start', 'n1');
+  await ok('wait', 'caught-up');
+  expect(await ok('log', '--discarded')).toContain('never acknowledged');
+  await ok('lost');
+  await ok('expect', 'lost.acknowledged = 0 and lost.perhaps = 0');
+});
