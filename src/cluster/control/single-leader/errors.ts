@@ -136,7 +136,7 @@ export const leaderErrors = {
   fenced: row(
     refused,
     (f) => `${f.node ?? 'This node'} no longer accepts ${refusedKind(f)}.`,
-    'It learned of a newer leader and stepped down.',
+    'It stepped down, because it learned of a newer leader or because no majority answered it.',
     leaveOutAt,
   ),
   'stale-leader': row(
