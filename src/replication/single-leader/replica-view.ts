@@ -47,7 +47,8 @@ export function replicaView(
   const { digest } = status;
   return {
     role: status.role,
-    behind,
+    // Under `apply committed`, the data of a follower lack entries that its log has.
+    behind: behind === null ? null : behind + status.received.index - status.applied.index,
     ...join,
     troubles: [
       ...(status.candidate ? ['candidate'] : []),
