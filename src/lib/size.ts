@@ -14,3 +14,9 @@ export function exactSize(size: number): string {
   const [unit, bytes] = units.find(([, one]) => size >= one && (size * 1000) % one === 0) ?? ['B', 1];
   return `${size / bytes}${unit}`;
 }
+
+/** A rounded size for people: `512 B`, `2.1 MB`. */
+export function describeBytes(size: number): string {
+  const [unit, bytes] = Object.entries(unitBytes).findLast(([, one]) => size >= one) ?? ['B', 1];
+  return `${(size / bytes).toFixed(bytes === 1 ? 0 : 1)} ${unit}`;
+}

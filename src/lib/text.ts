@@ -58,10 +58,3 @@ export function count(number: number, noun: string): string {
 export function someOf(ids: readonly string[]): string {
   return ids.length <= 4 ? ids.join(' ') : `${ids.slice(0, 3).join(' ')} and ${ids.length - 3} more`;
 }
-
-/** A rounded size for people: `512 B`, `2.1 MB`. */
-export function describeBytes(bytes: number): string {
-  if (bytes < 1000) return `${bytes} B`;
-  const [unit, name] = bytes < 1e6 ? [1e3, 'kB'] : bytes < 1e9 ? [1e6, 'MB'] : [1e9, 'GB'];
-  return `${(bytes / unit).toFixed(1)} ${name}`;
-}

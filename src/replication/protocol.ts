@@ -127,6 +127,7 @@ export type TraceName =
   | 'snapshot-progress'
   | 'snapshot-installed'
   /** The copy has ended without an install. */
+  | 'snapshot-sent'
   | 'snapshot-abandoned'
   | 'caught-up'
   | 'trimmed'

@@ -114,3 +114,39 @@ describe('node add and node rm', { timeout: 90_000 }, () => {
     await own.ok('diff');
   });
 });
+
+describe('snapshots and trimmed logs', { timeout: 90_000 }, () => {
+  test('status shows a copy; the node counts and serves only after it, and its log begins there', async () => {
+    const own = await cluster('--nodes', '2', '--sync', 'all', ...quorum);
+    await own.ok('put', 'big', 'v'.repeat(200_000));
+    await own.ok('node', 'add', '--background', '--bandwidth', '1KB/s');
+    await own.ok('expect', 'nodes[id="n3"].copy.phase = "copying"', '--within', '20s');
+    expect(await own.ok('status')).toMatch(/n3 copies a snapshot from n1[^]*n3 +copying .* 0% copied/);
+    await own.ok('put', 'x', '1');
+    for (const _ of ['n2', 'n3'])
+      expect(await own.ok('get', 'x', '--read', 'follower', '--as', 'a')).toBe('1\n');
+    expect((await own.say(['diff'])).stdout).toMatch(/n3 +unknown .* has no data until/);
+    await own.ok('heal');
+    await own.ok('wait', 'caught-up');
+    expect(await membersOf(own)).toContain('n3 full');
+    expect(await own.ok('log', 'n3')).toMatch(/^the log of n3 begins after 1@n1\/\d+;/);
+    await own.ok('isolate', 'n3');
+    await own.ok('kill', 'n3', '--wipe');
+    await own.ok('start', 'n3');
+    expect((await statusOf(own)).health.summary).toContain('n3 has a new disk and does not vote yet');
+  });
+
+  test('diff does not guess about a node whose entries are trimmed, and check still decides', async () => {
+    const own = await cluster('--log-keep', '1KB', '--election-timeout', '300ms');
+    await own.ok('isolate', 'n3', '--reset');
+    await own.ok('expect', '"n3" in nodes[0].suspects', '--within', '20s');
+    await own.ok('load', 'register', '--ops', '200', '--rate', 'max', '--settle', '0s');
+    await own.ok('expect', 'nodes[0].base.index > nodes[2].received.index', '--within', '20s');
+    const { exit, stdout } = await own.say(['diff']);
+    expect([exit, stdout]).toEqual([2, expect.stringContaining('n1 has trimmed the entries')]);
+    await own.ok('check', 'l1', '--as', 'lost-writes');
+    await own.ok('heal');
+    await own.ok('wait', 'caught-up');
+    await own.ok('diff');
+  });
+});

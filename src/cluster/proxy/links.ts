@@ -96,25 +96,11 @@ export function createLinks(): Links {
       hits = new Map(next.map(({ id, params }) => [id, before.get(id) ?? new Hit(id, countsOf(params))]));
       const touched = [...links.values()].filter(judgeLink);
       const reach = Object.fromEntries(next.map(({ id }) => [id, reachOf(id, [...links.values()])]));
-      for (const link of touched) {
-        for (const connection of link.connections) connection.applyFaults();
-      }
-      return {
-        links: touched.length,
-        connections: touched.reduce((sum, link) => sum + link.connections.size, 0),
-        reach,
-        hits: viewsOf(new Map([...before, ...hits])),
-      };
+      return { ...applyFaults(touched), reach, hits: viewsOf(new Map([...before, ...hits])) };
     },
 
     /** Resets every connection from and to a node whose machine died. */
-    discard(node) {
-      const lost = linksAt(node).map((link) => link.discard(node));
-      return {
-        frames: lost.reduce((sum, each) => sum + each.frames, 0),
-        bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
-      };
-    },
+    discard: (node) => sumLosses(linksAt(node).map((link) => link.discard(node))),
 
     async closeLinks(node) {
       const closing = linksAt(node);
@@ -136,6 +122,20 @@ export function createLinks(): Links {
 function roundTripMs({ id, forward, back }: Link, links: ReadonlyMap<string, Link>): number {
   const answers = isClientPlace(id.from) ? back : links.get(linkName({ from: id.to, to: id.from }))?.forward;
   return delayMsOf(forward) + (answers === undefined ? 0 : delayMsOf(answers));
+}
+
+function applyFaults(links: readonly Link[]): Reach {
+  for (const link of links) {
+    for (const connection of link.connections) connection.applyFaults();
+  }
+  return { links: links.length, connections: links.reduce((sum, link) => sum + link.connections.size, 0) };
+}
+
+function sumLosses(lost: readonly LostInFlight[]): LostInFlight {
+  return {
+    frames: lost.reduce((sum, each) => sum + each.frames, 0),
+    bytes: lost.reduce((sum, each) => sum + each.bytes, 0),
+  };
 }
 
 function reachOf(fault: string, links: readonly Link[]): Reach {

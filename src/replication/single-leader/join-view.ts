@@ -1,4 +1,5 @@
-import { count, describeBytes } from '../../lib/text.ts';
+import { describeBytes } from '../../lib/size.ts';
+import { count } from '../../lib/text.ts';
 import { nodeOfDisk } from '../node-id.ts';
 import { formatPosition } from '../position.ts';
 import { fullMembersOf } from './membership.ts';

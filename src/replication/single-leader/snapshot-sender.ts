@@ -91,8 +91,10 @@ export class SnapshotSender {
   /** `why` is null if the follower has installed the snapshot. */
   release(why: string | null): void {
     this.#reader.release();
-    if (why !== null)
-      this.#core.trace('snapshot-abandoned', { for: this.#to, at: formatPosition(this.at), why });
+    const about = { for: this.#to, at: formatPosition(this.at) };
+    const meanwhile = this.#core.store.log.last().index - this.at.index;
+    if (why === null) this.#core.trace('snapshot-sent', { ...about, meanwhile });
+    else this.#core.trace('snapshot-abandoned', { ...about, why });
   }
 
   #pump(): void {

@@ -4,7 +4,8 @@ import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import { parseRate } from '../../../faults/measures.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import { count, describeBytes } from '../../../lib/text.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, nodeWords, regionWords, type Completes } from '../completes.ts';
 import { opening } from '../opening.ts';
@@ -30,7 +31,7 @@ export const nodeCommand = defineCommand({
     '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact position of its log, and then the entries after that position. Writes go on meanwhile. The node counts for `sync` and for majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node goes on joining.',
     '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
     'Changes run one after the other, and need a leader. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
-    '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `backlog` counts the entries that the node applied after that, in `catchUpMs`. With `--background`, `copies` is null.',
+    '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
   ],
   args: {
     action: completing(fixed(...actions), required('ACTION', 'add or rm', parseAction)),
@@ -112,10 +113,19 @@ async function add(
   };
 }
 
-function describeCopy({ from, at, keys, bytes, copyMs, backlog, catchUpMs }: CopyReport): readonly string[] {
+function describeCopy({
+  from,
+  at,
+  keys,
+  bytes,
+  copyMs,
+  meanwhile,
+  backlog,
+  catchUpMs,
+}: CopyReport): readonly string[] {
   return [
     `snapshot  of ${from} at ${at}, ${count(keys, 'key')}`,
-    `copy      ${describeBytes(bytes)} in ${formatDuration(copyMs)}`,
+    `copy      ${describeBytes(bytes)} in ${formatDuration(copyMs)}${meanwhile === null ? '' : `; meanwhile the log grew by ${count(meanwhile, 'entry')}`}`,
     ...(backlog === null || catchUpMs === null
       ? []
       : [`backlog   ${count(backlog, 'entry')} in ${formatDuration(catchUpMs)}`]),

@@ -87,6 +87,7 @@ async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
 function reasonOf({ code, facts }: ReplabError): string {
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
   if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
+  if (code === 'copying') return 'it has no data until it has copied them from the leader';
   if (code === 'stopped') return `it does not serve clients: ${facts['detail'] ?? 'it stopped'}`;
   return 'it does not answer';
 }

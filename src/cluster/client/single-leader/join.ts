@@ -1,6 +1,7 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { shardsOf } from '../../../replication/shard.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { isDown } from '../cluster-view.ts';
@@ -16,6 +17,8 @@ export interface CopyReport {
   readonly keys: number;
   readonly bytes: number;
   readonly copyMs: number;
+  /** The entries that the leader appended during the copy; null if it did not see the end of the copy. */
+  readonly meanwhile: number | null;
   /** The entries after the snapshot that the node applied until it had caught up; null if it did not report them. */
   readonly backlog: number | null;
   readonly catchUpMs: number | null;
@@ -64,26 +67,25 @@ export async function readCopies(
   node: NodeId,
   after: number,
 ): Promise<readonly CopyReport[]> {
-  const copies = new Map<number, CopyReport>();
-  const onItem = ({ name, fields, node: reporter }: ClusterEvent): void => {
-    if (reporter !== node) return;
-    const { from, at, keys, bytes, entries, ms } = fields;
-    const shard = Number(fields['shard'] ?? 0);
-    const copy = copies.get(shard);
-    if (name === 'snapshot-installed') {
-      const sizes = { keys: Number(keys), bytes: Number(bytes), copyMs: Number(ms) };
-      copies.set(shard, {
-        shard,
-        from: String(from),
-        at: String(at),
-        ...sizes,
-        backlog: null,
-        catchUpMs: null,
-      });
-    } else if (name === 'caught-up' && copy !== undefined) {
-      copies.set(shard, { ...copy, backlog: Number(entries), catchUpMs: Number(ms) });
-    }
-  };
-  await cluster.request('events', { after, follow: false }, { onItem });
-  return [...copies.values()].toSorted((a, b) => a.shard - b.shard);
+  const events: ClusterEvent[] = [];
+  await cluster.request('events', { after, follow: false }, { onItem: (event) => events.push(event) });
+  const own = events.filter((event) => (event.fields['for'] ?? event.node) === node);
+  return shardsOf(cluster.spec.shards).flatMap((shard) => {
+    const findLast = (name: string) =>
+      own.findLast((event) => event.name === name && (event.fields['shard'] ?? 0) === shard)?.fields;
+    const [installed, sent, caughtUp] = ['snapshot-installed', 'snapshot-sent', 'caught-up'].map(findLast);
+    if (installed === undefined) return [];
+    const { from, at, keys, bytes, ms } = installed;
+    return {
+      shard,
+      from: String(from),
+      at: String(at),
+      keys: Number(keys),
+      bytes: Number(bytes),
+      copyMs: Number(ms),
+      meanwhile: sent !== undefined && sent['at'] === at ? Number(sent['meanwhile']) : null,
+      backlog: caughtUp === undefined ? null : Number(caughtUp['entries']),
+      catchUpMs: caughtUp === undefined ? null : Number(caughtUp['ms']),
+    };
+  });
 }
