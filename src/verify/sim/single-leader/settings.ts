@@ -1,5 +1,6 @@
 import type { Rng } from '../../../lib/rng.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { singleLeader } from '../../../replication/single-leader/mode.ts';
 
 /** Draws valid live settings for a cluster with one leader. */
 export function drawSettings(rng: Rng, nodes: readonly NodeId[]): Readonly<Record<string, string>> {
@@ -38,9 +39,7 @@ export function drawFailoverSettings(rng: Rng): Readonly<Record<string, string>>
 }
 
 const consensus = {
-  sync: 'majority',
+  ...singleLeader.presets.find(({ name }) => name === 'consensus')!.settings,
   ack: 'durable',
   'on-sync-lost': 'block',
-  'read-level': 'barrier',
-  apply: 'committed',
 };

@@ -1,8 +1,11 @@
 import type { Planted } from '../../planted/planted.ts';
 import { disk } from './disk.ts';
+import { electionBugs } from './election.ts';
 import { follower } from './follower.ts';
 import { host } from './host.ts';
 import { leader } from './leader.ts';
+import { leaseBugs } from './lease.ts';
+import { memberBugs } from './members.ts';
 import { operator } from './operator.ts';
 import { session } from './session.ts';
 import { snapshots } from './snapshots.ts';
@@ -13,6 +16,9 @@ export const singleLeaderBugs: readonly Planted[] = [
   ...follower,
   ...disk,
   ...operator,
+  ...electionBugs,
+  ...leaseBugs,
+  ...memberBugs,
   ...session,
   ...snapshots,
 ];

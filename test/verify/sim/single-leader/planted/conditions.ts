@@ -85,3 +85,25 @@ export const sessions: Conditions = {
     valueChars: [1, 40],
   },
 };
+
+/** Three nodes with quorum failover, and faults that last about as long as an election takes. */
+export function electing(
+  settings: Readonly<Record<string, string>>,
+  ...kinds: readonly (ChaosKind | OperatorAction)[]
+): Conditions {
+  return {
+    nodes: ['n1', 'n2', 'n3'],
+    regions: null,
+    faultsMs: 8000,
+    modeOptions: { sync: '1', failover: 'quorum', 'election-timeout': '600ms', ...settings },
+    chaos: { kinds, gapMs: [100, 800], lastsMs: [500, 1500] },
+    workload: { ...busy.workload!, clients: 3, thinkMs: [0, 80], identified: 1, timeoutMs: 200 },
+    roaming: 1,
+    lastCut: null,
+  };
+}
+
+/** Messages take so long that elections overlap. */
+export const distant: Conditions = {
+  network: { latencyMs: [10, 120], loss: 0.05, duplicate: 0, reorder: 0.1, backoffMs: [50, 500] },
+};
