@@ -1,5 +1,5 @@
 import { unreachable } from '../../lib/assert.ts';
-import { nodeOfDisk, type DiskId } from '../node-id.ts';
+import { nodeOfDisk, type DiskId, type NodeId } from '../node-id.ts';
 import {
   compareEpochs,
   formatEpoch,
@@ -87,11 +87,15 @@ function promote(
   const refusal = findRefusal(core, roles, epoch);
   if (refusal !== null) return unsupported(refusal);
   const hasVoters = core.settings.failover === 'quorum';
-  const membership = membershipAfter(core, disks ?? []);
-  const settings = parseSettings({ ...formatSettings(core.settings), ...given }, fullMembersOf(membership));
+  const membership = membershipAfter(core, disks);
+  const hasGiven = Object.keys(given).length > 0;
+  // An old `sync` may name a node that is gone. That must not stop a promotion, because only a leader can change it.
+  const settings = hasGiven
+    ? parseSettings({ ...formatSettings(core.settings), ...given }, fullMembersOf(membership))
+    : core.settings;
   if (typeof settings === 'string') return unsupported(settings);
   const changesMembers = !core.counts(core.disk) || (hasVoters && disks !== undefined);
-  const needsConfig = core.configIndex === 0 || Object.keys(given).length > 0 || changesMembers;
+  const needsConfig = core.configIndex === 0 || hasGiven || changesMembers;
   const begin = (): Outcome =>
     okAt(roles.beginEpoch(epoch, { config: needsConfig ? { settings, membership } : undefined }));
   if (!hasVoters || disks !== undefined)
@@ -104,13 +108,22 @@ function promote(
   return null;
 }
 
-/** A leader is always a full member. Other nodes that are joining still have to catch up. */
+/**
+ * A leader is always a full member. Other nodes that are joining still have to catch up. A forced promotion also drops
+ * the nodes that were removed after this log ends: they could keep the leader from ever having a majority.
+ */
 function membershipAfter(
-  { membership, fullMembers, self, disk }: Core,
-  disks: readonly DiskId[],
+  { membership, fullMembers, wantedMembers, self, disk }: Core,
+  disks: readonly DiskId[] | undefined,
 ): Membership {
-  const voters = disks.filter((one) => fullMembers.includes(nodeOfDisk(one)));
-  return withVoters(withJoining(membership, self), [...voters, disk]);
+  const voters = (disks ?? []).filter((one) => fullMembers.includes(nodeOfDisk(one)));
+  const stays = (node: NodeId): boolean => disks === undefined || wantedMembers.includes(node);
+  const left = {
+    ...membership,
+    members: membership.members.filter(stays),
+    joining: membership.joining.filter(stays),
+  };
+  return withVoters(withJoining(left, self), [...voters, disk]);
 }
 
 function findRefusal({ disk, promised, voted }: Core, { stopped }: Roles, epoch: Epoch): string | null {

@@ -1,3 +1,4 @@
+import { isNodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, comparePositions } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { AnsweredNode } from '../../../replication/single-leader/promotion.ts';
@@ -34,7 +35,6 @@ export function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions 
     return { fencing: 'on', catch: 'off' };
   // A failover can bring back a rule that needs a node which has been removed since.
   const sync = leaders.at(-1)?.settings['sync'] ?? '';
-  const isGone =
-    leaders.at(-1)?.membership.members.includes(sync) === true && !nodes.some(({ id }) => id === sync);
+  const isGone = isNodeId(sync) && !nodes.some(({ id }) => id === sync);
   return isGone || Number(sync) >= nodes.length ? { sync: 'all', 'on-sync-lost': 'block' } : null;
 }
