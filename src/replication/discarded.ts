@@ -2,12 +2,12 @@ import type { Entry } from './entry.ts';
 import { sameEpoch, type Epoch } from './position.ts';
 
 /**
- * An entry that was cut off a log. `acknowledged` says whether the client got `ok` for it. The field is absent if this
+ * An entry that was cut off a log. `acknowledged` says whether its leader said `ok` to it. The field is absent if this
  * disk cannot know.
  */
 export interface DiscardedEntry extends Entry {
   readonly acknowledged?: boolean;
-  /** If that is not known: the write was not acknowledged unless this many disks had it. The default is 1. */
+  /** Absent if `acknowledged` is true. The write was not acknowledged unless this many disks had it. The default is 1. */
   readonly needs?: number;
   /** The entry was set aside, so that the user can write it back. */
   readonly kept?: true;

@@ -176,7 +176,9 @@ export function judgeAcknowledged(
   if (known.includes(true)) return true;
   const needs = having.find(({ disk }) => disk === epoch.disk)?.needs ?? 1;
   const holders = new Set([...having.map(({ disk }) => disk), ...unread].map(nodeOfDisk));
-  return known.includes(false) || holders.size < needs ? false : null;
+  // Another disk with the write may have led later, and acknowledged the write when its client repeated it.
+  const isDenied = known.includes(false) && having.every(({ disk }) => disk === epoch.disk);
+  return isDenied || holders.size < needs ? false : null;
 }
 
 function endOf(epochs: LogHistory['epochs'], i: number, last: Position): number {

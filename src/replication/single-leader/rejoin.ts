@@ -35,8 +35,9 @@ export class Rejoin {
     this.#core.discard(
       entries.map((entry): DiscardedEntry => {
         const acknowledged = this.#core.acknowledged.wasAcknowledged(entry);
-        if (acknowledged !== undefined) return { ...entry, ...kept, acknowledged };
-        return { ...entry, ...kept, ...(needs > 1 && entry.at.index > configIndex && { needs }) };
+        if (acknowledged === true) return { ...entry, ...kept, acknowledged };
+        const denied = acknowledged === false && { acknowledged };
+        return { ...entry, ...kept, ...denied, ...(needs > 1 && entry.at.index > configIndex && { needs }) };
       }),
     );
   }

@@ -2,7 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { Position } from '../../../src/replication/position.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
-import { lostOf, type Disks, type DiskReport } from '../../../src/replication/single-leader/losses.ts';
+import {
+  judgeAcknowledged,
+  lostOf,
+  type Disks,
+  type DiskReport,
+} from '../../../src/replication/single-leader/losses.ts';
 import { withSeen } from '../../../src/replication/token.ts';
 import { epochOf, statusOf, type LogShape } from './statuses.ts';
 
@@ -138,4 +143,13 @@ describe('writes that no log contains any more', () => {
     const disks = { nodes: three, replaced: [], acknowledged: [acknowledged] };
     expect(lostOf(logs, disks)).toMatchObject(lost);
   });
+});
+
+test('a write that its leader did not acknowledge stays in doubt if a later leader could have', () => {
+  const epoch = { number: 1, disk: diskOf('n1') };
+  const leader = { disk: epoch.disk, acknowledged: false };
+  const other = { disk: diskOf('n2') };
+  expect(judgeAcknowledged(epoch, [leader], [])).toBe(false);
+  expect(judgeAcknowledged(epoch, [{ ...leader, needs: 2 }, other], [])).toBeNull();
+  expect(judgeAcknowledged(epoch, [{ ...leader, needs: 3 }, other], [])).toBe(false);
 });

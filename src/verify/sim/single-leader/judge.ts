@@ -145,7 +145,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     const discarded = new Set(listed.map(keyOf));
     for (const { at, acknowledged } of listed) {
       const position = formatPosition(at);
-      const told = this.#survival.acknowledged.has(position);
+      const told = this.#promises.acknowledgedInEpoch.has(position);
       must(!told || acknowledged !== false, 'what was acknowledged is not listed as if it never was', {
         at: position,
       });

@@ -1,5 +1,5 @@
 import type { Entry } from '../../../replication/entry.ts';
-import { compareEpochs, formatPosition, type Epoch } from '../../../replication/position.ts';
+import { compareEpochs, formatPosition, sameEpoch, type Epoch } from '../../../replication/position.ts';
 import { must } from '../must.ts';
 import type { Assumptions } from './assumptions.ts';
 import { isCovered } from './covered.ts';
@@ -20,6 +20,8 @@ interface Confirmed {
 /** Checks what the settings promise to clients across failovers, and notes the harm that weaker settings allow. */
 export class PromiseRules {
   readonly anomalies = new Set<'lost writes' | 'split brain'>();
+  /** The positions of the writes that the leader of their own epoch acknowledged. */
+  readonly acknowledgedInEpoch = new Set<string>();
   readonly #ghost: Ghost;
   readonly #assumptions: Assumptions;
   readonly #confirmed: Confirmed[] = [];
@@ -55,6 +57,8 @@ export class PromiseRules {
   #confirm({ led, mirror, nowMs }: JudgedTurn, entry: Entry, isOwnWrite: boolean): void {
     const epoch = led.at(-1) ?? mirror.promised;
     this.#confirmed.push({ entry, epoch, atMs: nowMs, isOwnWrite });
+    if (isOwnWrite && sameEpoch(epoch, entry.at.epoch))
+      this.acknowledgedInEpoch.add(formatPosition(entry.at));
     if (!this.#ghost.someLacks(entry, epoch)) return;
     this.#checkLoss(entry);
     if (isOwnWrite) this.anomalies.add('split brain');
