@@ -6,7 +6,7 @@ import type { SingleLeaderSettings } from './settings.ts';
  * Whether a failover may lose acknowledged writes. It loses none if each group of nodes that can choose a leader
  * contains a copy of each acknowledged write. Under quorum failover such a group is a majority; otherwise it may be a
  * single node. The promise assumes that the settings stay the same and that no promotion is forced. Without quorum
- * failover, it also assumes that no disk is lost.
+ * failover, it also assumes that no disk is lost and that the members stay the same.
  */
 export function mayLoseWrites(
   { sync, onSyncLost, failover }: Pick<SingleLeaderSettings, 'sync' | 'onSyncLost' | 'failover'>,

@@ -3,7 +3,7 @@ import { mayLoseWrites } from '../../../../src/replication/single-leader/loss-pr
 import { readSettings } from '../../../../src/replication/single-leader/settings.ts';
 import { runSeed } from '../../../../src/verify/sim/run.ts';
 import { seeds } from '../seeds.ts';
-import { electing } from './planted/conditions.ts';
+import { electing, only } from './planted/conditions.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -11,8 +11,11 @@ type Settings = Readonly<Record<string, string>>;
 const searched = { allowed: 400, forbidden: Math.ceil(seeds / 100) };
 
 function findsAnomaly(anomaly: string, count: number, settings: Settings, isAllowed: boolean): boolean {
+  // An operator reaches all running nodes, so only dead ones miss a promotion.
+  const faults = settings['failover'] === 'manual' ? only('kill', 'promote') : {};
   const options = {
-    ...electing(settings, 'partition', settings['failover'] === 'manual' ? 'kill' : 'isolate'),
+    ...electing(settings, 'partition', 'isolate'),
+    ...faults,
     nodes: Array.from({ length: count }, (_, i) => `n${i + 1}`),
   };
   for (let seed = 1; seed <= (isAllowed ? searched.allowed : searched.forbidden); seed += 1) {

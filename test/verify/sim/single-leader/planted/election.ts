@@ -10,6 +10,8 @@ const replica = 'replication/single-leader/replica.ts';
 const leader = 'replication/single-leader/leader.ts';
 const lossPromise = 'replication/single-leader/loss-promise.ts';
 
+const deafLeader = { ...electing({}, 'reset'), faultsMs: 1000, lastCut: 'to' };
+
 /** Bugs of candidates and voters. */
 export const electionBugs: readonly Planted[] = [
   {
@@ -86,7 +88,7 @@ export const electionBugs: readonly Planted[] = [
     bug: 'a leader that hears no follower goes on sending heartbeats',
     edits: [[leader, 'this.backing.isLost', 'false']],
     caughtBy: ['a majority replaces a leader that is cut off in one direction'],
-    options: { ...electing({}, 'reset'), faultsMs: 1000, lastCut: 'to' },
+    options: deafLeader,
   },
   {
     bug: 'copies of an older epoch count before a majority has the new epoch',

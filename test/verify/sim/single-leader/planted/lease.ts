@@ -5,7 +5,7 @@ const peers = 'replication/single-leader/peers.ts';
 const backing = 'replication/single-leader/backing.ts';
 const voter = 'replication/single-leader/voter.ts';
 const answers = 'replication/single-leader/answers.ts';
-const follower = 'replication/single-leader/follower.ts';
+const follower = 'replication/single-leader/follower-refusal.ts';
 
 /** Bugs of leases, and of reads that must wait. */
 export const leaseBugs: readonly Planted[] = [
