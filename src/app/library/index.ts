@@ -10,7 +10,7 @@ export type {
   WriteDone,
 } from './client.ts';
 export { Cluster } from './cluster.ts';
-export type { Duration, Fault, FaultOptions, UpOptions } from './options.ts';
+export type { Fault, FaultOptions, UpOptions } from './options.ts';
 export { ReplabError } from '../../cluster/control/errors.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
 export type { SessionToken } from '../../cluster/client/session/token.ts';

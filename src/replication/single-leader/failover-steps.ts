@@ -33,7 +33,7 @@ export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
   const seen = yield* lookAtNodes();
   const old = currentLeader(seen.answered)?.id;
   if (old === undefined) return { type: 'no-leader' };
-  const heirs = findHeirs(plan, seen, old);
+  const heirs = findHeirs(plan, seen.answered, old);
   const reached = heirs.filter(({ id }) => plan.reaches?.(old, id) ?? true);
   const node = plan.node ?? (successorOf(reached) ?? successorOf(heirs))?.id;
   if (node === undefined) return { type: 'no-follower' };
@@ -50,17 +50,15 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   const victim = given.killsOld === true && last !== given.node ? last : null;
   // A node that has stepped down is a follower like the others.
   const old = leader?.id ?? victim;
-  const heirs = findHeirs(given, seen, old);
+  const heirs = findHeirs(given, seen.answered, old);
   const node = given.node ?? successorOf(heirs)?.id;
   if (node === undefined) return { type: 'no-follower' };
   const plan = { ...given, node, force: false };
   plan.onChosen?.(node, last);
-  const without = (one: NodeId | null): readonly AnsweredNode[] =>
-    seen.answered.filter(({ id }) => id !== one);
-  const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, without(victim));
+  const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, victim);
   if (refusal !== null) return refusal;
   // The node needs the old leader's vote, and gets it only if it has all of that log.
-  if (refuseMinority(plan, without(old)) !== null) return yield* promotionSteps(plan);
+  if (refuseMinority(plan, seen.answered, old) !== null) return yield* promotionSteps(plan);
   if (victim !== null) yield { do: 'kill', node: victim };
   const result = yield* promoteFurthest(plan, old);
   const isOther = result.type === 'promoted' && result.epoch.disk !== findAnswer(seen, node)?.status.disk;
@@ -68,9 +66,9 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
 }
 
 /** The followers that can lead. If some of them can get a majority, the others are left out. */
-function findHeirs(
+export function findHeirs(
   { reaches }: Pick<PromotionPlan, 'reaches'>,
-  { answered }: NodeAnswers,
+  answered: readonly AnsweredNode[],
   old: NodeId | null,
 ): readonly AnsweredNode[] {
   const electorate = findElectorate(answered);
@@ -120,7 +118,7 @@ function* promoteFurthest(plan: PromotionPlan, old: NodeId | null): PromotionSte
     // An election may have ended meanwhile, and its winner may have taken writes.
     const winner = currentLeader(seen.answered);
     if (winner !== null && winner.id !== old) return yield* promotionSteps({ ...plan, node });
-    const ahead = aheadOf(own, findHeirs(plan, seen, old));
+    const ahead = aheadOf(own, findHeirs(plan, seen.answered, old));
     if (ahead === null && (tries >= maxTries || !seen.answered.some(mustPromise)))
       return yield* beginLeadership({ ...plan, node }, epoch, null);
     if (ahead !== null && tries >= maxTries) return { type: 'behind', ahead, own };

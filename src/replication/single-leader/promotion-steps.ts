@@ -59,9 +59,10 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
 export function refuseMinority(
   { node, reaches }: PromotionPlan,
   answered: readonly AnsweredNode[],
+  absent: NodeId | null = null,
 ): Promoted | null {
   const electorate = findElectorate(answered);
-  const voters = findVoters(electorate, node, reaches);
+  const voters = findVoters(electorate, node, reaches).filter((id) => id !== absent);
   return voters.length < electorate.needed
     ? { type: 'no-majority', voters, needed: electorate.needed }
     : null;

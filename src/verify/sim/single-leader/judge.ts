@@ -150,6 +150,17 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
         at: position,
       });
     }
+    for (const { disk, store } of this.ghost.present()) {
+      for (const { at, needs = 1 } of store.local.discarded()) {
+        if (at.epoch.disk !== disk || !this.#survival.acknowledged.has(formatPosition(at))) continue;
+        const copies = this.ghost.known(at)!.heldBy.size;
+        must(copies >= needs, 'the number of its copies never rules out a write that was acknowledged', {
+          at: formatPosition(at),
+          copies,
+          needs,
+        });
+      }
+    }
     for (const entry of this.#survival.acknowledged.values()) {
       must(
         log.holds(entry) || discarded.has(keyOf(entry)) || this.ghost.isGone(entry),

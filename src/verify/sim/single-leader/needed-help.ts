@@ -33,6 +33,7 @@ export function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions 
   );
   if (isOvertaken && leaders.every(({ settings }) => settings['fencing'] === 'off'))
     return { fencing: 'on', catch: 'off' };
+  if (nodes.some(({ status }) => status.keptOut)) return { rejoin: 'keep' };
   // A failover can bring back a rule that needs a node which has been removed since.
   const sync = leaders.at(-1)?.settings['sync'] ?? '';
   const isGone = isNodeId(sync) && !nodes.some(({ id }) => id === sync);

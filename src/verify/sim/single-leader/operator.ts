@@ -2,32 +2,39 @@ import { unreachable } from '../../../lib/assert.ts';
 import type { Rng } from '../../../lib/rng.ts';
 import { diskName, type NodeId } from '../../../replication/node-id.ts';
 import { formatEpoch, type Epoch } from '../../../replication/position.ts';
-import type { PromotionStep, StepResult } from '../../../replication/single-leader/promotion-plan.ts';
+import type {
+  PromotionPlan,
+  PromotionStep,
+  PromotionSteps,
+  StepResult,
+} from '../../../replication/single-leader/promotion-plan.ts';
+import {
+  failoverSteps,
+  findHeirs,
+  switchoverSteps,
+} from '../../../replication/single-leader/failover-steps.ts';
 import { promotionSteps } from '../../../replication/single-leader/promotion-steps.ts';
 import {
   nextEpochNumber,
   successorOf,
   type AnsweredNode,
 } from '../../../replication/single-leader/promotion.ts';
-import type { OperatorCommand } from '../../../replication/protocol.ts';
-import type { Outcome } from '../../../replication/request.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
-import type { SimNode } from '../node.ts';
 import { Operator } from '../operator.ts';
-import { drawMs, type Range } from '../scheduler.ts';
+import { drawMs } from '../scheduler.ts';
 import type { World } from '../world.ts';
+import { commandNodes, controlMs } from './control-channel.ts';
 import type { SingleLeaderJudge } from './judge.ts';
 import { findNeededPromotion, findNeededSettings } from './needed-help.ts';
 import { Resizer } from './resizer.ts';
 import { drawFailoverSettings, drawSettings } from './settings.ts';
 
-const controlMs: Range = [1, 25];
-const answerWithinMs = 3000;
-
 /** The actions that a seed can draw beside the faults of every mode. */
 export const operatorActions = [
   'promote',
   'promote-forced',
+  'failover',
+  'switchover',
   'set',
   'set-failover',
   'add-node',
@@ -38,8 +45,10 @@ export type OperatorAction = (typeof operatorActions)[number];
 
 /** A promotion between two steps. */
 interface Promoting {
-  readonly node: NodeId;
+  readonly name: string;
   readonly force: boolean;
+  /** The nodes whose acknowledged writes must survive. */
+  findParties(looked: readonly AnsweredNode[]): readonly AnsweredNode[];
   /** The nodes that answered the last look. */
   readonly looked: readonly AnsweredNode[];
   /** The number of steps until the supervisor dies. */
@@ -55,6 +64,11 @@ export class SingleLeaderOperator extends Operator {
   readonly #rng: Rng;
   readonly #judge: Pick<SingleLeaderJudge, 'promoting'>;
   readonly #resizer: Resizer;
+  readonly #plan: Omit<PromotionPlan, 'node' | 'force'> = {
+    draw: (node, answered) => this.#draw(node, answered),
+    isCancelled: () => false,
+    onWaiting: () => {},
+  };
   #busy = false;
   #highestNumber = 0;
   readonly #remembers: boolean;
@@ -127,6 +141,10 @@ export class SingleLeaderOperator extends Operator {
         return this.#resizer.add(this.#answering());
       case 'remove-node':
         return this.#resizer.remove(this.#answering(), rng);
+      case 'failover':
+      case 'switchover':
+        this.#replaceLeader(action, rng);
+        return true;
       case 'promote':
       case 'promote-forced': {
         const node = this.victim(rng);
@@ -158,17 +176,29 @@ export class SingleLeaderOperator extends Operator {
    */
   promote(to: NodeId | null, force: boolean): void {
     const node = to ?? successorOf(this.#answering())?.id ?? null;
-    if (this.#busy || node === null) return;
-    this.#busy = true;
-    const diesAfter = this.#rng.chance(0.1) ? this.#rng.below(12) : Number.POSITIVE_INFINITY;
-    const steps = promotionSteps({
-      node,
-      force,
-      draw: (drawer, answered) => this.#draw(drawer, answered),
-      isCancelled: () => false,
-      onWaiting: () => {},
+    if (node === null) return;
+    const steps = promotionSteps({ ...this.#plan, node, force });
+    this.#start(steps, { name: `promote ${node}`, force, findParties: (looked) => looked });
+  }
+
+  #replaceLeader(name: 'failover' | 'switchover', rng: Rng): void {
+    let old: NodeId | null = null;
+    const steps = (name === 'failover' ? failoverSteps : switchoverSteps)({
+      ...this.#plan,
+      node: rng.chance(0.3) ? rng.pick(this.#world.ids) : null,
+      killsOld: rng.chance(0.2),
+      onChosen: (_, replaced) => void (old = replaced),
     });
-    this.#next(steps, null, { node, force, looked: [], left: diesAfter });
+    const findParties: Promoting['findParties'] = (looked) =>
+      name === 'switchover' ? looked : findHeirs({}, looked, old);
+    this.#start(steps, { name, force: false, findParties });
+  }
+
+  #start(steps: PromotionSteps, promoting: Omit<Promoting, 'looked' | 'left'>): void {
+    if (this.#busy) return;
+    this.#busy = true;
+    const left = this.#rng.chance(0.1) ? this.#rng.below(12) : Number.POSITIVE_INFINITY;
+    this.#next(steps, null, { ...promoting, looked: [], left });
   }
 
   #draw(node: NodeId, answered: readonly AnsweredNode[]): Epoch {
@@ -177,13 +207,13 @@ export class SingleLeaderOperator extends Operator {
     return { number, disk: this.#world.node(node).disk };
   }
 
-  #next(steps: ReturnType<typeof promotionSteps>, result: StepResult, promoting: Promoting): void {
+  #next(steps: PromotionSteps, result: StepResult, promoting: Promoting): void {
     const { done, value } = steps.next(result);
     const { clock } = this.#world;
     if (done === true || promoting.left === 0) {
       this.#busy = false;
       if (done !== true) this.#world.note('the supervisor dies');
-      else if (value.type !== 'promoted') this.#world.note(`promote ${promoting.node}: ${value.type}`);
+      else if (value.type !== 'promoted') this.#world.note(`${promoting.name}: ${value.type}`);
       return;
     }
     const goOn = (next: StepResult, looked = promoting.looked): void =>
@@ -193,7 +223,7 @@ export class SingleLeaderOperator extends Operator {
         clock.after(value.ms, () => goOn(null));
         return;
       case 'kill':
-        this.#world.kill(value.node);
+        if (this.#answering().some(({ id }) => id === value.node)) this.#world.kill(value.node);
         goOn(null);
         return;
       case 'look': {
@@ -203,7 +233,7 @@ export class SingleLeaderOperator extends Operator {
       }
       case 'command':
         this.#tellPromotion(value, promoting);
-        this.#commandAll(value.nodes, value.command, goOn);
+        commandNodes({ world: this.#world, rng: this.#rng }, value.nodes, value.command, goOn);
         return;
       default:
         unreachable(value);
@@ -212,12 +242,12 @@ export class SingleLeaderOperator extends Operator {
 
   #tellPromotion(
     { nodes, command }: PromotionStep & { readonly do: 'command' },
-    { force, looked }: Promoting,
+    { force, looked, findParties }: Promoting,
   ): void {
     if (command.kind !== 'promote') return;
     const { epoch } = command;
     this.#world.note(`promote ${nodes.join()} as ${formatEpoch(epoch)}${force ? ', by force' : ''}`);
-    const answering = looked.map(({ id }) => id);
+    const answering = findParties(looked).map(({ id }) => id);
     this.#judge.promoting({ epoch, node: nodes[0]!, answering, forced: force });
   }
 
@@ -230,39 +260,11 @@ export class SingleLeaderOperator extends Operator {
       .join(' ');
     this.#world.note(`set ${text} on ${node.id} (${diskName(node.disk)})`);
     this.#busy = true;
-    this.#commandAll([node.id], { kind: 'set', settings }, () => void (this.#busy = false));
-  }
-
-  /** Sends a command to several nodes. The outcome is null for a node that dies first or takes too long. */
-  #commandAll(
-    nodes: readonly NodeId[],
-    command: OperatorCommand,
-    answer: (outcomes: readonly (Outcome | null)[]) => void,
-  ): void {
-    const outcomes = new Map<NodeId, Outcome | null>();
-    for (const node of nodes) {
-      this.#command(this.#world.node(node), command, (outcome) => {
-        outcomes.set(node, outcome);
-        if (outcomes.size === nodes.length) answer(nodes.map((one) => outcomes.get(one)!));
-      });
-    }
-  }
-
-  #command(node: SimNode, command: OperatorCommand, answer: (outcome: Outcome | null) => void): void {
-    let open = true;
-    const done = (outcome: Outcome | null): void => {
-      if (!open) return;
-      open = false;
-      if (outcome?.type === 'refused')
-        this.#world.note(`${node.id} refuses: ${outcome.detail ?? outcome.code}`);
-      answer(outcome);
-    };
-    const { process } = node;
-    const id = this.#world.expectReply(node.id, done);
-    this.#world.clock.after(drawMs(this.#rng, controlMs), () => {
-      if (process !== null && node.process === process) node.operate(id, command);
-      else done(null);
-    });
-    this.#world.clock.after(answerWithinMs, () => done(null));
+    commandNodes(
+      { world: this.#world, rng: this.#rng },
+      [node.id],
+      { kind: 'set', settings },
+      () => void (this.#busy = false),
+    );
   }
 }

@@ -32,6 +32,7 @@ export function drawFailoverSettings(rng: Rng): Readonly<Record<string, string>>
     fencing: fences ? 'on' : 'off',
     lease: rng.pick(['auto', 'auto', 'on', 'off', 'off']),
     catch: fences ? 'off' : rng.pick(['off', 'older', 'shoot']),
+    rejoin: rng.fork('rejoin').pick(['discard', 'discard', 'keep', 'refuse']),
     'read-level': rng.pick(['local', 'local', 'durable', 'barrier']),
     ...(rng.chance(0.3) ? { apply: 'committed', ack: 'durable' } : { apply: 'received' }),
     ...(kind === 'consensus' ? consensus : {}),
