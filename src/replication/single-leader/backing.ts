@@ -17,6 +17,8 @@ export class Backing {
   /** A majority must have this entry before the leader is established; null once it has. */
   #awaitedIndex: number | null;
   #reportedLapse = false;
+  /** The timeouts that this leader has replaced, each with the index of the entry that did so. */
+  readonly #formerTimeouts: { readonly ms: number; readonly endsAt: number }[] = [];
 
   constructor(core: Core, peers: Peers) {
     this.#core = core;
@@ -45,10 +47,11 @@ export class Backing {
   get hasLease(): boolean | null {
     const { settings, now } = this.#core;
     if (!usesLease(settings)) return null;
-    const untilMs = this.#peers.reachedByMajority(({ echo }) =>
+    const untilMs = this.#peers.reachedByMajority(({ echo, stream }) =>
       echo === null
         ? Number.NEGATIVE_INFINITY
-        : echo.sentAt + leaseShare * Math.min(echo.timeoutMs, settings.electionTimeoutMs),
+        : echo.sentAt +
+          leaseShare * Math.min(echo.timeoutMs, this.#findShortestTimeout(stream?.durable.index ?? 0)),
     );
     return now < untilMs;
   }
@@ -77,6 +80,17 @@ export class Backing {
   /** The entry at `index` changes which disks count. */
   awaitEntry(index: number): void {
     this.#awaitedIndex = index;
+  }
+
+  noteReplacedTimeout(ms: number, endsAt: number): void {
+    this.#formerTimeouts.push({ ms, endsAt });
+  }
+
+  /** Since its last answer, a follower may have received any of the entries after `index`, and so any timeout in them. */
+  #findShortestTimeout(index: number): number {
+    let shortest = this.#core.settings.electionTimeoutMs;
+    for (const { ms, endsAt } of this.#formerTimeouts) if (endsAt > index) shortest = Math.min(shortest, ms);
+    return shortest;
   }
 
   update(): void {

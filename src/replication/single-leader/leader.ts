@@ -55,6 +55,7 @@ export class Leader {
 
   changeSettings(settings: SingleLeaderSettings): Position {
     const { membership, disk } = this.#core;
+    const formerMs = this.#core.settings.electionTimeoutMs;
     // Only quorum failover keeps the list of voters up to date, so it begins with the disks that count now.
     const beginsQuorum = settings.failover === 'quorum' && this.#core.settings.failover !== 'quorum';
     const disks = [...this.#peers.all()]
@@ -64,6 +65,7 @@ export class Leader {
       settings,
       beginsQuorum ? withVoters(membership, [...disks, disk]) : membership,
     );
+    if (formerMs < settings.electionTimeoutMs) this.backing.noteReplacedTimeout(formerMs, at.index);
     if (beginsQuorum) this.backing.awaitEntry(at.index);
     this.sync.restart();
     this.#armDeadline();
