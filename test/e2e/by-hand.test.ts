@@ -20,7 +20,7 @@ test('who is killed amid an operation leaves it open, and the history can be che
     ['get', 'x'],
     ['put', 'x', 'two'],
   ].entries()) {
-    const { child, ended } = start([...command, '--as', 'alice']);
+    const { child, ended } = start([...command, '--as', 'alice', '--at', 'n1']);
     await until('it to be under way', () => readFileSync(file, 'utf8').split('\n').length === 5 + i);
     child.kill('SIGKILL');
     await ended;

@@ -92,7 +92,9 @@ describe('linearizability', () => {
       await awaitWrites();
       await type(end, 'wait caught-up');
     }
-    await type('load stop l1', 'check l1 --as linearizable', 'wait converged', 'diff');
+    await type('load stop l1', 'check l1 --as linearizable');
+    // Followers apply the last writes late, and the final reads must wait for that.
+    await type('load register --ops 40 --reads 0%', 'check l2', 'wait converged', 'diff');
     expect(await check('l1', 'linearizable')).toMatchObject({
       exit: 0,
       verdict: 'valid',

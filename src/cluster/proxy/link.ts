@@ -62,12 +62,7 @@ export function createLink(
     passed,
     timers,
     scanners: () => scannersOf(id),
-    upstreamPort() {
-      const ports = upstreamOf(id.to);
-      if (ports === null) return null;
-      if (!isClientPlace(id.from)) return ports.replicationPort;
-      return ports.listenerPorts?.[regionOfClient(id.from) ?? ''] ?? ports.clientPort;
-    },
+    upstreamPort: () => choosePort(id, upstreamOf(to)),
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);
@@ -114,6 +109,13 @@ export function createLink(
       await closed;
     },
   };
+}
+
+/** The port of the node that this link dials; null while the node is down. */
+function choosePort({ from }: LinkId, ports: UpstreamPorts | null): number | null {
+  if (ports === null) return null;
+  if (!isClientPlace(from)) return ports.replicationPort;
+  return ports.listenerPorts?.[regionOfClient(from) ?? ''] ?? ports.clientPort;
 }
 
 /** Puts a judgement into the state of a flow, and returns whether it changed. Does not touch connections. */

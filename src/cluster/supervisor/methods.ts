@@ -63,8 +63,8 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     async node(params, { item }) {
       await whileUp();
       const done = await actOn(cluster, params, (progress) => item({ progress }));
-      // Clients choose nodes by the latest round, so it has to show the nodes that are back.
-      if (['start', 'restart', 'resume'].includes(params.action)) await cluster.sampler.fresh();
+      // Clients choose nodes by the latest round, so it has to show the nodes that are back, or paused.
+      if (['start', 'restart', 'resume', 'pause'].includes(params.action)) await cluster.sampler.fresh();
       return done;
     },
     'node-add': (params, call) => changeNodes(() => addNode(cluster, params, call)),

@@ -96,7 +96,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   recovered: { notMade: 'the disk fails between two steps of a node' },
   'commit-failed': { notMade: 'the disk fails within a step of a node' },
   'node-stopping': [whileItWaits('stop n1')],
-  // Not a paused leader: whether the write still goes to it depends on when the supervisor last saw it lead.
+  // Not a paused leader: the supervisor does not show it as the leader, so the client sends nothing.
   'no-answer': [{ before: ['cut client:n1'], line: 'put x 1 --timeout 500ms' }],
   'not-sent': [
     { before: ['pause n1', "expect '$count(leaders)=0' --within 5s"], line: 'put x 1 --timeout 100ms' },

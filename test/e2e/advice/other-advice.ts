@@ -56,7 +56,7 @@ async function damageSession(user: User): Promise<void> {
 }
 
 async function keepBusy(user: User): Promise<void> {
-  await user.ok('pause n1 --for 1s');
+  await user.ok('cut client:n1 --for 1s');
   void user.say('put x 1 --as alice');
 }
 

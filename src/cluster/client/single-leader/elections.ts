@@ -14,6 +14,7 @@ export const errorsDuringElection: readonly ErrorCode[] = [
   'no-quorum',
   'node-down',
   'rewinding',
+  'copying',
 ];
 
 /**

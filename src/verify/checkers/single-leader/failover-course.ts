@@ -19,7 +19,7 @@ export class FailoverCourse {
   readonly #happened: readonly Happening[];
 
   constructor({ options, troubles }: ClusterSetup, nodes: readonly string[], happened: readonly Happening[]) {
-    let texts = textsIn(options);
+    const texts = textsIn(options);
     const members = new Set(nodes);
     this.#happened = happened;
     this.#settings = [readSettings(texts)];
@@ -29,7 +29,7 @@ export class FailoverCourse {
     for (const { name, fields } of happened) {
       const { change, node } = fields;
       if (name === 'set') {
-        texts = { ...texts, ...textsIn(fields) };
+        Object.assign(texts, textsIn(fields));
         this.#settings.push(readSettings(texts));
       } else if (name === 'members' && typeof node === 'string') {
         if (change === 'added') members.add(node);
@@ -73,7 +73,7 @@ export class FailoverCourse {
 }
 
 /** An unknown setting counts as its default. */
-function textsIn(fields: Happening['fields']): Readonly<Record<string, string>> {
+function textsIn(fields: Happening['fields']): Record<string, string> {
   return Object.fromEntries(
     Object.entries(fields).filter((field): field is [string, string] => typeof field[1] === 'string'),
   );
