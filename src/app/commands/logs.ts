@@ -26,8 +26,8 @@ export const logsCommand = defineCommand({
   run(context, { args: { who }, options }) {
     const name = context.cluster ?? onlyCluster(context.root);
     const dir = clusterDir(context.root, name);
-    const { spec } = recordOrThrow(readRecord(dir), name, context.root);
-    if (who !== 'supervisor' && !spec.nodes.includes(who)) {
+    const { spec, removed = [] } = recordOrThrow(readRecord(dir), name, context.root);
+    if (who !== 'supervisor' && ![...spec.nodes, ...removed].includes(who)) {
       throw new ReplabError('no-such-node', {
         node: who,
         nodes: [...spec.nodes, 'supervisor'].join(', '),

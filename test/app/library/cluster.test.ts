@@ -23,6 +23,16 @@ async function up(options?: UpOptions): Promise<Cluster> {
 const names = (): readonly string[] => summarizeClusters(stateRoot()).map(({ name }) => name);
 
 describe('Cluster', () => {
+  test('a client goes on after its only node was replaced', async () => {
+    const cluster = await up({ nodes: 1 });
+    const client = cluster.client();
+    onTestFinished(() => client.close());
+    await client.incr('n');
+    expect(await cluster.addNode()).toBe('n2');
+    await cluster.removeNode('n1');
+    expect(await client.incr('n')).toMatchObject({ value: '2', node: 'n2' });
+  });
+
   test('with a preset: one client reads at followers and at the leader, and follows a failover', async () => {
     const cluster = await up({ preset: 'consensus', electionTimeout: '600ms' });
     expect(await cluster.address()).toBe((await cluster.snapshot()).address);

@@ -15,9 +15,7 @@ export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> =
   'nodes-fixed': [inNewCluster('--mode leaderless --nodes 1', [], 'node add', ['put -c resized x 1'])],
   'log-trimmed': { forPeople: 'how much of the log is needed' },
   'too-many-nodes': { forPeople: 'what the additional node was for' },
-  'not-joined': [
-    inNewCluster('--nodes 2', ['isolate n1'], 'node add --timeout 3s', ['get x --read n3', 'put x 1']),
-  ],
+  'not-joined': [inNewCluster('--nodes 2', ['isolate n1'], 'node add', ['get x --read n3', 'put x 1'])],
   'last-node': [inNewCluster('--nodes 1', [], 'node rm n1', [undefined, 'ls'])],
   'node-needed': [
     inNewCluster('--nodes 2 --sync 1', [], 'node rm n2'),

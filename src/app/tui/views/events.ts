@@ -48,10 +48,11 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
       if (lane === 'leads') return ['good', `${glyphs.laneWrites}  `];
       return ['dim', `${lane === 'up' ? glyphs.lane : glyphs.laneDown}  `];
     });
+    const isRemoved = event.node !== null && !ids.includes(event.node);
     return [
       ['dim', `${sinceUp(event.tMs).padStart(9)}  `],
       ...(lanes ? mine : [['bold', (event.node ?? '-').padEnd(4)] as const]),
-      [paint, event.name],
+      [paint, lanes && isRemoved ? `${event.node} ${event.name}` : event.name],
       ' ',
       ['dim', rowText(row, scene.ascii)],
     ];

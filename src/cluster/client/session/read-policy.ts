@@ -138,9 +138,10 @@ function answering({ nodes }: Snapshot): readonly NodeView[] {
   return nodes.filter(({ role }) => role !== null);
 }
 
-/** Throws `selector-empty` if there are no nodes to choose from. */
+/** Avoids nodes that are joining, whose data may be very old. Throws `selector-empty` if there are no nodes. */
 function idsOf(nodes: readonly NodeView[], snapshot: Snapshot, selector = 'any'): readonly NodeId[] {
-  if (nodes.length > 0) return nodes.map(({ id }) => id);
+  const joined = nodes.filter(({ troubles }) => troubles?.includes('joining') !== true);
+  if (nodes.length > 0) return (joined.length > 0 ? joined : nodes).map(({ id }) => id);
   const { cluster } = snapshot;
   throw new ReplabError('selector-empty', { selector, roles: observedRoles(snapshot), cluster });
 }

@@ -1,5 +1,7 @@
+import { connectivityOf } from '../../../faults/connectivity.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { ReplabError } from '../../control/errors.ts';
@@ -51,13 +53,25 @@ export async function awaitJoin(
       progress(missing);
       const reached = view.replicas.map(({ copy, applied }) => `${copy?.bytes} ${applied?.index}`).join();
       if (reached !== last.reached) last = { reached, atMs: performance.now() };
-      if (!isDown(view) && performance.now() - last.atMs < timeoutMs) return missing;
-      const detail = isDown(view)
+      const isStuck = isDown(view) || staysCutOff(node, snapshot);
+      if (!isStuck && performance.now() - last.atMs < timeoutMs) return missing;
+      const detail = isStuck
         ? missing
         : `${missing}, and has received nothing for ${formatDuration(timeoutMs)}`;
       throw new ReplabError('not-joined', { ...facts, awaited: node, detail });
     },
     Number.POSITIVE_INFINITY,
+  );
+}
+
+/** True if a fault without an end separates the node from a leader that no failover will replace. */
+function staysCutOff(node: NodeId, snapshot: Snapshot): boolean {
+  const { cutBy } = connectivityOf(snapshot);
+  const leaders = snapshot.health.shards.flatMap(({ writers }) => writers);
+  const cuts = new Set(leaders.flatMap((leader) => [...cutBy(leader, node), ...cutBy(node, leader)]));
+  return (
+    snapshot.options['failover'] === 'manual' &&
+    snapshot.faults.some(({ id, untilMs }) => untilMs === null && cuts.has(id))
   );
 }
 
