@@ -45,7 +45,7 @@ function earlierText(before: LostView, now: LostView): readonly string[] {
   const [earlier, all] = [sumOf(before), sumOf(now)];
   if (earlier === 0 || all === 0) return [];
   if (earlier < all) return [`${earlier} of them ${earlier === 1 ? 'was' : 'were'} lost before`];
-  return [all === 1 ? 'this is the same write as before' : 'these are the same writes as before'];
+  return [`${all === 1 ? 'it was' : 'they were'} lost before this command`];
 }
 
 /** Lists the entries that nodes have discarded since `before`, acknowledged or not. */
