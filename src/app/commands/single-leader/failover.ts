@@ -13,6 +13,7 @@ export const failoverCommand = defineCommand({
     'The old leader steps down when it hears of the new one. While it is cut off, or with `--fencing off`, it may go on taking writes. `--kill-old` prevents that.',
     'With `--failover quorum` the new leader needs the votes of a majority; if it cannot get them, nothing changes. If it needs the vote of the old leader, that one hands over.',
     '`--json`: `node` is the new leader, and `replaced` the old one.',
+    '`replab help failovers` explains automatic failover, and how to test an application with it.',
   ],
   args: {},
   options: {
