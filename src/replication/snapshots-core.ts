@@ -24,10 +24,10 @@ export function snapshotsOf(medium: Medium, log: TurnLog): Snapshots {
       assert(isInLog && head.applied === head.last.index, 'a snapshot is taken of a log that is applied', {
         base,
       });
-      const frozen = medium.copies.freeze(base.index);
+      const frozen = medium.copies.freeze(base.index, head.last.index);
       if (frozen === null) return null;
       const { chain: baseChain, total: baseTotal } = log.measureAt(base.index);
-      return readerOf({ head: { ...head, base, baseChain, baseTotal }, config: frozen.config }, frozen);
+      return readerOf(log, { head: { ...head, base, baseChain, baseTotal }, config: frozen.config }, frozen);
     },
     receive: (header) => writerOf(medium, log, header),
     hasLeftovers: () => medium.copies.hasLeftovers(),
@@ -35,20 +35,27 @@ export function snapshotsOf(medium: Medium, log: TurnLog): Snapshots {
   };
 }
 
-function readerOf(header: SnapshotHeader, frozen: FrozenTables): SnapshotReader {
+function readerOf(log: TurnLog, header: SnapshotHeader, frozen: FrozenTables): SnapshotReader {
   let writesHash = 0;
   return {
     header,
     release: frozen.release,
     next(limit) {
+      const { base, last } = header.head;
+      const hasEntries = log.base().index <= base.index && log.contains(last) === 'yes';
+      assert(hasEntries, 'a log keeps the entries of a snapshot until it is released', { base, last });
       let bytes = 0;
-      function takeRows<T>(rows: Iterator<T>, sizeOf: (row: T) => number): readonly T[] {
+      let isFull = false;
+      function takeRows<T>(rows: Iterator<T | null>, sizeOf: (row: T) => number): readonly T[] {
         const taken: T[] = [];
-        while (bytes < limit) {
+        while (!isFull) {
           const row = rows.next();
           if (row.done === true) break;
-          taken.push(row.value);
-          bytes += sizeOf(row.value);
+          if (row.value !== null) {
+            taken.push(row.value);
+            bytes += sizeOf(row.value);
+          }
+          isFull = row.value === null || bytes >= limit;
         }
         return taken;
       }
@@ -56,7 +63,7 @@ function readerOf(header: SnapshotHeader, frozen: FrozenTables): SnapshotReader 
       const writes = takeRows(frozen.writes, (write) => JSON.stringify(write).length);
       const entries = takeRows(frozen.entries, entryBytes);
       writesHash = writes.reduce(addWriteHash, writesHash);
-      return { pairs, writes, entries, bytes, end: bytes < limit ? { writesHash } : null };
+      return { pairs, writes, entries, bytes, end: isFull ? null : { writesHash } };
     },
   };
 }

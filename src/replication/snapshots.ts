@@ -11,7 +11,8 @@ import type { Head } from './store-medium.ts';
 export interface Snapshots {
   /**
    * The store as it is now, with the entries after `base`. Later turns neither wait for the reader nor change what it
-   * reads. Null if this turn has already written, because only committed data may leave a store.
+   * reads, but they must not trim or cut those entries.
+   * Null if this turn has already written, because only committed data may leave a store.
    */
   take(base: Position): SnapshotReader | null;
   /** Begins to collect a snapshot beside the store's own data. This ends the previous writer. */
@@ -46,7 +47,7 @@ export interface SnapshotChunk {
 
 export interface SnapshotReader {
   readonly header: SnapshotHeader;
-  /** The next chunk. It ends with the first row that reaches `bytes`. */
+  /** The next chunk. It ends with the first row that reaches `bytes`, or earlier: it may be empty. */
   next(bytes: number): SnapshotChunk;
   release(): void;
 }

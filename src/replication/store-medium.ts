@@ -109,7 +109,7 @@ export interface DedupeTable {
 /** The two ends of a snapshot. `snapshots.ts` has the rules. */
 export interface CopyTables {
   /** Null if this turn has written. */
-  freeze(base: number): FrozenTables | null;
+  freeze(base: number, last: number): FrozenTables | null;
   stage(): StagedTables;
   hasLeftovers(): boolean;
   sweep(): void;
@@ -119,7 +119,8 @@ export interface CopyTables {
 export interface FrozenTables {
   /** The newest config entry up to the base. */
   readonly config: Entry | null;
-  readonly pairs: Iterator<Pair>;
+  /** Null asks for a pause: the medium has skipped many rows that are newer than the snapshot. */
+  readonly pairs: Iterator<Pair | null>;
   /** The window of each client, as it was at the base. */
   readonly writes: Iterator<RememberedWrite>;
   /** The entries after the base. */

@@ -20,6 +20,8 @@ export interface Capture {
   resume(): void;
   /** Updates the digest and the number of keys. */
   count(change: RowChange): void;
+  /** Tells the listener of each change, also of one that is rolled back later. Returns a function that ends this. */
+  watch(listener: Listener): () => void;
   /** Returns a function that discards all later changes. Call that when a savepoint rolls back. */
   mark(): () => void;
   /** Discards all changes. Call it when a transaction has rolled back, which can also undo `pause` and `resume`. */
@@ -29,10 +31,12 @@ export interface Capture {
 export function captureOf(sql: DatabaseSync, head: () => Head): Capture {
   let changes: RowChange[] = [];
   let paused = true;
+  const listeners = new Set<Listener>();
   const count = (change: RowChange): void => {
     const now = head();
     now.digest = digestAfter(now.digest, change);
     now.keys += growth(change);
+    for (const listener of listeners) listener(change);
   };
   const triggers = triggersOf(sql, 'kv', ['key', 'value'], (change) => {
     count(change);
@@ -57,6 +61,10 @@ export function captureOf(sql: DatabaseSync, head: () => Head): Capture {
       paused = false;
     },
     count,
+    watch(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
     mark() {
       const { digest, keys } = head();
       const before = changes.length;

@@ -25,7 +25,6 @@ const sweepRows = 32;
 
 export class SqliteCopyTables implements CopyTables {
   readonly #sql: DatabaseSync;
-  readonly #file: string;
   readonly #transaction: Transaction;
   readonly #capture: Capture;
   readonly #frozen = new Set<FrozenTables>();
@@ -33,16 +32,15 @@ export class SqliteCopyTables implements CopyTables {
   #staging: string | null = null;
   #mayHaveLeftovers = true;
 
-  constructor(sql: DatabaseSync, file: string, transaction: Transaction, capture: Capture) {
+  constructor(sql: DatabaseSync, transaction: Transaction, capture: Capture) {
     this.#sql = sql;
-    this.#file = file;
     this.#transaction = transaction;
     this.#capture = capture;
   }
 
-  freeze(base: number): FrozenTables | null {
+  freeze(base: number, last: number): FrozenTables | null {
     if (this.#transaction.begun) return null;
-    const frozen = freezeTables(this.#file, base);
+    const frozen = freezeTables(this.#sql, this.#capture, base, last);
     this.#frozen.add(frozen);
     return { ...frozen, release: () => this.#release(frozen) };
   }

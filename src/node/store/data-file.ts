@@ -95,7 +95,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const transaction = transactionOf(sql, turn, state);
   const capture = captureOf(sql, head);
   const versions = versionRows(sql, transaction.read);
-  const copies = new SqliteCopyTables(sql, file, transaction, capture);
+  const copies = new SqliteCopyTables(sql, transaction, capture);
   const medium: Medium = {
     turn,
     head,

@@ -1,34 +1,95 @@
-import { DatabaseSync } from 'node:sqlite';
+/**
+ * A snapshot reads the live table in the order of its keys. Before a write changes a row that it has not read yet, it
+ * saves the old value (copy on write).
+ *
+ * An open transaction on a second connection would be simpler, but SQLite cannot checkpoint past it. The WAL then grew
+ * by 20 KB for each commit, and after 16,000 commits the next checkpoint stopped the node for more than a second.
+ */
+import { DatabaseSync, type StatementSync } from 'node:sqlite';
+import { compareText } from '../../lib/text.ts';
 import type { Pair } from '../../replication/read-answer.ts';
+import { asKeyChange } from '../../replication/rows.ts';
 import type { FrozenTables } from '../../replication/store-medium.ts';
+import type { Capture } from './capture.ts';
 import { readWritesUpTo } from './dedupe-rows.ts';
 import { readConfigUpTo, readEntriesAfter } from './log-rows.ts';
 
-/**
- * Reads a data.db as of its last commit, through a connection of its own. In WAL mode its open transaction keeps that
- * state and blocks no writer.
- */
-export function freezeTables(file: string, base: number): FrozenTables {
-  const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
-  try {
-    sql.exec('begin');
-    return {
-      // The first read fixes the state that the transaction sees.
-      config: readConfigUpTo(sql, base),
-      pairs: readPairs(sql),
-      writes: readWritesUpTo(sql, base),
-      entries: readEntriesAfter(sql, base),
-      release: () => sql.close(),
-    };
-  } catch (error) {
-    sql.close();
-    throw error;
+const pageLimits = { rows: 256, chars: 32 * 1024 };
+/** The reader lets other work run after this many pages with keys that are newer than the snapshot. */
+const skippingPages = 8;
+
+/** A null value: the key did not exist when the snapshot was taken. */
+type SavedPair = readonly [key: string, value: string | null];
+
+export function freezeTables(sql: DatabaseSync, capture: Capture, base: number, last: number): FrozenTables {
+  const config = readConfigUpTo(sql, base);
+  // Without a name, SQLite keeps a database in memory while it is small, and then in a file that ends with the process.
+  const saved = new DatabaseSync('');
+  saved.exec('pragma journal_mode = off; create table kv (key text primary key, value text); begin');
+  const save = saved.prepare('insert or ignore into kv values (?, ?)');
+  /** The lowest key that is still to be read; null at the end. */
+  let from: string | null = '';
+
+  function* readPairs(): Generator<Pair | null> {
+    const tables = [sql, saved].map((one) =>
+      one.prepare('select key, value from kv where key >= ? order by key'),
+    );
+    let skipped = 0;
+    while (from !== null) {
+      const { rows, next } = readMerged(tables, from);
+      from = next;
+      const pairs = rows.filter((row): row is Pair => row[1] !== null);
+      yield* pairs;
+      if (pairs.length === rows.length) continue;
+      skipped += 1;
+      if (skipped % skippingPages === 0) yield null;
+    }
   }
+
+  const stopWatching = capture.watch((row) => {
+    const { key, old } = asKeyChange(row)!;
+    if (from !== null && compareText(key, from) >= 0) save.run(key, old);
+  });
+  return {
+    config,
+    pairs: readPairs(),
+    writes: readWritesUpTo(sql, base),
+    entries: readEntriesAfter(sql, base, last),
+    release() {
+      stopWatching();
+      saved.close();
+    },
+  };
 }
 
-/** In the order of the keys, so that the receiver writes each page of its index once. */
-function* readPairs(sql: DatabaseSync): Generator<Pair> {
-  const all = sql.prepare('select key, value from kv order by key');
-  all.setReturnArrays(true);
-  yield* all.iterate() as Iterable<unknown> as Iterable<Pair>;
+interface Page {
+  readonly rows: readonly SavedPair[];
+  /** The first key after the page; null if there is none. */
+  readonly next: string | null;
+}
+
+/** Reads one range of keys from all tables. A row of a later table replaces that of an earlier one. */
+function readMerged(tables: readonly StatementSync[], from: string): Page {
+  let merged: Page = { rows: [], next: null };
+  for (const table of tables) {
+    const { rows, next } = readPage(table, from, merged.next);
+    const earlier =
+      next === merged.next ? merged.rows : merged.rows.filter(([key]) => compareText(key, next!) < 0);
+    merged = { rows: [...new Map([...earlier, ...rows])], next };
+  }
+  return merged;
+}
+
+function readPage(table: StatementSync, from: string, before: string | null): Page {
+  const rows: SavedPair[] = [];
+  let chars = 0;
+  table.setReturnArrays(true);
+  for (const row of table.iterate(from) as Iterable<unknown> as Iterable<SavedPair>) {
+    const [key, value] = row;
+    if (before !== null && compareText(key, before) >= 0) break;
+    if (rows.length >= pageLimits.rows || chars >= pageLimits.chars) return { rows, next: key };
+    rows.push(row);
+    chars += key.length + (value?.length ?? 0);
+  }
+  return { rows, next: before };
 }

@@ -89,9 +89,17 @@ export function readConfigUpTo(sql: DatabaseSync, index: number): Entry | null {
   return entriesOf(rows)[0] ?? null;
 }
 
-export function* readEntriesAfter(sql: DatabaseSync, index: number): Generator<Entry> {
-  const after = sql.prepare(`select ${columns} from replab_log where idx > ? order by idx`);
-  for (const row of after.iterate(index)) yield entryOf(row as unknown as LogRow);
+/** Reads row by row, so that no statement stays open between two turns. */
+export function* readEntriesAfter(
+  sql: DatabaseSync,
+  after: number,
+  last = Number.POSITIVE_INFINITY,
+): Generator<Entry> {
+  const one = sql.prepare(
+    `select ${columns} from replab_log where idx > ? and idx <= ? order by idx limit 1`,
+  );
+  for (let row = one.get(after, last); row !== undefined; row = one.get(row['idx']!, last))
+    yield entryOf(row as unknown as LogRow);
 }
 
 function entriesOf(rows: readonly unknown[]): readonly Entry[] {

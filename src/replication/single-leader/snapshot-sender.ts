@@ -6,8 +6,10 @@ import { CopyWindow } from './copy-window.ts';
 import type { Core } from './core.ts';
 import type { SnapshotAck, StreamId } from './message.ts';
 
+/** Limits the work of one step, because even an empty chunk takes time to read. */
+const windowChunks = 8;
 const probeMs = 200;
-/** A copy can resume after this much silence. Then the snapshot is released, because it keeps the log and old pages. */
+/** A copy can resume after this much silence. Then the snapshot is released, because it keeps the log and old values. */
 const goneMs = 10_000;
 
 interface ReadChunk {
@@ -20,6 +22,8 @@ export class SnapshotSender {
   readonly disk: DiskId;
   readonly stream: StreamId;
   readonly at: Position;
+  /** The copy reads the log after this position. */
+  readonly base: Position;
   readonly #core: Core;
   readonly #to: NodeId;
   readonly #id: number;
@@ -41,7 +45,7 @@ export class SnapshotSender {
     this.stream = stream;
     this.#id = core.drawId();
     this.#reader = reader;
-    this.at = reader.header.head.last;
+    ({ last: this.at, base: this.base } = reader.header.head);
     this.#heardAtMs = this.#sentAtMs = core.now;
   }
 
@@ -112,7 +116,7 @@ export class SnapshotSender {
 
   #nextChunk(): ReadChunk | undefined {
     const offset = this.#sent - this.#acked;
-    if (offset === this.#chunks.length && !this.#hasReadAll) {
+    if (offset === this.#chunks.length && offset < windowChunks && !this.#hasReadAll) {
       const chunk = this.#reader.next(this.#window.chunkBytes);
       this.#chunks.push({ chunk, sentAtMs: 0 });
       this.#hasReadAll = chunk.end !== null;

@@ -8,18 +8,23 @@ import { SnapshotSender } from './snapshot-sender.ts';
 import { Stream } from './stream.ts';
 import { Trimmer } from './trimmer.ts';
 
+/** A new leader needs about this long to learn what its followers have. */
+const learnMs = 500;
+
 /** Decides whether a leader serves a follower from its log or with a snapshot, and how much log it keeps for that. */
 export class Subscriptions {
   readonly #core: Core;
   readonly #peers: Peers;
   readonly #backing: Backing;
   readonly #trimmer: Trimmer;
+  readonly #startedAtMs: number;
 
   constructor(core: Core, peers: Peers, backing: Backing) {
     this.#core = core;
     this.#peers = peers;
     this.#backing = backing;
     this.#trimmer = new Trimmer(core);
+    this.#startedAtMs = core.now;
   }
 
   /** A receiver that has died must not stop the writes for longer than it takes to notice. */
@@ -58,7 +63,7 @@ export class Subscriptions {
    */
   get trimLimit(): number {
     const needed = [...this.#peers.all()].map(
-      (peer) => peer.copy?.at.index ?? (peer.suspected ? Number.POSITIVE_INFINITY : heldIndex(peer)),
+      (peer) => peer.copy?.base.index ?? (peer.suspected ? Number.POSITIVE_INFINITY : heldIndex(peer)),
     );
     return Math.min(this.#majorityIndex, ...needed);
   }
@@ -107,6 +112,8 @@ export class Subscriptions {
   #takeSnapshot(peer: Peer, input: MessageInput, { stream }: Subscribe, why: string): void {
     const { store, settings } = this.#core;
     const index = Math.max(this.#findSafeIndex(peer), store.log.base().index);
+    // Otherwise a snapshot right after a failover would carry the whole log.
+    if (index === store.log.base().index && this.#core.now < this.#startedAtMs + learnMs) return;
     const reader = store.snapshots.take({ epoch: epochAt(store.log.epochs(), index), index });
     // The follower repeats its subscription.
     if (reader === null) return;

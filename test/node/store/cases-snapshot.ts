@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { compareText } from '../../../src/lib/text.ts';
 import { zeroPosition } from '../../../src/replication/position.ts';
 import type { SnapshotChunk, SnapshotReader } from '../../../src/replication/snapshots.ts';
 import type { HostStore } from '../../../src/replication/store.ts';
@@ -69,7 +70,7 @@ export function snapshotCases(make: MakeSubject): void {
       const sender = fillSender(make().store);
       const reader = sender.snapshots.take(base)!;
       leaderLog([put('k1', 'later'), { kind: 'del', keys: ['k2'] }], epoch2, sender);
-      turn(sender, () => sender.log.trimTo(at(203, epoch2)));
+      turn(sender, () => sender.log.trimTo(base));
       const { store, restart } = make();
       leaderLog(puts('old'), epoch1, store);
       turn(store, receiveSnapshot(store, reader).install);
@@ -82,6 +83,29 @@ export function snapshotCases(make: MakeSubject): void {
       expect(contents(store)).toEqual(contents(sender));
     },
   );
+
+  test('writes between the chunks change nothing: behind the reader, ahead of it, and whole ranges of keys', () => {
+    const keysOf = (prefix: string): string[] => Array.from({ length: 700 }, (_, i) => `${prefix}${i}`);
+    const sender = leaderLog(
+      puts('', 'a\0b', '😀', '\uffff', ...['a', 'c', 'e'].flatMap(keysOf)),
+      epoch1,
+      make().store,
+    );
+    const before = contents(sender);
+    const reader = sender.snapshots.take(sender.log.last())!;
+    const added = keysOf('b').map((key) => put(key, 'x'.repeat(1000)));
+    leaderLog([{ kind: 'del', keys: [...keysOf('c'), '😀'] }, ...added, put('', 'new')], epoch1, sender);
+    const chunks: SnapshotChunk[] = [];
+    while (chunks.at(-1)?.end == null) {
+      chunks.push(reader.next(500));
+      leaderLog(
+        ['a', 'c', 'e'].map((prefix) => put(`${prefix}${(chunks.length * 256) % 720}`, 'new')),
+        epoch1,
+        sender,
+      );
+    }
+    expect(chunks.flatMap(({ pairs }) => pairs).toSorted(([a], [b]) => compareText(a, b))).toEqual(before);
+  });
 
   test('the receiver can rewind to the base, and then lead', () => {
     const { store } = make();
