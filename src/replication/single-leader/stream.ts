@@ -9,6 +9,8 @@ import type { Ack, StreamId, Subscribe } from './message.ts';
 /** The limits for entries in flight to one follower. The log on disk is the queue; nothing else waits in memory. */
 const windowBytes = 1024 * 1024;
 const windowEntries = 1024;
+/** One read of the log. Entries that do not fit into the window are read again, so it is far smaller than that. */
+const readBytes = 128 * 1024;
 const probeMs = 500;
 
 /** A leader's stream to one follower: what was sent, and what the follower acknowledged. */
@@ -101,7 +103,8 @@ export class Stream {
   #readNext(fresh: readonly Entry[]): readonly Entry[] {
     const offset = this.#sent.index + 1 - (fresh[0]?.at.index ?? Number.POSITIVE_INFINITY);
     if (offset >= 0) return offset === 0 ? fresh : fresh.slice(offset);
-    return this.#core.store.log.read(this.#sent, windowBytes - this.#unackedBytes);
+    if (this.#unacked.length >= windowEntries) return [];
+    return this.#core.store.log.read(this.#sent, Math.min(readBytes, windowBytes - this.#unackedBytes));
   }
 
   /**
