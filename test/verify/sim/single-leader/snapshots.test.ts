@@ -48,7 +48,8 @@ function finishWithOneSnapshot(stage: SingleLeaderStage): void {
 test('on a slow link the copy uses the bandwidth, and heartbeats still arrive in time', () => {
   const stage = missWrites();
   beginCopy(stage, { bytesPerSecond: 20_000 });
-  for (let ms = 0; ms < 13_000; ms += 100) {
+  // The rest of the data alone take 9 s. Heartbeats and the other fields of the messages also need bandwidth.
+  for (let ms = 0; ms < 16_000; ms += 100) {
     stage.run(100);
     expect(stage.status('n3')!.suspects).toEqual([]);
   }
