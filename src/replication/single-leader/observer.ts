@@ -8,7 +8,7 @@ import type {
   ShardReport,
 } from '../observer.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
-import { formatEpoch, type Position } from '../position.ts';
+import { containsAt, formatEpoch, type Position } from '../position.ts';
 import { shardsOf } from '../shard.ts';
 import { withSeen } from '../token.ts';
 import { FailoverLog } from './failover-log.ts';
@@ -37,6 +37,8 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   /** For each shard, where its newest leader's log ended in the last round. */
   #ends: readonly (number | null)[];
   #isMoving = false;
+  /** For each former disk, where the log of each shard ended once the disk was gone. */
+  readonly #goneAt = new Map<DiskId, readonly Position[]>();
   readonly #failovers = new FailoverLog();
 
   constructor(cluster: ObservedCluster) {
@@ -81,6 +83,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
 
   forget(): void {
     this.#heard.clear();
+    this.#goneAt.clear();
     this.#failovers.forget();
     this.#replaced = [];
     this.#histories = this.#shards.map(() => []);
@@ -109,6 +112,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
       };
     });
     const [leaders, lost] = [shards.flatMap(leadersOf), this.#lost(nodes)];
+    if (lost.former.length > 0 && isClean(lost)) this.#retireDisks(nodes, shards);
     const failovers = this.#failovers.view;
     const reports = shards.map(reportShard);
     return {
@@ -121,8 +125,26 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     };
   }
 
-  #lost(nodes: readonly SeenNode<SingleLeaderStatus>[]) {
-    const heard = [...this.#heard].map(([disk, { node, replicas }]): DiskReport => {
+  /**
+   * A former disk counts as a possible copy of every later write, so each failover would leave doubts. It is forgotten
+   * once all nodes have everything that it can have had.
+   */
+  #retireDisks(nodes: readonly SeenNode<SingleLeaderStatus>[], shards: readonly SeenShard[]): void {
+    if (shards.some(({ leader, answered }) => leader === null || answered.length < nodes.length)) return;
+    for (const disk of this.#heard.keys()) {
+      if (nodes.some((node) => node.disk === disk)) continue;
+      const ends = this.#goneAt.get(disk) ?? shards.map(({ leader }) => leader!.status.received);
+      this.#goneAt.set(disk, ends);
+      const isEverywhere = shards.every(({ shard, answered }) =>
+        answered.every(({ status }) => containsAt(status.epochs, status.durable, ends[shard]!) === 'yes'),
+      );
+      if (isEverywhere && isClean(this.#lost(nodes, disk))) this.#heard.delete(disk);
+    }
+  }
+
+  #lost(nodes: readonly SeenNode<SingleLeaderStatus>[], without: DiskId | null = null) {
+    const counted = [...this.#heard].filter(([disk]) => disk !== without);
+    const heard = counted.map(([disk, { node, replicas }]): DiskReport => {
       const now = nodes.find((one) => one.id === node && one.disk === disk)?.replicas ?? null;
       return {
         node,
@@ -133,6 +155,10 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     });
     return lostOf(heard, { nodes, replaced: this.#replaced, acknowledged: this.#acknowledged });
   }
+}
+
+function isClean({ acknowledged, perhaps, atRisk }: LostView): boolean {
+  return acknowledged === 0 && perhaps === 0 && atRisk.length === 0;
 }
 
 function ofShard(

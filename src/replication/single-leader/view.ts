@@ -13,7 +13,7 @@ export interface LostView {
   readonly perhaps: number | null;
   /** Nodes that do not answer, and former disks, if they may have had acknowledged writes that no other log has. */
   readonly unseen: readonly string[];
-  /** Disks that no node has any more. */
+  /** Disks that no node has any more, as long as they may have had a write that some node lacks. */
   readonly former: readonly string[];
   /** Entries of answering nodes that the newest leader lacks. A node discards them when it follows that leader. */
   readonly atRisk: readonly { readonly node: NodeId; readonly shard: number; readonly entries: number }[];

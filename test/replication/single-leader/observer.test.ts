@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { ClusterReport, SeenNode, ShardReport } from '../../../src/replication/observer.ts';
-import { SingleLeaderObserver } from '../../../src/replication/single-leader/observer.ts';
 import { unknownLag, type LogReplicaReport } from '../../../src/replication/single-leader/replica-view.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
+import { createObserver, lookAtNodes, note, seen, type Replica } from './rounds.ts';
 import { epochOf, statusOf } from './statuses.ts';
 
 const e1 = epochOf(1, 'n1');
@@ -17,42 +17,6 @@ const newer = statusOf(
   ],
   { role: 'leader' },
 );
-
-/** Null: the node does not answer. */
-type Replica = SingleLeaderStatus | null;
-
-function createObserver(shards = 1): SingleLeaderObserver {
-  const options = { sync: 'none', 'election-timeout': '1500ms' };
-  return new SingleLeaderObserver({ shards, options, replaced: [] });
-}
-
-/** The replicas of a node, one for each shard. */
-function seen(id: NodeId, ...replicas: readonly Replica[]): SeenNode<SingleLeaderStatus> {
-  const answered = replicas.filter((one) => one !== null);
-  const isSilent = answered.length === 0;
-  return {
-    id,
-    disk: diskOf(id),
-    state: 'running',
-    replicas: isSilent ? null : answered,
-    isAudited: !isSilent,
-  };
-}
-
-function note(observer: SingleLeaderObserver, nodes: readonly SeenNode<SingleLeaderStatus>[], atMs = 0) {
-  observer.note(
-    nodes.flatMap(({ id, disk, replicas }) =>
-      replicas === null ? [] : [{ id, disk, replicas, atMs: replicas.map(() => atMs) }],
-    ),
-  );
-}
-
-/** After one round, in which n1, n2, … answered with the replicas. */
-function lookAtNodes(nodes: readonly SeenNode<SingleLeaderStatus>[]): ClusterReport {
-  const observer = createObserver(Math.max(...nodes.map(({ replicas }) => replicas?.length ?? 1)));
-  note(observer, nodes);
-  return observer.report(nodes, 1000);
-}
 
 function lookAt(...replicas: readonly Replica[]): ClusterReport {
   return lookAtNodes(replicas.map((one, i) => seen(`n${i + 1}`, one)));

@@ -41,7 +41,7 @@ export const logCommand = defineCommand({
   notes: [
     `Without --after, the command prints the newest ${shownAtFirst} entries. A position such as 1@n1/12 consists of the epoch, 1@n1 (its number and its leader), and the index in the log, 12. In 3@n1.2/5, n1 has its second disk: \`reset\` and \`kill --wipe\` replace a disk.`,
     'A log may begin later than at index 1: nodes trim old entries (`--log-keep`), and a new node gets a snapshot instead of them. A line says so if entries that you asked for are gone.',
-    '--discarded lists the entries that nodes discarded when they began to follow another leader, and whether the write had been acknowledged. `perhaps acknowledged` means that the process that knew it has ended. If no running node has the value of a lost write, only its position is shown.',
+    '--discarded lists the entries that nodes discarded when they began to follow another leader, and whether the write had been acknowledged. `perhaps acknowledged` means that the process that knew it has ended. If no running node has the value of a lost write, only its position is shown. `replab lost` also reads the disks of nodes that are down.',
   ],
   args: {
     node: completing(
@@ -59,7 +59,7 @@ export const logCommand = defineCommand({
   examples: [
     { run: 'replab log', does: 'the newest entries of the leader' },
     { run: 'replab log n2 --after 1@n1/1 --json', does: 'all entries of n2 after a position, as JSON lines' },
-    { run: 'replab log --discarded', does: 'the writes that were lost' },
+    { run: 'replab log --discarded', does: 'the entries that nodes have cut off their logs' },
     { run: 'replab log --shard 1', does: 'the log of shard 1, from its leader' },
   ],
   endless: ({ options }) => options.follow,

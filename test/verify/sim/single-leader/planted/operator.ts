@@ -66,6 +66,18 @@ export const operator: readonly Planted[] = [
     options: slowPauses,
   },
   {
+    bug: 'a forced failover keeps its first choice although another follower is ahead by then',
+    edits: [
+      [
+        'replication/single-leader/failover-steps.ts',
+        'aheadOf(own, findHeirs(plan, seen.answered, old))',
+        'aheadOf(own, [])',
+      ],
+    ],
+    caughtBy: [survives, notAfter],
+    options: { ...slowPauses, ...only('failover') },
+  },
+  {
     bug: 'a leader that holds writes back waits for the supervisor, however long that is dead',
     edits: [[replica, "else if (name === 'held') this.#gate.serveHeld();", '']],
     caughtBy: ['a whole cluster takes a write'],
