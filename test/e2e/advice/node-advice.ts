@@ -78,7 +78,22 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   fenced: [{ before: depose, line: 'put x 2 --at n1' }],
   'stale-leader': { notMade: 'only clients of their own say which epoch they have seen' },
   copying: [{ before: ['put x 1', 'kill n3 --wipe', 'isolate n3', 'start n3'], line: 'get x --read n3' }],
-  rewinding: [{ before: depose, line: 'get x --read n1' }],
+  rewinding: [
+    {
+      before: [
+        'put x 1',
+        'set rejoin=refuse',
+        'wait caught-up',
+        'partition n1/n2,n3',
+        'put x 2',
+        'failover',
+        'heal',
+        "expect 'nodes[0].keptOut' --within 10s",
+      ],
+      line: 'get x --read n1',
+      then: [undefined, 'wait caught-up'],
+    },
+  ],
   stopped: { notMade: 'a replica stops at an entry that it cannot apply, which no replica writes' },
   'turn-failed': [{ before: ['disk n1 full'], line: 'put x 1' }],
   'not-an-integer': [{ before: ['put x hello'], line: 'incr x' }],

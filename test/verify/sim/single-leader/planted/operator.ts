@@ -66,6 +66,14 @@ export const operator: readonly Planted[] = [
     options: slowPauses,
   },
   {
+    bug: 'a discarded write is said to have needed one copy more than the rule asked for',
+    edits: [
+      ['replication/single-leader/ack-rule.ts', '? 1 : 1 + copiesRequired', '? 1 : 2 + copiesRequired'],
+    ],
+    caughtBy: ['the number of its copies never rules out a write that was acknowledged'],
+    options: { modeOptions: { sync: 'none' }, ...only('isolate', 'failover', 'kill') },
+  },
+  {
     bug: 'a forced failover keeps its first choice although another follower is ahead by then',
     edits: [
       [
@@ -74,8 +82,8 @@ export const operator: readonly Planted[] = [
         'aheadOf(own, [])',
       ],
     ],
-    caughtBy: [survives, notAfter],
-    options: { ...slowPauses, ...only('failover') },
+    caughtBy: [notAfter],
+    options: { ...slowPauses, ...only('failover'), nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] },
   },
   {
     bug: 'a leader that holds writes back waits for the supervisor, however long that is dead',
