@@ -61,7 +61,7 @@ const onCluster: readonly Case[] = [
   { args: ['set', 'sync'], exit: 3, says: /not have the form NAME=VALUE/ },
   { args: ['set', 'speed=11'], exit: 3, says: /There is no setting speed/ },
   { args: ['set', 'sync=7'], exit: 3, says: /Expected at most 1/ },
-  { args: ['set', 'election-timeout=2s'], exit: 8, says: /cannot change on a running cluster/ },
+  { args: ['set', 'preset=raft'], exit: 3, says: /has no preset "raft"; it has consensus/ },
   { args: ['get', 'x', '--read', 'n9'], exit: 4, says: /no node called n9/ },
   { args: ['get', 'x', '--read', 'nowhere'], exit: 3, says: /neither a node/ },
   { args: ['put', 'x', '1', '--at', 'n2'], exit: 8, says: /n2 does not accept writes\.[^]*the leader is n1/ },

@@ -9,7 +9,7 @@ import type { Option } from './command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
-export const modeOptions: readonly OptionSpec[] = [
+const modeOptions: readonly OptionSpec[] = [
   ...Map.groupBy(
     replicationModes.flatMap((mode) => mode.options.map((option) => ({ mode: mode.name, option }))),
     ({ option }) => option.name,

@@ -47,7 +47,12 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   usage: [{ line: 'kill', then: ['kill n2'] }],
   'bad-setting': [{ line: 'set sync=foo', then: ['set sync=1'] }],
   'setting-fixed': [
-    { restarts: true, line: 'set election-timeout=1s', then: [`expect 'options."election-timeout"="1s"'`] },
+    {
+      restarts: true,
+      before: ['down', 'up --mode leaderless --nodes 1'],
+      line: 'set election-timeout=1s',
+      then: [`expect 'options."election-timeout"="1s"'`],
+    },
   ],
   'bad-fault': [{ line: 'partition half', then: ['partition n1/n2,n3'] }],
   'bad-regions': [{ line: 'up -c c2 --regions eu,eu', then: ['status'] }],

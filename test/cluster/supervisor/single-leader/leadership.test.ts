@@ -146,8 +146,8 @@ describe('leadership and settings', () => {
     expect((await freshSnapshot(live.cluster)).options['sync']).toBe('all');
     expect(await client.request('set', { settings: { sync: 'all' } })).toMatchObject({ changed: false });
     await client.request('set', { settings: { sync: '1' } });
-    const refused = { 'election-timeout': '2s', speed: 'high', sync: 'n9' };
-    const codes = { 'election-timeout': 'setting-fixed', speed: 'bad-setting', sync: 'bad-setting' };
+    const refused = { speed: 'high', sync: 'n9' };
+    const codes = { speed: 'bad-setting', sync: 'bad-setting' };
     for (const [name, value] of Object.entries(refused)) {
       const code = codes[name as keyof typeof codes];
       await expect(client.request('set', { settings: { [name]: value } })).rejects.toMatchObject({ code });
