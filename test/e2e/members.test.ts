@@ -88,6 +88,14 @@ describe('node add and node rm', { timeout: 90_000 }, () => {
     await own.ok('put', 'x', '1');
   });
 
+  test('the removal of a replaced leader names the writes that go with it', async () => {
+    const own = await cluster('--nodes', '2');
+    await own.ok('isolate', 'n1');
+    await own.ok('put', 'x', '1');
+    await own.ok('promote', 'n2', '--force');
+    expect(await own.ok('node', 'rm', 'n1')).toContain('1 acknowledged write');
+  });
+
   test('a removal that is interrupted is taken back', async () => {
     const own = await cluster('--sync', '1', ...quorum);
     const { child, ended } = await beginStuckRemoval(own);

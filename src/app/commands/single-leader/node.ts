@@ -1,4 +1,5 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/single-leader/join.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
@@ -134,13 +135,15 @@ function describeCopy({
 
 async function remove(context: Context, cluster: ClusterConnection, word: string): Promise<DocumentResult> {
   const { name, spec } = cluster;
-  const node = selectNode(word, await cluster.freshSnapshot(), { chance: context.chance });
+  const before = await cluster.freshSnapshot();
+  const node = selectNode(word, before, { chance: context.chance });
   const answer = await cluster.request(
     'node-rm',
     { node },
     { onItem: ({ progress }) => context.progress(progress) },
   );
-  const json = { schema: 'replab.node-rm/1', cluster: name, ...answer };
+  const losses = await findLosses(cluster, before);
+  const json = { schema: 'replab.node-rm/1', cluster: name, ...answer, lost: losses.lost };
   return {
     kind: 'document',
     json,
@@ -152,9 +155,10 @@ async function remove(context: Context, cluster: ClusterConnection, word: string
             `it handed ${spec.shards > 1 ? `shard ${shard} ` : ''}over to ${heir}, which leads epoch ${epoch}`,
         ),
         ...answer.healed.map((fault) => `${fault.id} (${fault.text}) ended with it`),
+        ...losses.lines.map((line) => style.caution(line)),
         style.dim(`event ${answer.event}`),
       ].join('\n'),
-    next: [`replab status -c ${name}`],
+    next: [`replab status -c ${name}`, ...losses.next],
   };
 }
 
