@@ -111,7 +111,7 @@ export class SurvivalRule {
       .map((node) => this.#ghost.of(node))
       .toSorted((a, b) => compareEpochs(b.last.epoch, a.last.epoch));
     return [...this.acknowledged.values()].filter((entry) => {
-      // A paused candidate can count its votes after a later leader has begun. Its lower epoch replaces nothing.
+      // Delayed votes can reach a candidate after a later leader has begun. Its lower epoch replaces nothing.
       if (compareEpochs(entry.at.epoch, epoch) > 0) return false;
       // The first holder decides. For one with a lower last epoch, even more leaders must have begun with the entry.
       const holder = furthestFirst.find((disk) => disk.holds(entry));
