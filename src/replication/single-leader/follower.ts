@@ -72,8 +72,9 @@ export class Follower {
     if (this.#stream === null && this.stopped === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
     this.#updateCommitted(message.committed);
-    // A write to a full disk would end the turn, and the answer with it.
-    if (!this.#core.store.local.isFull()) this.#apply();
+    // A write to a full disk would end the turn, and the answer with it. The question counts as a refused write.
+    const { store, committed } = this.#core;
+    if (store.state.applied().index < committed.index && !store.local.isFull()) this.#apply();
     this.#ack(true);
     if (this.#accepted) this.copy.checkCaughtUp(message.last);
     this.#trimLimit = this.#accepted ? message.trimLimit : 0;
