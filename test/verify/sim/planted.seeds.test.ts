@@ -11,7 +11,7 @@ import { planted, rulesIn } from './planted/planted.ts';
 /** Within so many seeds every bug must be found. */
 const seeds = Array.from({ length: 400 }, (_, i) => i + 1);
 
-const triedForUpdate = process.env['UPDATE_GOLDEN'] === '1' ? 12 : 0;
+const update = process.env['UPDATE_GOLDEN'] === '1';
 
 // A simulator that finds nothing proves nothing until it is seen to find something.
 describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode, bugs]) => {
@@ -19,7 +19,7 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
 
   /**
    * The seeds that found each bug last time. They are tried first, which saves time and decides nothing. With
-   * UPDATE_GOLDEN=1 they are written anew: for each bug those that find it soonest, out of this many or more.
+   * UPDATE_GOLDEN=1 those that no longer find their bug are replaced.
    */
   const knownFile = new URL(`${mode}/planted/seeds.json`, import.meta.url);
   const known = JSON.parse(readFileSync(knownFile, 'utf8')) as Readonly<Record<string, readonly number[]>>;
@@ -35,9 +35,9 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
   }
 
   test.for(bugs)('$bug', async (one) => {
-    const first = triedForUpdate > 0 ? [] : (known[one.bug] ?? []);
+    const first = known[one.bug] ?? [];
     const order = seeds.toSorted((a, b) => Number(first.includes(b)) - Number(first.includes(a)));
-    const broken = await hunt(mode, one, order, dir, triedForUpdate);
+    const broken = await hunt(mode, one, order, dir);
     expect([...broken.keys()]).toEqual(expect.arrayContaining([...one.caughtBy]));
     const foundBy = [...new Set(one.caughtBy.map((rule) => broken.get(rule)!.seed))];
     found.set(one.bug, foundBy);
@@ -48,7 +48,7 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
   });
 
   afterAll(() => {
-    if (triedForUpdate > 0) {
+    if (update) {
       const lines = bugs.map(
         ({ bug }) => `  ${JSON.stringify(bug)}: [${(found.get(bug) ?? known[bug] ?? []).join(', ')}]`,
       );
@@ -58,7 +58,7 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
     const moved = [...found].filter(([bug, by]) => by.some((seed) => !known[bug]?.includes(seed)));
     if (moved.length > 0) {
       console.warn(
-        `Other seeds than last time found planted bugs (${moved.length}), which takes longer. \`UPDATE_GOLDEN=1 npm run test:seeds\` notes the new seeds.`,
+        `Other seeds than last time found planted bugs (${moved.length}), which takes longer. \`UPDATE_GOLDEN=1 npm run test:seeds -- planted\` notes the new seeds.`,
       );
     }
   });

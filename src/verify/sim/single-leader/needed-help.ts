@@ -1,6 +1,7 @@
 import { isNodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, comparePositions } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
+import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
 import type { AnsweredNode } from '../../../replication/single-leader/promotion.ts';
 import type { World } from '../world.ts';
 import { readDiskConfig } from './disk-configs.ts';
@@ -28,14 +29,23 @@ export function findNeededPromotion(world: World): 'plain' | 'forced' | null {
 /** The settings that a leader needs before the cluster can become whole, or null. All nodes must have answered. */
 export function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions | null {
   const leaders = nodes.map(({ status }) => status).filter(({ role }) => role === 'leader');
+  if (leaders.length > 0 && needsMissingNode(leaders.at(-1)!, nodes))
+    return { sync: 'all', 'on-sync-lost': 'block' };
   const isOvertaken = leaders.some(({ epoch }) =>
     nodes.some(({ status }) => compareEpochs(status.voted, epoch) > 0),
   );
   if (isOvertaken && leaders.every(({ settings }) => settings['fencing'] === 'off'))
     return { fencing: 'on', catch: 'off' };
   if (nodes.some(({ status }) => status.keptOut)) return { rejoin: 'keep' };
-  // A failover can bring back a rule that needs a node which has been removed since.
-  const sync = leaders.at(-1)?.settings['sync'] ?? '';
-  const isGone = isNodeId(sync) && !nodes.some(({ id }) => id === sync);
-  return isGone || Number(sync) >= nodes.length ? { sync: 'all', 'on-sync-lost': 'block' } : null;
+  return null;
+}
+
+/** A failover can bring back a rule that needs a removed node. The leader then accepts no other change before this one. */
+function needsMissingNode(
+  { settings, membership }: AnsweredNode['status'],
+  nodes: readonly AnsweredNode[],
+): boolean {
+  const sync = settings['sync']!;
+  const full = fullMembersOf(membership).filter((member) => nodes.some(({ id }) => id === member));
+  return isNodeId(sync) ? !full.includes(sync) : Number(sync) >= full.length;
 }

@@ -16,20 +16,19 @@ export interface Find {
 
 /**
  * Runs seeds in a thread, in the order given, on code that has the bug in it. It ends when every rule in
- * `caughtBy` was broken and at least `least` seeds were tried. Answers with the shortest run that broke each rule.
+ * `caughtBy` was broken. Answers with the shortest run that broke each rule.
  */
 export async function hunt(
   mode: string,
   one: Planted,
   seeds: readonly number[],
   dir: string,
-  least = 0,
 ): Promise<ReadonlyMap<string, Find>> {
   const broken = new Map<string, Find>();
   const worker = new Worker(await buildWorker(one, dir), { execArgv: [] });
   try {
-    for (const [tried, seed] of seeds.entries()) {
-      if (tried >= least && one.caughtBy.every((rule) => broken.has(rule))) break;
+    for (const seed of seeds) {
+      if (one.caughtBy.every((rule) => broken.has(rule))) break;
       const message: ToSimWorker = {
         request: { mode, seed, options: one.options ?? {} },
         seed,
