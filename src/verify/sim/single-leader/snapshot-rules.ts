@@ -32,3 +32,16 @@ export function checkLeaderBase(ghost: Ghost, { base, membership }: SingleLeader
     members,
   });
 }
+
+/** Reads the rows themselves, because an install takes the digest and the number of keys from the sender. */
+export function checkInstalledRows(mirror: Mirror): void {
+  const { state } = mirror.store;
+  const key = [...mirror.values.keys()].find((one) => {
+    const found = state.read({ kind: 'get', key: one });
+    return found.kind !== 'value' || found.value !== mirror.valueAt(one, state.applied());
+  });
+  must(key === undefined, 'an installed snapshot has the whole state of its position', {
+    node: mirror.node,
+    key,
+  });
+}

@@ -14,7 +14,7 @@ import { pairHash } from '../memo.ts';
 import type { Mirror } from './mirror.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
-import { checkLeaderBase, checkTrimmedLog } from './snapshot-rules.ts';
+import { checkInstalledRows, checkLeaderBase, checkTrimmedLog } from './snapshot-rules.ts';
 
 /** The limits of a follower's window. They are defined here again, so that a wrong limit in the replica is found. */
 const windowBytes = 1024 * 1024;
@@ -36,6 +36,7 @@ export class StatusRules {
     this.#oneLeader(node, status);
     this.#positions(mirror, status);
     this.#digest(mirror, status);
+    if (status.copy?.phase === 'catching-up') checkInstalledRows(mirror);
     const hasTrimmed = mirror.baseIndex > (this.#bases.get(mirror) ?? mirror.baseIndex);
     this.#bases.set(mirror, mirror.baseIndex);
     if (hasTrimmed && status.established) checkLeaderBase(this.#ghost, status);

@@ -19,7 +19,7 @@ export const snapshots: readonly Planted[] = [
       ],
     ],
     options: copying,
-    caughtBy: ['a read shows what the log makes at its position'],
+    caughtBy: ['an installed snapshot has the whole state of its position'],
   },
   {
     bug: 'an empty node answers reads during its copy',
