@@ -41,20 +41,23 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
     expect([...broken.keys()]).toEqual(expect.arrayContaining([...one.caughtBy]));
     const foundBy = [...new Set(one.caughtBy.map((rule) => broken.get(rule)!.seed))];
     found.set(one.bug, foundBy);
+    if (update) writeSeeds();
     // It was the bug: the same seeds hold without it.
     for (const seed of foundBy) {
       expect({ seed, failure: failureWithoutBug(seed, one.options ?? {}) }).toEqual({ seed, failure: null });
     }
   });
 
+  /** Called after each find, so that an interrupted search keeps its results. */
+  function writeSeeds(): void {
+    const lines = bugs.map(
+      ({ bug }) => `  ${JSON.stringify(bug)}: [${(found.get(bug) ?? known[bug] ?? []).join(', ')}]`,
+    );
+    writeFileSync(knownFile, `{\n${lines.join(',\n')}\n}\n`);
+  }
+
   afterAll(() => {
-    if (update) {
-      const lines = bugs.map(
-        ({ bug }) => `  ${JSON.stringify(bug)}: [${(found.get(bug) ?? known[bug] ?? []).join(', ')}]`,
-      );
-      writeFileSync(knownFile, `{\n${lines.join(',\n')}\n}\n`);
-      return;
-    }
+    if (update) return;
     const moved = [...found].filter(([bug, by]) => by.some((seed) => !known[bug]?.includes(seed)));
     if (moved.length > 0) {
       console.warn(

@@ -10,18 +10,19 @@ export function countNeededFollowers({ settings: { sync }, full, majority }: Dis
   return { none: 0, all: others, majority: majority - 1, node: Math.min(1, others) }[sync.kind];
 }
 
-/** Computes a leader's acknowledgement rule again, from the contents of the disks. */
+/** Computes a leader's acknowledgement rule again, from the contents of the disks and the `copies` of an answer. */
 export function isCovered(
   ghost: Ghost,
   { before, after, configs, led, mirror }: JudgedTurn,
   entry: Entry,
+  copies = Number.POSITIVE_INFINITY,
 ): boolean {
   if (before?.degraded === true || after?.degraded === true) return true;
   return configs.some((config) => {
     const { sync, ack, failover } = config.settings;
     if (sync.kind === 'none') return true;
     const holders = ghost.holders(entry, mirror.node, ack === 'applied', config.counts);
-    if (holders.length < countNeededFollowers(config)) return false;
+    if (Math.min(holders.length, copies - 1) < countNeededFollowers(config)) return false;
     if (sync.kind === 'node' && sync.node !== mirror.node && !holders.includes(sync.node)) return false;
     if (sync.kind !== 'majority' && failover !== 'quorum') return true;
     // Raft 5.4.2: copies protect nothing from an election before a majority has an entry of the leader's own epoch.

@@ -188,11 +188,17 @@ export class ReplyRules {
       );
     }
     this.#copiesTrue(turn, mirror, entry, outcome.copies);
-    must(isCovered(this.#ghost, turn, entry), 'ok is sent only when the acknowledgement rule holds', () => ({
-      ...facts,
-      rules: turn.configs.map(({ settings }) => `${formatSync(settings.sync)} ${settings.ack}`).join(' or '),
-      holders: this.#ghost.holders(entry, mirror.node, false).join(','),
-    }));
+    must(
+      isCovered(this.#ghost, turn, entry, outcome.copies),
+      'ok is sent only when the acknowledgement rule holds',
+      () => ({
+        ...facts,
+        rules: turn.configs
+          .map(({ settings }) => `${formatSync(settings.sync)} ${settings.ack}`)
+          .join(' or '),
+        holders: this.#ghost.holders(entry, mirror.node, false).join(','),
+      }),
+    );
     this.onAcknowledged(entry);
   }
 

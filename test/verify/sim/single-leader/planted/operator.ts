@@ -42,7 +42,7 @@ export const operator: readonly Planted[] = [
       ],
     ],
     caughtBy: [survives],
-    options: only('isolate', 'promote', 'kill'),
+    options: { modeOptions: { sync: '1' }, ...only('isolate', 'promote', 'kill') },
   },
   {
     bug: 'a leader that answers is replaced without being asked to hand over',
@@ -89,7 +89,12 @@ export const operator: readonly Planted[] = [
     bug: 'a leader that holds writes back waits for the supervisor, however long that is dead',
     edits: [[replica, "else if (name === 'held') this.#gate.serveHeld();", '']],
     caughtBy: ['a whole cluster takes a write'],
-    options: only('promote'),
+    options: {
+      modeOptions: { sync: 'none' },
+      ...only('promote'),
+      workload: { ...busy.workload!, clients: 1, thinkMs: [0, 600] },
+      faultsMs: 1500,
+    },
   },
   {
     bug: 'epochs have a number and no disk: two promotions may choose the same',
