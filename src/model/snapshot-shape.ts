@@ -83,7 +83,7 @@ const shard: Fields<ShardHealth> = {
   shard: number,
   level,
   summary: text,
-  findings: objectShape({ level, node: text, text, next: text } satisfies Fields<HealthFinding>),
+  findings: objectShape({ level, node: text, text, next: text, kind: text } satisfies Fields<HealthFinding>),
   contents,
   difference: text,
   fingerprint: text,

@@ -58,7 +58,7 @@ export type OperatorCommand =
       readonly epoch: Epoch;
       readonly settings?: Readonly<Record<string, string>>;
       /** For the first promotion and a forced one: ask for no votes, and make these disks the voters of their nodes. */
-      readonly disks?: readonly DiskId[];
+      readonly imposedVoters?: readonly DiskId[];
     }
   /** For every replica: the cluster should have these nodes from now on. It replaces `Boot.members`. */
   | { readonly kind: 'members'; readonly nodes: readonly NodeId[] }

@@ -81,3 +81,17 @@ test('a split brain says how it ends, survives with kept data, and a setting rea
   await ok('wait', 'caught-up');
   expect(await ok('status')).not.toContain('shut down');
 });
+
+test('among equal logs, failover chooses a follower that is not cut off', async () => {
+  const { ok, json } = await cluster('--sync', '1');
+  await ok('isolate', 'n2');
+  expect(await json('failover')).toMatchObject({ node: 'n3' });
+});
+
+test('a client waits for an election that needs no vote of a dead joining node', async () => {
+  const { ok } = await cluster('--sync', '1', '--failover', 'quorum');
+  await ok('put', 'large', '0'.repeat(100_000));
+  await ok('node', 'add', '--bandwidth', '1KB/s', '--background');
+  await ok('kill', 'n4,@leader');
+  await ok('put', 'x', '1');
+});

@@ -8,6 +8,8 @@ export interface SingleLeaderSnapshot extends Snapshot {
   readonly leaders: readonly LeaderView[];
   readonly lost: LostView;
   readonly failovers: FailoversView;
+  /** The votes that an election needs; 0 without quorum failover. */
+  readonly votesNeeded: number;
   readonly nodes: readonly SingleLeaderNode[];
 }
 

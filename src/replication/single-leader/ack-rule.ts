@@ -53,7 +53,10 @@ export function copiesRequired(sync: SyncRule, members: number): Copies {
 }
 
 /** The least number of disks that have a write when it is acknowledged, including the leader's. */
-export function leastCopies({ sync, onSyncLost }: SingleLeaderSettings, members: number): number {
+export function leastCopies(
+  { sync, onSyncLost }: Pick<SingleLeaderSettings, 'sync' | 'onSyncLost'>,
+  members: number,
+): number {
   return onSyncLost === 'degrade' ? 1 : 1 + copiesRequired(sync, members).count;
 }
 

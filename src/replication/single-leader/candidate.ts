@@ -4,7 +4,7 @@ import type { MessageInput } from '../protocol.ts';
 import { majorityOf } from '../quorum.ts';
 import type { Core } from './core.ts';
 import type { Polled, Vote } from './message.ts';
-import { Reconfiguration } from './reconfiguration.ts';
+import { ReconfigurationTimer } from './reconfiguration.ts';
 import type { Roles } from './roles.ts';
 import type { Takeover } from './status.ts';
 import { mayStand } from './voter.ts';
@@ -171,7 +171,7 @@ export class Candidacy {
     });
     const takeover = { from, by, detectionMs, choiceMs, reconfigurationMs: null };
     this.#roles.beginEpoch(epoch, {
-      reconfiguration: new Reconfiguration(this.#core, takeover, new Set(polled.keys())),
+      reconfiguration: new ReconfigurationTimer(this.#core, takeover, new Set(polled.keys())),
     });
   }
 

@@ -2,7 +2,7 @@ import { type DiscardedEntry, type DiscardedRun, runsOf } from '../discarded.ts'
 import type { Entry } from '../entry.ts';
 import { type Epoch, formatPosition, type Position, sameEpoch } from '../position.ts';
 import { messageClasses } from '../message-class.ts';
-import { nodeOfDisk, type DiskId, type NodeId } from '../node-id.ts';
+import type { DiskId, NodeId } from '../node-id.ts';
 import type { Boot, Effect, TraceName } from '../protocol.ts';
 import { readsState, type Outcome, type ReadOp, type Request, type RequestId } from '../request.ts';
 import type { Store } from '../store.ts';
@@ -10,7 +10,13 @@ import type { SingleLeaderMessage } from './message.ts';
 import { formatSettings, readSettings, type SingleLeaderSettings } from './settings.ts';
 import { assert } from '../../lib/assert.ts';
 import { AcknowledgedWrites } from './acknowledged.ts';
-import { formatMembership, fullMembersOf, readMembership, type Membership } from './membership.ts';
+import {
+  countsDisk,
+  formatMembership,
+  fullMembersOf,
+  readMembership,
+  type Membership,
+} from './membership.ts';
 
 const idsPerBoot = 2 ** 36;
 
@@ -37,12 +43,12 @@ export class Core {
   leaderHeardAtMs = 0;
   /** Until then it votes for no other node, because a lease may depend on it. */
   noVoteBeforeMs = 0;
-  /** The log does not give these entries back before the turn's commit. */
+  /** The entries that the running turn has received. `log.read` returns only those of earlier turns. */
   receivedInTurn: Entry[] = [];
   now = 0;
   /** The wall clock, for entries. No decision depends on it. */
   wall = 0;
-  /** The end of the log at the last commit. The store also shows what the running turn wrote. */
+  /** The end of the log at the last commit. `log.last()` includes the running turn. */
   durable: Position;
   /** The highest position that is known to meet the leader's acknowledgement rule. */
   committed: Position;
@@ -110,15 +116,12 @@ export class Core {
 
   /** Whether the votes and acknowledgements of a disk count. */
   counts(disk: DiskId): boolean {
-    const { settings, membership, fullMembers } = this.#config();
-    return settings.failover === 'quorum'
-      ? membership.voters.includes(disk)
-      : fullMembers.includes(nodeOfDisk(disk));
+    return countsDisk(this.membership, this.settings.failover, disk);
   }
 
   wantMembers(nodes: readonly NodeId[]): void {
     this.wantedMembers = nodes;
-    if (this.configIndex === 0) this.forgetSettings();
+    if (this.configIndex === 0) this.forgetConfig();
   }
 
   /** For a leader. The entry is in force at once, and is replicated like any other. */
@@ -131,7 +134,7 @@ export class Core {
       wall: this.wall,
       body: { kind: 'config', config },
     });
-    this.forgetSettings();
+    this.forgetConfig();
     if (hasNewSettings) this.trace('config', { ...texts, at: formatPosition(at) });
     return at;
   }
@@ -153,7 +156,7 @@ export class Core {
   }
 
   /** Called whenever the log has gained or lost a config entry. */
-  forgetSettings(): void {
+  forgetConfig(): void {
     this.#cachedConfig = null;
   }
 

@@ -1,6 +1,6 @@
 import type { NodeId } from '../node-id.ts';
 import { majorityOf } from '../quorum.ts';
-import { fullMembersOf } from './membership.ts';
+import { countsDisk, fullMembersOf } from './membership.ts';
 import { furthestOf, type AnsweredNode } from './promotion.ts';
 
 /** The nodes that take part in the choice of a leader, as an operator sees them. */
@@ -15,11 +15,12 @@ export interface Electorate {
 export function findElectorate(answered: readonly AnsweredNode[]): Electorate {
   const newest = furthestOf(answered)?.status;
   if (newest === undefined) return { present: [], needed: 0 };
-  const members = fullMembersOf(newest.membership);
-  if (newest.settings['failover'] !== 'quorum')
-    return { present: answered.filter(({ id }) => members.includes(id)), needed: 0 };
-  const present = answered.filter(({ status }) => newest.membership.voters.includes(status.disk));
-  return { present, needed: majorityOf(members.length) };
+  const {
+    membership,
+    settings: { failover },
+  } = newest;
+  const present = answered.filter(({ status }) => countsDisk(membership, failover, status.disk));
+  return { present, needed: failover === 'quorum' ? majorityOf(fullMembersOf(membership).length) : 0 };
 }
 
 /** Whether messages pass between two nodes, in both directions. */

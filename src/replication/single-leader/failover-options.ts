@@ -1,9 +1,11 @@
 import type { OptionSpec } from '../mode.ts';
 import { electionTimeout, oneWordOf } from '../shared-options.ts';
 
+export const failoverKinds = ['manual', 'naive', 'quorum'] as const;
+
 /** The settings that decide how a leader is replaced, and what protects clients from the old one. */
 export interface FailoverSettings {
-  readonly failover: 'manual' | 'naive' | 'quorum';
+  readonly failover: (typeof failoverKinds)[number];
   readonly electionTimeoutMs: number;
   readonly fencing: 'on' | 'off';
   readonly lease: 'auto' | 'on' | 'off';
@@ -16,7 +18,7 @@ export interface FailoverSettings {
 export const failoverOptions: readonly OptionSpec[] = [
   wordOption(
     'failover',
-    ['manual', 'naive', 'quorum'],
+    failoverKinds,
     'how a silent leader is replaced: by you, by any follower that misses it, or by the votes of a majority',
   ),
   { ...electionTimeout, live: true },
@@ -47,6 +49,11 @@ export const failoverOptions: readonly OptionSpec[] = [
     'a node returns with writes that the leader lacks: it discards them, keeps them aside, or stays out',
   ),
 ];
+
+/** Whether followers take over by themselves under this value of `failover`. False if the value is not known. */
+export function isAutomatic(failover: string | null | undefined): boolean {
+  return (failover ?? 'manual') !== 'manual';
+}
 
 export function usesLease({ lease, failover }: Pick<FailoverSettings, 'lease' | 'failover'>): boolean {
   return lease === 'auto' ? failover === 'quorum' : lease === 'on';

@@ -35,7 +35,7 @@ export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
   if (old === undefined) return { type: 'no-leader' };
   const heirs = findHeirs(plan, seen.answered, old);
   const reached = heirs.filter(({ id }) => plan.reaches?.(old, id) ?? true);
-  const node = plan.node ?? (successorOf(reached) ?? successorOf(heirs))?.id;
+  const node = plan.node ?? chooseConnected(plan, seen.answered, reached.length > 0 ? reached : heirs)?.id;
   if (node === undefined) return { type: 'no-follower' };
   plan.onChosen?.(node, old);
   return yield* promotionSteps({ ...plan, node, force: false, needsHandover: true });
@@ -51,7 +51,7 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   // A node that has stepped down is a follower like the others.
   const old = leader?.id ?? victim;
   const heirs = findHeirs(given, seen.answered, old);
-  const node = given.node ?? successorOf(heirs)?.id;
+  const node = given.node ?? chooseConnected(given, seen.answered, heirs)?.id;
   if (node === undefined) return { type: 'no-follower' };
   const plan = { ...given, node, force: false };
   plan.onChosen?.(node, last);
@@ -80,6 +80,18 @@ export function findHeirs(
     ({ id }) => findVoters(electorate, id, reaches).length >= electorate.needed,
   );
   return electable.length > 0 ? electable : followers;
+}
+
+/** An heir with the longest log. If several have it, one that reaches the most other nodes. */
+function chooseConnected(
+  { reaches }: ReplacementPlan,
+  answered: readonly AnsweredNode[],
+  heirs: readonly AnsweredNode[],
+): AnsweredNode | null {
+  const electorate = findElectorate(answered);
+  const longest = heirs.filter((heir) => aheadOf(heir, heirs) === null);
+  const reached = longest.map(({ id }) => findVoters(electorate, id, reaches).length);
+  return successorOf(longest.filter((_, i) => reached[i] === Math.max(...reached)));
 }
 
 /** Null once the node has the entries that the heirs had at the first look. */

@@ -2,6 +2,7 @@ import { formatDuration, shortDuration } from '../../lib/duration.ts';
 import { objectShape, scalar, type ValueShape } from '../../lib/shape.ts';
 import { count } from '../../lib/text.ts';
 import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from '../observer.ts';
+import { failoverKinds, isAutomatic } from './failover-options.ts';
 import { formatCopied, memberStates } from './join-view.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';
 import type { FailoversView, LagView } from './view.ts';
@@ -27,13 +28,14 @@ export const singleLeaderFields: ModeFields = {
         from: text,
         to: text,
         epoch: text,
-        by: scalar('string', ['naive', 'quorum']),
+        by: scalar('string', failoverKinds.filter(isAutomatic)),
         detectionMs: number,
         choiceMs: number,
         reconfigurationMs: number,
         unnecessary: flag,
       }),
     }),
+    votesNeeded: number,
     leaders: objectShape({ id: text, shard: number, epoch: objectShape(epoch), newest: flag }),
     lost: objectShape({
       acknowledged: number,

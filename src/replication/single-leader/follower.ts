@@ -107,7 +107,7 @@ export class Follower {
         return;
       case 'ok':
         this.#accepted = true;
-        if (message.entries.some((entry) => entry.body.kind === 'config')) this.#core.forgetSettings();
+        if (message.entries.some((entry) => entry.body.kind === 'config')) this.#core.forgetConfig();
         this.#core.receivedInTurn.push(...message.entries.filter(({ at }) => at.index > lastBefore.index));
         this.#updateCommitted(message.committed);
         this.#apply();

@@ -21,7 +21,7 @@ export function installSnapshot(
   discardEntries(core, entriesAfter(core, unlisted > 0 ? log.base() : fork), rejoin);
   writer.install();
   core.noteCommit();
-  core.forgetSettings();
+  core.forgetConfig();
   core.committed = log.base();
   return unlisted;
 }

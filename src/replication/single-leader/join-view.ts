@@ -2,7 +2,7 @@ import { describeBytes } from '../../lib/size.ts';
 import { count } from '../../lib/text.ts';
 import { nodeOfDisk } from '../node-id.ts';
 import { formatPosition } from '../position.ts';
-import { fullMembersOf } from './membership.ts';
+import { countsDisk, fullMembersOf } from './membership.ts';
 import type { CopyStatus, SingleLeaderStatus } from './status.ts';
 
 /** `joining`: a new node that counts for nothing yet. `non-voting`: a member with a new disk, under quorum failover. */
@@ -14,11 +14,11 @@ export interface JoinView {
   readonly copy: (Omit<CopyStatus, 'at'> & { readonly at: string }) | null;
 }
 
-/** `standard` has the log that says which nodes count. A node with an empty log cannot know that itself. */
-export function viewJoin({ copy, disk }: SingleLeaderStatus, standard: SingleLeaderStatus): JoinView {
-  const { membership, settings, settingsAt } = standard;
-  const hasVoters = settingsAt > 0 && settings['failover'] === 'quorum';
-  const ofMember = hasVoters && !membership.voters.includes(disk) ? 'non-voting' : 'full';
+/** The furthest log says which nodes count, because a node with an empty log cannot know that itself. */
+export function viewJoin({ copy, disk }: SingleLeaderStatus, furthest: SingleLeaderStatus): JoinView {
+  const { membership, settings, settingsAt } = furthest;
+  const ofMember =
+    settingsAt === 0 || countsDisk(membership, settings['failover'], disk) ? 'full' : 'non-voting';
   return {
     member: fullMembersOf(membership).includes(nodeOfDisk(disk)) ? ofMember : 'joining',
     copy: copy === null ? null : { ...copy, at: formatPosition(copy.at) },

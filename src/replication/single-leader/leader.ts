@@ -12,7 +12,7 @@ import { findMemberChange } from './member-change.ts';
 import { withVoters } from './membership.ts';
 import type { Ack, SnapshotAck, Subscribe } from './message.ts';
 import { endCopy, Peers } from './peers.ts';
-import type { Reconfiguration } from './reconfiguration.ts';
+import type { ReconfigurationTimer } from './reconfiguration.ts';
 import type { SingleLeaderSettings } from './settings.ts';
 import { Subscriptions } from './subscriptions.ts';
 import { SyncWatch } from './sync-watch.ts';
@@ -26,12 +26,12 @@ export class Leader {
   readonly #core: Core;
   readonly #peers: Peers;
   readonly #answers: Answers;
-  readonly #reconfiguration: Reconfiguration | null;
+  readonly #reconfiguration: ReconfigurationTimer | null;
   /** The number of the last heartbeat that was sent early, for barrier reads. */
   #barrierSeq = 0;
   #deadlineMs: number | null = null;
 
-  constructor(core: Core, epoch: Epoch, reconfiguration: Reconfiguration | null) {
+  constructor(core: Core, epoch: Epoch, reconfiguration: ReconfigurationTimer | null) {
     this.#core = core;
     this.epoch = epoch;
     this.sync = new SyncWatch(core);

@@ -2,6 +2,7 @@ import { count, someOf } from '../../lib/text.ts';
 import type { HealthFinding, SeenNode } from '../observer.ts';
 import { compareEpochs, formatEpoch } from '../position.ts';
 import { findElectorate } from './electorate.ts';
+import { isAutomatic } from './failover-options.ts';
 import { lagOf } from './lag.ts';
 import { aheadOf, furthestOf, successorOf, type AnsweredNode } from './promotion.ts';
 
@@ -39,19 +40,18 @@ export function whyNotServing(leader: {
 }
 
 function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): HealthFinding {
-  const isAutomatic = ['naive', 'quorum'].includes(heir?.status.settings['failover'] ?? '');
   const { present, needed } = findElectorate(seen.answered);
   const able = present.filter(
     ({ status }) => status.settingsAt > 0 && status.stopped === null && (needed > 0 || !status.keptOut),
   );
-  if (!isAutomatic || able.length === 0)
+  if (!isAutomatic(heir?.status.settings['failover']) || able.length === 0)
     return badFinding('no leader: writes are refused', heir === null ? null : promoteLine(seen, heir));
   const standing = able.filter(({ status }) => status.candidate).map(({ id }) => id);
   const doing =
     standing.length === 0
       ? 'the followers wait for the election timeout'
       : `${someOf(standing)} ${standing.length === 1 ? 'tries' : 'try'} to take over`;
-  return badFinding(`no leader: ${doing}`, 'wait leader');
+  return electionFinding('election-runs', doing, 'wait leader');
 }
 
 /** Null unless quorum failover lacks the voters for an election. */
@@ -62,10 +62,12 @@ function findLostMajority(seen: SeenLeadership): HealthFinding | null {
   // An empty disk knows no voters, but a node that is down may know them.
   const { voters } = furthestOf([...answered, ...silent])!.status.membership;
   const left = nodes.filter(({ disk }) => voters.includes(disk));
-  const needs = `no leader: an election needs ${count(needed, 'vote')}`;
+  const needs = `an election needs ${count(needed, 'vote')}`;
   const back = bringBack(nodes);
-  if (left.length >= needed) return badFinding(`${needs}, and only ${present.length} can be cast`, back);
-  return badFinding(
+  if (left.length >= needed)
+    return electionFinding('too-few-voters', `${needs}, and only ${present.length} can be cast`, back);
+  return electionFinding(
+    'too-few-voters',
     `${needs}, and too many voting disks are gone for good`,
     back ?? `${promoteLine(seen, successorOf(answered)!)} --force`,
   );
@@ -114,4 +116,25 @@ function promoteLine({ shard, shards }: SeenLeadership, { id }: AnsweredNode): s
 
 function badFinding(text: string, next: string | null): HealthFinding {
   return { level: 'bad', node: null, text, next };
+}
+
+const electionKinds = ['election-runs', 'too-few-voters'] as const;
+const noLeader = 'no leader: ';
+
+type ElectionFinding = HealthFinding & { readonly kind: (typeof electionKinds)[number] };
+
+function electionFinding(
+  kind: ElectionFinding['kind'],
+  reason: string,
+  next: string | null,
+): ElectionFinding {
+  return { ...badFinding(`${noLeader}${reason}`, next), kind };
+}
+
+/** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */
+export function findElectionFinding(findings: readonly HealthFinding[]): ElectionFinding | null {
+  const finding = findings.find((one): one is ElectionFinding =>
+    electionKinds.some((kind) => kind === one.kind),
+  );
+  return finding === undefined ? null : { ...finding, text: finding.text.slice(noLeader.length) };
 }

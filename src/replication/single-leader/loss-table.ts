@@ -1,4 +1,5 @@
 import type { LossRow, LossTable } from '../mode.ts';
+import { failoverKinds } from './failover-options.ts';
 import { mayLoseWrites } from './loss-promise.ts';
 import { readSettings } from './settings.ts';
 
@@ -15,7 +16,7 @@ const risks = [
 export const failoverLosses: LossTable = {
   title: 'Acknowledged writes that a failover may lose',
   rows: (maxNodes) =>
-    ['manual', 'naive', 'quorum'].flatMap((failover) =>
+    failoverKinds.flatMap((failover) =>
       risks.map(([sync, writes]): LossRow => {
         const settings = { failover, sync };
         const fromNodes = findSmallestLosing(settings, maxNodes);

@@ -17,6 +17,17 @@ export function fullMembersOf({ members, joining }: Membership): readonly NodeId
   return members.filter((member) => !joining.includes(member));
 }
 
+/** Whether the votes and acknowledgements of a disk count, under this value of the setting `failover`. */
+export function countsDisk(
+  { members, joining, voters }: Membership,
+  failover: string | undefined,
+  disk: DiskId,
+): boolean {
+  if (failover === 'quorum') return voters.includes(disk);
+  const node = nodeOfDisk(disk);
+  return members.includes(node) && !joining.includes(node);
+}
+
 export function votingDiskOf({ voters }: Membership, node: NodeId): DiskId | null {
   return voters.find((disk) => nodeOfDisk(disk) === node) ?? null;
 }

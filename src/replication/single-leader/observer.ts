@@ -11,6 +11,7 @@ import type { DiskId, NodeId } from '../node-id.ts';
 import { containsAt, formatEpoch, type Position } from '../position.ts';
 import { shardsOf } from '../shard.ts';
 import { withSeen } from '../token.ts';
+import { findElectorate } from './electorate.ts';
 import { FailoverLog } from './failover-log.ts';
 import { addSample, isCaughtUp, type LeaderHistory } from './lag.ts';
 import { lossLines } from './loss-lines.ts';
@@ -113,10 +114,11 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     });
     const [leaders, lost] = [shards.flatMap(leadersOf), this.#lost(nodes)];
     if (lost.former.length > 0 && isClean(lost)) this.#retireDisks(nodes, shards);
+    const votesNeeded = Math.max(...shards.map(({ answered }) => findElectorate(answered).needed));
     const failovers = this.#failovers.view;
     const reports = shards.map(reportShard);
     return {
-      cluster: { leaders, lost, failovers },
+      cluster: { leaders, lost, failovers, votesNeeded },
       facts: { ...factsOf(shards, lost), ...(failovers.count > 0 && { failovers: String(failovers.count) }) },
       notes: lossLines({ nodes, leaders, lost }),
       options: optionsOf(this.#cluster.options, shards),

@@ -73,7 +73,9 @@ function promise({ core, roles, gate }: ReplicaParts, epoch: Epoch, at: Position
   const last = store.log.last();
   const mayStepDown = at !== null && gate.held.isHolding && samePosition(at, last);
   if (compareEpochs(epoch, voted) < 0 || (roles.leader !== null && !mayStepDown))
-    return unsupported(`it has promised ${formatEpoch(voted)}, and its log ends at ${formatPosition(last)}`);
+    return unsupported(
+      `it already knows the epoch ${formatEpoch(voted)}, and its log ends at ${formatPosition(last)}`,
+    );
   if (compareEpochs(epoch, promised) > 0)
     roles.follow(epoch, `${nodeOfDisk(epoch.disk)} is to lead ${formatEpoch(epoch)}`);
   return okAt(last);
@@ -82,23 +84,23 @@ function promise({ core, roles, gate }: ReplicaParts, epoch: Epoch, at: Position
 function promote(
   { core, roles, candidate }: ReplicaParts,
   id: RequestId,
-  { epoch, settings: given = {}, disks }: OperatorCommand & { readonly kind: 'promote' },
+  { epoch, settings: given = {}, imposedVoters }: OperatorCommand & { readonly kind: 'promote' },
 ): Outcome | null {
   const refusal = findRefusal(core, roles, epoch);
   if (refusal !== null) return unsupported(refusal);
   const hasVoters = core.settings.failover === 'quorum';
-  const membership = membershipAfter(core, disks);
+  const membership = membershipAfter(core, imposedVoters);
   const hasGiven = Object.keys(given).length > 0;
   // An old `sync` may name a node that is gone. That must not stop a promotion, because only a leader can change it.
   const settings = hasGiven
     ? parseSettings({ ...formatSettings(core.settings), ...given }, fullMembersOf(membership))
     : core.settings;
   if (typeof settings === 'string') return unsupported(settings);
-  const changesMembers = !core.counts(core.disk) || (hasVoters && disks !== undefined);
+  const changesMembers = !core.counts(core.disk) || (hasVoters && imposedVoters !== undefined);
   const needsConfig = core.configIndex === 0 || hasGiven || changesMembers;
   const begin = (): Outcome =>
     okAt(roles.beginEpoch(epoch, { config: needsConfig ? { settings, membership } : undefined }));
-  if (!hasVoters || disks !== undefined)
+  if (!hasVoters || imposedVoters !== undefined)
     return roles.prepareToLead() ? begin() : unsupported(`it is stopped: ${roles.stopped}`);
   if (!core.counts(core.disk)) return unsupported('its disk does not vote yet');
   const detail = 'it did not get the votes of a majority';
@@ -114,10 +116,10 @@ function promote(
  */
 function membershipAfter(
   { membership, fullMembers, wantedMembers, self, disk }: Core,
-  disks: readonly DiskId[] | undefined,
+  imposedVoters: readonly DiskId[] | undefined,
 ): Membership {
-  const voters = (disks ?? []).filter((one) => fullMembers.includes(nodeOfDisk(one)));
-  const stays = (node: NodeId): boolean => disks === undefined || wantedMembers.includes(node);
+  const voters = (imposedVoters ?? []).filter((one) => fullMembers.includes(nodeOfDisk(one)));
+  const stays = (node: NodeId): boolean => imposedVoters === undefined || wantedMembers.includes(node);
   const left = {
     ...membership,
     members: membership.members.filter(stays),
@@ -129,7 +131,7 @@ function membershipAfter(
 function findRefusal({ disk, promised, voted }: Core, { stopped }: Roles, epoch: Epoch): string | null {
   if (epoch.disk !== disk) return `the epoch ${formatEpoch(epoch)} belongs to another disk`;
   if (compareEpochs(epoch, promised) <= 0 || compareEpochs(epoch, voted) < 0)
-    return `it has promised ${formatEpoch(voted)}`;
+    return `it already knows the epoch ${formatEpoch(voted)}`;
   return stopped === null ? null : `it is stopped: ${stopped}`;
 }
 

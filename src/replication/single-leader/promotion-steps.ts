@@ -208,19 +208,20 @@ function* awaitRest(
   }
 }
 
-/** `voters`: the node asks for no votes, and the disks of these nodes vote from now on. */
+/** With `imposedVoters` there is no election: the disks of these nodes become the voters. */
 export function* beginLeadership(
   plan: PromotionPlan,
   epoch: Epoch,
   from: NodeId | null,
-  voters: NodeAnswers | null = null,
+  imposedVoters: NodeAnswers | null = null,
 ): OperatorSteps<Promoted> {
   const { node, settings } = plan;
-  const disks = voters === null ? {} : { disks: voters.answered.map(({ status }) => status.disk) };
+  const imposed =
+    imposedVoters === null ? {} : { imposedVoters: imposedVoters.answered.map(({ status }) => status.disk) };
   const promote = {
     kind: 'promote',
     epoch,
-    ...disks,
+    ...imposed,
     ...(settings === undefined ? {} : { settings }),
   } as const;
   const [outcome] = yield* sendCommand([node], promote);

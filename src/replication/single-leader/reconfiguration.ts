@@ -5,7 +5,7 @@ import type { Peer } from './peers.ts';
 import type { Takeover } from './status.ts';
 
 /** Times the last phase of a failover. It ends when the nodes that took part in the choice follow the new leader. */
-export class Reconfiguration {
+export class ReconfigurationTimer {
   takeover: Takeover;
   readonly #core: Core;
   readonly #awaited: ReadonlySet<NodeId>;

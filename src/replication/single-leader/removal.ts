@@ -1,7 +1,7 @@
 import type { NodeId } from '../node-id.ts';
 import { majorityOf } from '../quorum.ts';
 import { copiesRequired } from './ack-rule.ts';
-import { fullMembersOf } from './membership.ts';
+import { countsDisk, fullMembersOf } from './membership.ts';
 import { successorOf, type AnsweredNode } from './promotion.ts';
 import { formatSync, readSettings } from './settings.ts';
 
@@ -90,10 +90,9 @@ function listWorking({ leader, answered }: LedShard): readonly AnsweredNode[] {
   return answered.filter(
     ({ id, status }) =>
       id === leader.id ||
-      (fullMembersOf(membership).includes(id) &&
+      (countsDisk(membership, settings['failover'], status.disk) &&
         !suspects.includes(id) &&
         status.stopped === null &&
-        !status.keptOut &&
-        (settings['failover'] !== 'quorum' || membership.voters.includes(status.disk))),
+        !status.keptOut),
   );
 }

@@ -18,7 +18,7 @@ export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
   log.cutAfter(fork);
   core.durable = log.last();
   if (core.committed.index > fork.index) core.committed = fork;
-  core.forgetSettings();
+  core.forgetConfig();
   core.trace('rewound', { to: formatPosition(fork), entries: cut.length });
 }
 

@@ -10,13 +10,13 @@ import type { Core } from './core.ts';
 import { Follower } from './follower.ts';
 import { Leader } from './leader.ts';
 import type { Membership } from './membership.ts';
-import type { Reconfiguration } from './reconfiguration.ts';
+import type { ReconfigurationTimer } from './reconfiguration.ts';
 import type { SingleLeaderSettings } from './settings.ts';
 
 export interface EpochBeginning {
   /** The new leader also appends a config entry with these. */
   readonly config?: { readonly settings: SingleLeaderSettings; readonly membership: Membership } | undefined;
-  readonly reconfiguration?: Reconfiguration;
+  readonly reconfiguration?: ReconfigurationTimer;
 }
 
 /** Holds the role of a replica, and makes every change of it together with the promise or vote that causes it. */
@@ -97,7 +97,7 @@ export class Roles {
     this.current.start();
   }
 
-  #lead(epoch: Epoch, reconfiguration: Reconfiguration | null): void {
+  #lead(epoch: Epoch, reconfiguration: ReconfigurationTimer | null): void {
     this.current = new Leader(this.#core, epoch, reconfiguration);
     this.#core.acknowledged.startLeading(this.#core.store.log.last());
     this.current.start();

@@ -4,6 +4,7 @@ import type { DiskId, NodeId } from '../node-id.ts';
 import type { Epoch, EpochStart, Position } from '../position.ts';
 import type { ReplicaStatus } from '../protocol.ts';
 import type { Digest } from '../store.ts';
+import type { FailoverSettings } from './failover-options.ts';
 import type { Membership } from './membership.ts';
 
 export type Role = 'leader' | 'follower';
@@ -85,7 +86,7 @@ export interface CopyStatus {
 /** The phases of an automatic failover, by the clock of the new leader. */
 export interface Takeover {
   readonly from: Epoch;
-  readonly by: 'naive' | 'quorum';
+  readonly by: Exclude<FailoverSettings['failover'], 'manual'>;
   /** From the last heartbeat of the old leader until the timeout. */
   readonly detectionMs: number;
   /** From then until this node led. */

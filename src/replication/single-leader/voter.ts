@@ -7,7 +7,7 @@ import type { Roles } from './roles.ts';
 /** Whether this replica may take over by itself. An empty log belongs to a new disk, or to a cluster that has not begun. */
 export function mayStand(core: Core, roles: Roles): boolean {
   if (roles.leader !== null || roles.stopped !== null || core.store.local.isFull()) return false;
-  // Under quorum failover the votes decide, and a node with the longest log must be able to ask for them.
+  // A naive candidate needs no votes, so it would bring back the writes that keep it out.
   if (roles.follower?.rejoin.isKeptOut === true && core.settings.failover === 'naive') return false;
   // The leader sends no heartbeats to a node that it has removed.
   if (core.settings.failover === 'naive' && !core.wantedMembers.includes(core.self)) return false;

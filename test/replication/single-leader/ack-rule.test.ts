@@ -1,6 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { coveredIndex, type AckFacts } from '../../../src/replication/single-leader/ack-rule.ts';
-import { parseSettings, type SingleLeaderSettings } from '../../../src/replication/single-leader/settings.ts';
+import {
+  formatSettings,
+  parseSettings,
+  readSettings,
+  singleLeaderOptions,
+  type SingleLeaderSettings,
+} from '../../../src/replication/single-leader/settings.ts';
 
 const members = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
@@ -75,4 +81,9 @@ describe('settings', () => {
   ])('%o is refused', (texts, reason) => {
     expect(parseSettings(texts, members)).toMatch(reason);
   });
+});
+
+test.for(singleLeaderOptions)('a config entry keeps the setting $name', ({ name, placeholder }) => {
+  const value = { DURATION: '7s', SIZE: '7MB' }[placeholder] ?? placeholder.split('|').at(-1)!;
+  expect(formatSettings(readSettings({ [name]: value }))[name]).toBe(value);
 });

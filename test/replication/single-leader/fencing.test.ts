@@ -41,7 +41,7 @@ test('a follower that a client told of a higher epoch does not lead a lower one 
   expect(promoted).toContainEqual({
     type: 'reply',
     id: 2,
-    outcome: { type: 'refused', code: 'unsupported', detail: 'it has promised 3@n3' },
+    outcome: { type: 'refused', code: 'unsupported', detail: 'it already knows the epoch 3@n3' },
   });
 });
 

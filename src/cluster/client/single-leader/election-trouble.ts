@@ -1,29 +1,26 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { majorityOf } from '../../../replication/quorum.ts';
+import { findElectionFinding } from '../../../replication/single-leader/leadership-findings.ts';
 import { isDown } from '../cluster-view.ts';
 import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../trouble.ts';
+import { withLeaders } from './snapshot.ts';
 
 /** Why automatic failover has not given a shard a leader yet; null if it is the user's turn to promote a node. */
 export function findElectionTrouble(snapshot: Snapshot): Trouble | null {
-  const finding = snapshot.health.shards[0]?.findings.find(({ text }) => text.startsWith('no leader: '));
-  const next = finding?.next ?? null;
-  if (finding === undefined || next === null || (next.startsWith('promote ') && !next.endsWith('--force')))
-    return null;
-  const cut = next === 'wait leader' && snapshot.options['failover'] === 'quorum' ? findCuts(snapshot) : null;
-  const text = finding.text
-    .replace('no leader: ', '')
-    .replace(/^[a-z](?!\d)/, (first) => first.toUpperCase());
+  const finding = findElectionFinding(snapshot.health.shards[0]?.findings ?? []);
+  if (finding === null || finding.next === null) return null;
+  const cut = finding.kind === 'election-runs' ? findCuts(snapshot) : null;
+  const text = finding.text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase());
   return cut ?? troubleIn({ ...finding, text }, snapshot);
 }
 
 /** The cuts between nodes, if they leave no node that reaches a majority. */
 function findCuts(snapshot: Snapshot): Trouble | null {
   const wires = connectivityOf(snapshot);
-  const ids = snapshot.nodes.flatMap(({ id, role }) => (role === null ? [] : [id]));
+  const { nodes, votesNeeded: needed } = withLeaders(snapshot, 'elections');
+  const ids = nodes.flatMap(({ id, member }) => (member === 'full' ? [id] : []));
   const cuts = ids.map((a) => ids.map((b) => (a === b ? [] : [...wires.cutBy(a, b), ...wires.cutBy(b, a)])));
-  const needed = majorityOf(snapshot.nodes.length);
   if (cuts.some((ofNode) => ofNode.filter((faults) => faults.length === 0).length >= needed)) return null;
   const cutting = new Set(cuts.flat(2));
   const trouble = faultTrouble(
@@ -35,8 +32,9 @@ function findCuts(snapshot: Snapshot): Trouble | null {
 
 /** Why a promotion lacks votes, or a node to promote. `node` is the candidate, if there was one. */
 export function findVoterTrouble(snapshot: Snapshot, node: string | null): Trouble | null {
-  const election = findElectionTrouble(snapshot);
-  if (election !== null && !election.remedy.startsWith('replab wait ')) return election;
+  const isRunning = findElectionFinding(snapshot.health.shards[0]?.findings ?? [])?.kind === 'election-runs';
+  const election = isRunning ? findCuts(snapshot) : findElectionTrouble(snapshot);
+  if (election !== null) return election;
   const others = snapshot.nodes.filter(({ id }) => id !== node);
   const down = others.filter(isDown).map(({ id }) => id);
   if (down.length > 1)

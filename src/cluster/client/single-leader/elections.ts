@@ -1,7 +1,8 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { majorityOf } from '../../../replication/quorum.ts';
+import { isAutomatic } from '../../../replication/single-leader/failover-options.ts';
 import type { ErrorCode } from '../../control/error-table.ts';
 import { isDown } from '../cluster-view.ts';
+import { withLeaders } from './snapshot.ts';
 
 /** Clients get these errors while the leader changes. All are definite, so the operation can be sent again. */
 export const errorsDuringElection: readonly ErrorCode[] = [
@@ -21,8 +22,11 @@ export const errorsDuringElection: readonly ErrorCode[] = [
  * True if the nodes replace a leader by themselves, and enough of them run. Links do not count, because they often heal
  * while a client waits.
  */
-export function canElect({ options: { failover }, nodes }: Snapshot): boolean {
-  const running = nodes.filter((node) => !isDown(node) && node.state !== 'paused').length;
-  if (failover === 'quorum') return running >= majorityOf(nodes.length);
-  return failover === 'naive' && running > 0;
+export function canElect(snapshot: Snapshot): boolean {
+  const { options, nodes, votesNeeded } = withLeaders(snapshot, 'elections');
+  // A node that is only slow to answer has no `member`, and may well vote.
+  const running = nodes.filter(
+    (node) => !isDown(node) && node.state !== 'paused' && (node.member ?? 'full') === 'full',
+  );
+  return isAutomatic(options['failover']) && running.length >= Math.max(1, votesNeeded);
 }

@@ -1,5 +1,4 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { judgeFlow } from '../../../faults/faults.ts';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardsOf } from '../../../replication/shard.ts';
@@ -20,6 +19,7 @@ import type {
   Removal,
   SettingTexts,
 } from '../operator.ts';
+import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';
 
@@ -82,19 +82,15 @@ async function findLeaders(dependencies: OperatorDependencies): Promise<readonly
  * Null for a shard without a leader. Nodes that a fault cuts off from the leader are left out, because it may not suspect
  * them yet, and a majority that needs them would stop the cluster.
  */
-async function lookAtShards({
-  sampler,
-  spec,
-  record,
-}: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
+async function lookAtShards(dependencies: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
+  const { sampler, spec } = dependencies;
   const { reports } = await sampler.fresh();
-  const passes = (from: NodeId, to: NodeId): boolean =>
-    from === to || judgeFlow(record.now.faults, { from, to, direction: 'forward' }).state === 'pass';
+  const reaches = readCuts(dependencies);
   return shardsOf(spec.shards).map((shard) => {
     const answered = logsOf(reports, shard);
     const leader = newestLeader(answered);
     if (leader === null) return null;
-    return { leader, answered: answered.filter(({ id }) => passes(id, leader.id) && passes(leader.id, id)) };
+    return { leader, answered: answered.filter(({ id }) => id === leader.id || reaches(id, leader.id)) };
   });
 }
 

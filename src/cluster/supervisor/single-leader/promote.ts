@@ -2,10 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import type { MethodCall } from '../../control/server.ts';
-import { connectivityAmong } from '../../../faults/connectivity.ts';
-import { regionNames } from '../../../model/regions.ts';
 import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
-import type { Reaches } from '../../../replication/single-leader/electorate.ts';
 import {
   failoverSteps,
   switchoverSteps,
@@ -23,6 +20,7 @@ import { nextEpochNumber, type AnsweredNode } from '../../../replication/single-
 import type { Outcome } from '../../../replication/request.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../operator.ts';
+import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { findRunning, shardField } from './running-node.ts';
 
@@ -90,11 +88,6 @@ function chooseSteps({ node, way, force, killsOld = false }: Params, plan: Repla
   return way === 'switchover' || node === null
     ? switchoverSteps(plan)
     : promotionSteps({ ...plan, node, force });
-}
-
-function readCuts({ spec, faults }: OperatorDependencies): Reaches {
-  const wires = connectivityAmong(spec.nodes, regionNames(spec.regions), faults.views({}));
-  return (a, b) => wires.cutBy(a, b).length + wires.cutBy(b, a).length === 0;
 }
 
 function drawEpoch(

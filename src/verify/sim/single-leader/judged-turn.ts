@@ -96,8 +96,8 @@ export class TurnReader {
   #noteOrders({ inputs }: Turn): void {
     for (const input of inputs) {
       if (input.type !== 'operator' || input.command.kind !== 'promote') continue;
-      const { epoch, disks } = input.command;
-      this.#origins.set(formatEpoch(epoch), disks === undefined ? 'ordered' : 'imposed');
+      const { epoch, imposedVoters } = input.command;
+      this.#origins.set(formatEpoch(epoch), imposedVoters === undefined ? 'ordered' : 'imposed');
     }
   }
 
