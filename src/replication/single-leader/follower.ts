@@ -164,9 +164,10 @@ export class Follower {
     return !this.#accepted && this.#core.tailInDoubt();
   }
 
-  /** True if it would answer this operation itself, instead of refusing it. */
+  /** True if it answers this operation itself once it has the entries for it. */
   serves(request: Request): boolean {
-    return findFollowerRefusal(this.#core, this, request) === null;
+    const refusal = findFollowerRefusal(this.#core, this, request);
+    return refusal === null || (refusal.type === 'refused' && refusal.code === 'copying');
   }
 
   /** The node that clients should go to, or null if no leader is known. */
