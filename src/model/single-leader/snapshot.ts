@@ -1,5 +1,10 @@
-import type { LogReplicaReport } from '../../replication/single-leader/replica-view.ts';
-import type { FailoversView, LagView, LeaderView, LostView } from '../../replication/single-leader/view.ts';
+import type { LogReplicaReport } from '../../replication/single-leader/observer/replica-view.ts';
+import type {
+  FailoversView,
+  LagView,
+  LeaderView,
+  LostView,
+} from '../../replication/single-leader/observer/view.ts';
 import type { NodeView, Snapshot } from '../snapshot.ts';
 
 /** A snapshot of a cluster with one leader for each shard. */

@@ -1,10 +1,10 @@
 import type { Mode } from '../mode.ts';
 import { factsOf } from './facts.ts';
-import { singleLeaderFields } from './fields.ts';
+import { singleLeaderFields } from './observer/fields.ts';
 import { failoverLosses } from './loss-table.ts';
-import { SingleLeaderObserver } from './observer.ts';
-import { newestLeader } from './promotion.ts';
-import { SingleLeaderReplica } from './replica.ts';
+import { SingleLeaderObserver } from './observer/observer.ts';
+import { newestLeader } from './operator/promotion.ts';
+import { SingleLeaderReplica } from './replica/replica.ts';
 import { parseSettings, singleLeaderOptions } from './settings.ts';
 import type { SingleLeaderStatus } from './status.ts';
 

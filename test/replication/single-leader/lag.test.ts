@@ -5,8 +5,8 @@ import {
   isCaughtUp,
   lagOf,
   type LeaderHistory,
-} from '../../../src/replication/single-leader/lag.ts';
-import { newestLeader } from '../../../src/replication/single-leader/promotion.ts';
+} from '../../../src/replication/single-leader/observer/lag.ts';
+import { newestLeader } from '../../../src/replication/single-leader/operator/promotion.ts';
 import { epochOf, statusOf } from './statuses.ts';
 
 const e1 = epochOf(1, 'n1');

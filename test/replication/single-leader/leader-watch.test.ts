@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { createRng } from '../../../src/lib/rng.ts';
-import { Core } from '../../../src/replication/single-leader/core.ts';
-import { LeaderWatch } from '../../../src/replication/single-leader/leader-watch.ts';
+import { Core } from '../../../src/replication/single-leader/replica/core.ts';
+import { LeaderWatch } from '../../../src/replication/single-leader/replica/leader-watch.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 
 test('a longer election timeout also counts for a silence that has begun', () => {

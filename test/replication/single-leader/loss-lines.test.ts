@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { epochView } from '../../../src/replication/position-view.ts';
-import { lossLines } from '../../../src/replication/single-leader/loss-lines.ts';
-import type { LostView } from '../../../src/replication/single-leader/view.ts';
+import { lossLines } from '../../../src/replication/single-leader/observer/loss-lines.ts';
+import type { LostView } from '../../../src/replication/single-leader/observer/view.ts';
 import { epochOf } from './statuses.ts';
 
 const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, disk: diskOf(id) }));

@@ -7,7 +7,7 @@ import {
   lostOf,
   type Disks,
   type DiskReport,
-} from '../../../src/replication/single-leader/losses.ts';
+} from '../../../src/replication/single-leader/observer/losses.ts';
 import { withSeen } from '../../../src/replication/token.ts';
 import { epochOf, statusOf, type LogShape } from './statuses.ts';
 

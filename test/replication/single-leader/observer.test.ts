@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import type { ClusterReport, SeenNode, ShardReport } from '../../../src/replication/observer.ts';
-import { unknownLag, type LogReplicaReport } from '../../../src/replication/single-leader/replica-view.ts';
+import {
+  unknownLag,
+  type LogReplicaReport,
+} from '../../../src/replication/single-leader/observer/replica-view.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { createObserver, lookAtNodes, note, seen, type Replica } from './rounds.ts';
 import { epochOf, statusOf } from './statuses.ts';

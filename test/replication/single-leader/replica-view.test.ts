@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { replicaView, unknownLag } from '../../../src/replication/single-leader/replica-view.ts';
+import { replicaView, unknownLag } from '../../../src/replication/single-leader/observer/replica-view.ts';
 import { epochOf, statusOf } from './statuses.ts';
 
 // A load takes its final reads from the replicas that are not behind.

@@ -5,7 +5,7 @@ import { ReplabError } from '../../../cluster/control/errors.ts';
 import type { DiscardedEntry } from '../../../replication/discarded.ts';
 import { nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import { comparePositions, formatPosition, sameEpoch, type Position } from '../../../replication/position.ts';
-import { judgeAcknowledged } from '../../../replication/single-leader/losses.ts';
+import { judgeAcknowledged } from '../../../replication/single-leader/observer/losses.ts';
 import { parseShards, withSeen } from '../../../replication/token.ts';
 
 /** An entry as one disk has it. */

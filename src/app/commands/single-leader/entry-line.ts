@@ -2,7 +2,7 @@ import { keyChanges } from '../../../cluster/client/single-leader/key-changes.ts
 import { writersOf, type Entry } from '../../../replication/entry.ts';
 import { formatEpoch, formatPosition } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { describeConfig } from '../../../replication/single-leader/wording.ts';
+import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
 import { quoted } from '../quoted.ts';
 import type { Style } from '../style.ts';
 

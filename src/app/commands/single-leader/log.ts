@@ -5,7 +5,7 @@ import { observedRoles, selectNode } from '../../../cluster/client/selectors.ts'
 import { positionView } from '../../../replication/position-view.ts';
 import { ofShard } from '../../../model/shard-view.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
-import type { UnreadableView } from '../../../replication/single-leader/view.ts';
+import type { UnreadableView } from '../../../replication/single-leader/observer/view.ts';
 import { withLeaders } from '../../../cluster/client/single-leader/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import type { Entry } from '../../../replication/entry.ts';

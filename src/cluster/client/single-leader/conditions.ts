@@ -1,8 +1,8 @@
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
-import { whyNotServing } from '../../../replication/single-leader/leadership-findings.ts';
-import { describeJoin } from '../../../replication/single-leader/join-view.ts';
+import { whyNotServing } from '../../../replication/single-leader/observer/leadership-findings.ts';
+import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import {
   chosen,
   firstMissing,

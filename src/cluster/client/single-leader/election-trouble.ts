@@ -1,7 +1,7 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { findElectionFinding } from '../../../replication/single-leader/leadership-findings.ts';
+import { findElectionFinding } from '../../../replication/single-leader/observer/leadership-findings.ts';
 import { isDown } from '../cluster-view.ts';
 import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../trouble.ts';
 import { withLeaders } from './snapshot.ts';

@@ -4,8 +4,8 @@ import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Losses } from '../modes.ts';
 import type { SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { lossLines } from '../../../replication/single-leader/loss-lines.ts';
-import type { LostView } from '../../../replication/single-leader/view.ts';
+import { lossLines } from '../../../replication/single-leader/observer/loss-lines.ts';
+import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { count } from '../../../lib/text.ts';
 
 /** The command that lists lost writes with their values. */

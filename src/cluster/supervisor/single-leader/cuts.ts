@@ -1,6 +1,6 @@
 import { connectivityAmong } from '../../../faults/connectivity.ts';
 import { regionNames } from '../../../model/regions.ts';
-import type { Reaches } from '../../../replication/single-leader/electorate.ts';
+import type { Reaches } from '../../../replication/single-leader/operator/electorate.ts';
 import type { OperatorDependencies } from '../operator.ts';
 
 /** Which nodes reach each other under the faults in force. The nodes themselves notice a cut only after a timeout. */

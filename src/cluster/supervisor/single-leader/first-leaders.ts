@@ -4,7 +4,7 @@ import {
   successorOf,
   wasBrokenOff,
   type AnsweredNode,
-} from '../../../replication/single-leader/promotion.ts';
+} from '../../../replication/single-leader/operator/promotion.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies } from '../operator.ts';
 import type { Round } from '../sampler.ts';

@@ -1,7 +1,7 @@
 import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import { formatPosition, parseEpoch } from '../../../replication/position.ts';
-import { newestLeader } from '../../../replication/single-leader/promotion.ts';
+import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';
 import type { OperatorCommand } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';

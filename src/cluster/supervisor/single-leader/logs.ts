@@ -1,4 +1,4 @@
-import type { AnsweredNode } from '../../../replication/single-leader/promotion.ts';
+import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { answersOf, type Round } from '../sampler.ts';
 

@@ -2,13 +2,13 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardsOf } from '../../../replication/shard.ts';
-import { newestLeader } from '../../../replication/single-leader/promotion.ts';
+import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';
 import {
   chooseHeir,
   findObstacle,
   findUnconfirmed,
   type LedShard,
-} from '../../../replication/single-leader/removal.ts';
+} from '../../../replication/single-leader/operator/removal.ts';
 import { parseSettings } from '../../../replication/single-leader/settings.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type {

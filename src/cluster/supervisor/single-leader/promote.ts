@@ -7,16 +7,16 @@ import {
   failoverSteps,
   switchoverSteps,
   type ReplacementPlan,
-} from '../../../replication/single-leader/failover-steps.ts';
+} from '../../../replication/single-leader/operator/failover-steps.ts';
 import { formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
 import type {
   Promoted,
   PromotionSteps,
   PromotionStep,
   StepResult,
-} from '../../../replication/single-leader/promotion-plan.ts';
-import { promotionSteps } from '../../../replication/single-leader/promotion-steps.ts';
-import { nextEpochNumber, type AnsweredNode } from '../../../replication/single-leader/promotion.ts';
+} from '../../../replication/single-leader/operator/promotion-plan.ts';
+import { promotionSteps } from '../../../replication/single-leader/operator/promotion-steps.ts';
+import { nextEpochNumber, type AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../operator.ts';

@@ -2,7 +2,7 @@ import { isNodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, comparePositions } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
-import type { AnsweredNode } from '../../../replication/single-leader/promotion.ts';
+import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import type { World } from '../world.ts';
 import { readDiskConfig } from './disk-configs.ts';
 

@@ -7,18 +7,18 @@ import type {
   PromotionStep,
   PromotionSteps,
   StepResult,
-} from '../../../replication/single-leader/promotion-plan.ts';
+} from '../../../replication/single-leader/operator/promotion-plan.ts';
 import {
   failoverSteps,
   findHeirs,
   switchoverSteps,
-} from '../../../replication/single-leader/failover-steps.ts';
-import { promotionSteps } from '../../../replication/single-leader/promotion-steps.ts';
+} from '../../../replication/single-leader/operator/failover-steps.ts';
+import { promotionSteps } from '../../../replication/single-leader/operator/promotion-steps.ts';
 import {
   nextEpochNumber,
   successorOf,
   type AnsweredNode,
-} from '../../../replication/single-leader/promotion.ts';
+} from '../../../replication/single-leader/operator/promotion.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { Operator } from '../operator.ts';
 import { drawMs } from '../scheduler.ts';

@@ -1,6 +1,6 @@
 import type { Rng } from '../../../lib/rng.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { currentLeader, type AnsweredNode } from '../../../replication/single-leader/promotion.ts';
+import { currentLeader, type AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import type { World } from '../world.ts';
 
 const fewestNodes = 2;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { knowNoEpoch } from '../../../../src/cluster/supervisor/single-leader/first-leaders.ts';
-import type { AnsweredNode } from '../../../../src/replication/single-leader/promotion.ts';
+import type { AnsweredNode } from '../../../../src/replication/single-leader/operator/promotion.ts';
 
 function heard(...numbers: readonly number[]): readonly AnsweredNode[] {
   return numbers.map(

@@ -10,7 +10,7 @@ import {
   type Position,
 } from '../../../../replication/position.ts';
 import type { ModeOptions } from '../../../../replication/protocol.ts';
-import { copiesNeededBy } from '../../../../replication/single-leader/losses.ts';
+import { copiesNeededBy } from '../../../../replication/single-leader/observer/losses.ts';
 import { readMembership } from '../../../../replication/single-leader/membership.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
 import { askDiscarded, type EntryCopy } from '../discarded.ts';

@@ -1,13 +1,13 @@
 import type { Planted } from '../../planted/planted.ts';
 import { distant, electing } from './conditions.ts';
 
-const roles = 'replication/single-leader/roles.ts';
-const voter = 'replication/single-leader/voter.ts';
+const roles = 'replication/single-leader/replica/roles.ts';
+const voter = 'replication/single-leader/replica/voter.ts';
 const localCore = 'replication/local-core.ts';
-const fencing = 'replication/single-leader/fencing.ts';
-const candidate = 'replication/single-leader/candidate.ts';
-const replica = 'replication/single-leader/replica.ts';
-const leader = 'replication/single-leader/leader.ts';
+const fencing = 'replication/single-leader/replica/fencing.ts';
+const candidate = 'replication/single-leader/replica/candidacy.ts';
+const replica = 'replication/single-leader/replica/replica.ts';
+const leader = 'replication/single-leader/replica/leader.ts';
 const lossPromise = 'replication/single-leader/loss-promise.ts';
 
 const deafLeader = { ...electing({}, 'reset'), faultsMs: 1000, lastCut: 'to' };

@@ -1,7 +1,7 @@
 import type { Planted } from '../../planted/planted.ts';
 
-const following = 'replication/single-leader/follower.ts';
-const rewinding = 'replication/single-leader/rewind.ts';
+const following = 'replication/single-leader/replica/follower.ts';
+const rewinding = 'replication/single-leader/replica/rewind.ts';
 
 const whole = 'after the heal the cluster becomes whole and stays so';
 
@@ -11,7 +11,7 @@ export const follower: readonly Planted[] = [
     bug: 'a follower acknowledges one entry more than it has',
     edits: [
       [
-        'replication/single-leader/follower.ts',
+        'replication/single-leader/replica/follower.ts',
         'received: durable,\n      durable,',
         'received: durable,\n      durable: { ...durable, index: durable.index + 1 },',
       ],
@@ -21,7 +21,11 @@ export const follower: readonly Planted[] = [
   {
     bug: 'the epoch of an append or a heartbeat is not checked',
     edits: [
-      ['replication/single-leader/fencing.ts', 'const isOlder = ', 'const isOlder = leader !== null && '],
+      [
+        'replication/single-leader/replica/fencing.ts',
+        'const isOlder = ',
+        'const isOlder = leader !== null && ',
+      ],
     ],
     caughtBy: [whole],
   },
@@ -29,7 +33,7 @@ export const follower: readonly Planted[] = [
     bug: 'heartbeats are told apart by their number alone, whatever the boot',
     edits: [
       [
-        'replication/single-leader/leader-watch.ts',
+        'replication/single-leader/replica/leader-watch.ts',
         'boot > echo.boot || (boot === echo.boot && seq > echo.seq)',
         'seq > echo.seq',
       ],
@@ -52,7 +56,7 @@ export const follower: readonly Planted[] = [
     bug: 'entries are applied out of order',
     edits: [
       [
-        'replication/single-leader/apply-log.ts',
+        'replication/single-leader/replica/apply-log.ts',
         'const entry of entries)',
         'const entry of entries.toReversed())',
       ],
@@ -95,7 +99,7 @@ export const follower: readonly Planted[] = [
     bug: 'a leader that steps down forgets what it has answered',
     edits: [
       [
-        'replication/single-leader/acknowledged.ts',
+        'replication/single-leader/replica/acknowledged.ts',
         '  if (upTo !== undefined && at.index <= upTo.index) return true;\n',
         '',
       ],
@@ -124,7 +128,7 @@ export const follower: readonly Planted[] = [
     bug: 'a follower that knows no leader says ok to writes',
     edits: [
       [
-        'replication/single-leader/follower-refusal.ts',
+        'replication/single-leader/replica/follower-refusal.ts',
         "return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', writer };",
         "return { type: 'ok', at: core.durable, copies: 1, result: { kind: 'written' } };",
       ],

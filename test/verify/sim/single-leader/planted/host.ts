@@ -28,7 +28,7 @@ export const host: readonly Planted[] = [
         '        try { files.commit(); } catch { dropTurn(); }\n',
       ],
       [
-        'replication/single-leader/stream.ts',
+        'replication/single-leader/replica/stream.ts',
         'while (this.#sent.index < this.#core.durable.index) {',
         'while (this.#sent.index < Math.max(this.#core.durable.index, fresh.at(-1)?.at.index ?? 0)) {',
       ],
@@ -119,7 +119,7 @@ export const host: readonly Planted[] = [
     bug: 'an accident in a branch that is seldom taken',
     edits: [
       [
-        'replication/single-leader/rewind.ts',
+        'replication/single-leader/replica/rewind.ts',
         '  core.durable = log.last();',
         '  core.durable = (log as unknown as { end(): Position }).end();',
       ],
@@ -130,7 +130,7 @@ export const host: readonly Planted[] = [
     bug: 'an accident at the start of a disk that was used before',
     edits: [
       [
-        'replication/single-leader/roles.ts',
+        'replication/single-leader/replica/roles.ts',
         'else this.current.start();',
         'else (newest.number > 0 ? this.leader! : this.current).start();',
       ],
@@ -141,7 +141,7 @@ export const host: readonly Planted[] = [
     bug: 'an accident when someone looks',
     edits: [
       [
-        'replication/single-leader/read-status.ts',
+        'replication/single-leader/replica/read-status.ts',
         'leader: leading ? self : role.knownLeader,',
         'leader: leading ? self : role.knownLeader!.slice(),',
       ],

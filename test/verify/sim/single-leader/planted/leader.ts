@@ -1,10 +1,10 @@
 import { bulky, busy, forgetful, only, straying } from './conditions.ts';
 import type { Planted } from '../../planted/planted.ts';
 
-const leading = 'replication/single-leader/leader.ts';
-const answers = 'replication/single-leader/answers.ts';
+const leading = 'replication/single-leader/replica/leader.ts';
+const answers = 'replication/single-leader/replica/answers.ts';
 const rule = 'replication/single-leader/ack-rule.ts';
-const stream = 'replication/single-leader/stream.ts';
+const stream = 'replication/single-leader/replica/stream.ts';
 
 const ruleHolds = 'ok is sent only when the acknowledgement rule holds';
 
@@ -40,7 +40,11 @@ export const leader: readonly Planted[] = [
   {
     bug: 'degraded without saying so',
     edits: [
-      ['replication/single-leader/sync-watch.ts', "      this.#core.trace('sync-degraded', { at });\n", ''],
+      [
+        'replication/single-leader/replica/sync-watch.ts',
+        "      this.#core.trace('sync-degraded', { at });\n",
+        '',
+      ],
     ],
     caughtBy: ['a leader that goes on without its followers says so'],
   },
@@ -51,7 +55,7 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'an answer counts a copy too many',
-    edits: [['replication/single-leader/peers.ts', 'let copies = 1;', 'let copies = 2;']],
+    edits: [['replication/single-leader/replica/peers.ts', 'let copies = 1;', 'let copies = 2;']],
     caughtBy: ['copies are no more than disks hold'],
   },
   {
@@ -73,9 +77,9 @@ export const leader: readonly Planted[] = [
   {
     bug: 'an ack counts whatever its stream, by its index alone',
     edits: [
-      ['replication/single-leader/leader.ts', 'stream.stream === message.stream && ', ''],
+      ['replication/single-leader/replica/leader.ts', 'stream.stream === message.stream && ', ''],
       [
-        'replication/single-leader/leader.ts',
+        'replication/single-leader/replica/leader.ts',
         " && this.#core.store.log.contains(message.received) === 'yes'",
         '',
       ],
@@ -107,7 +111,7 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'whoever waits for copies is forgotten when the leader steps down',
-    edits: [['replication/single-leader/answers.ts', ', ...this.#copiesWaits.splice(0)', '']],
+    edits: [['replication/single-leader/replica/answers.ts', ', ...this.#copiesWaits.splice(0)', '']],
     caughtBy: ['every request is answered'],
     options: { ...busy, ...only('promote-forced', 'isolate') },
   },
@@ -115,7 +119,7 @@ export const leader: readonly Planted[] = [
     bug: 'a write that waits alone is not answered',
     edits: [
       [
-        'replication/single-leader/pending.ts',
+        'replication/single-leader/replica/pending.ts',
         'return this.#writes.splice(0, count);',
         'return this.#writes.splice(0, count).slice(1);',
       ],
@@ -148,7 +152,7 @@ export const leader: readonly Planted[] = [
     bug: 'a read says the position that is covered, and shows what is not',
     edits: [
       [
-        'replication/single-leader/core.ts',
+        'replication/single-leader/replica/core.ts',
         'at: state.applied(), copies: 1, result: state.read(op)',
         'at: this.committed, copies: 1, result: state.read(op)',
       ],
@@ -157,13 +161,19 @@ export const leader: readonly Planted[] = [
   },
   {
     bug: 'a leader does not listen to higher epochs',
-    edits: [['replication/single-leader/fencing.ts', 'leader !== null && !fences', 'leader !== null']],
+    edits: [
+      ['replication/single-leader/replica/fencing.ts', 'leader !== null && !fences', 'leader !== null'],
+    ],
     caughtBy: ['no ok to a write received after a higher epoch was known'],
   },
   {
     bug: 'nobody looks at the epoch a client has seen',
     edits: [
-      ['replication/single-leader/replica.ts', 'admitClient(request.epochSeen)', 'admitClient(undefined)'],
+      [
+        'replication/single-leader/replica/replica.ts',
+        'admitClient(request.epochSeen)',
+        'admitClient(undefined)',
+      ],
     ],
     caughtBy: ['no ok to a write received after a higher epoch was known'],
     options: forgetful,
@@ -172,7 +182,7 @@ export const leader: readonly Planted[] = [
     bug: 'a follower that a client told of a higher epoch does not keep it in mind',
     edits: [
       [
-        'replication/single-leader/fencing.ts',
+        'replication/single-leader/replica/fencing.ts',
         'this.#roles.vote(epochSeen',
         'if (this.#roles.leader !== null) this.#roles.vote(epochSeen',
       ],
@@ -184,7 +194,7 @@ export const leader: readonly Planted[] = [
     bug: 'a restarted leader goes on although it promised a higher epoch',
     edits: [
       [
-        'replication/single-leader/roles.ts',
+        'replication/single-leader/replica/roles.ts',
         'voted.disk === disk && sameEpoch(newest, voted)',
         'newest.disk === disk',
       ],
@@ -213,7 +223,7 @@ export const leader: readonly Planted[] = [
     bug: 'a stream begun again sends again from its beginning',
     edits: [
       [
-        'replication/single-leader/subscriptions.ts',
+        'replication/single-leader/replica/subscriptions.ts',
         'if (message.stream === stream.stream) stream.open();',
         'if (message.stream === stream.stream) (peer.stream = new Stream(this.#core, input.from, input.disk, message)).open();',
       ],

@@ -1,11 +1,11 @@
 import type { Planted } from '../../planted/planted.ts';
 import { distant, electing } from './conditions.ts';
 
-const peers = 'replication/single-leader/peers.ts';
-const backing = 'replication/single-leader/backing.ts';
-const voter = 'replication/single-leader/voter.ts';
-const answers = 'replication/single-leader/answers.ts';
-const follower = 'replication/single-leader/follower-refusal.ts';
+const peers = 'replication/single-leader/replica/peers.ts';
+const backing = 'replication/single-leader/replica/backing.ts';
+const voter = 'replication/single-leader/replica/voter.ts';
+const answers = 'replication/single-leader/replica/answers.ts';
+const follower = 'replication/single-leader/replica/follower-refusal.ts';
 
 /** Bugs of leases, and of reads that must wait. */
 export const leaseBugs: readonly Planted[] = [

@@ -1,10 +1,10 @@
 import type { Planted } from '../../planted/planted.ts';
 import { electing } from './conditions.ts';
 
-const candidate = 'replication/single-leader/candidate.ts';
-const peers = 'replication/single-leader/peers.ts';
-const memberChange = 'replication/single-leader/member-change.ts';
-const leader = 'replication/single-leader/leader.ts';
+const candidate = 'replication/single-leader/replica/candidacy.ts';
+const peers = 'replication/single-leader/replica/peers.ts';
+const memberChange = 'replication/single-leader/replica/member-change.ts';
+const leader = 'replication/single-leader/replica/leader.ts';
 
 /** Bugs in which members and disks count, and in how they change. */
 export const memberBugs: readonly Planted[] = [

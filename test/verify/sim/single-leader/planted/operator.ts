@@ -2,10 +2,10 @@ import { busy, only } from './conditions.ts';
 import type { SingleLeaderSimOptions } from '../../../../../src/verify/sim/single-leader/options.ts';
 import type { Planted } from '../../planted/planted.ts';
 
-const promotion = 'replication/single-leader/promotion.ts';
-const steps = 'replication/single-leader/promotion-steps.ts';
-const replica = 'replication/single-leader/replica.ts';
-const held = 'replication/single-leader/held-requests.ts';
+const promotion = 'replication/single-leader/operator/promotion.ts';
+const steps = 'replication/single-leader/operator/promotion-steps.ts';
+const replica = 'replication/single-leader/replica/replica.ts';
+const held = 'replication/single-leader/replica/held-requests.ts';
 
 /** Entries of a paused leader are still on their way while another node is promoted. */
 const slowPauses: Partial<SingleLeaderSimOptions> = {
@@ -54,7 +54,7 @@ export const operator: readonly Planted[] = [
     bug: 'a leader takes writes after it has said where its log ends, and steps down all the same',
     edits: [
       [held, 'if (role instanceof Leader) return isWrite(op);', 'if (role instanceof Leader) return false;'],
-      ['replication/single-leader/operator-commands.ts', ' && samePosition(at, last)', ''],
+      ['replication/single-leader/replica/operator-commands.ts', ' && samePosition(at, last)', ''],
     ],
     caughtBy: [survives],
     options: { ...busy, ...only('promote') },
@@ -77,7 +77,7 @@ export const operator: readonly Planted[] = [
     bug: 'a forced failover keeps its first choice although another follower is ahead by then',
     edits: [
       [
-        'replication/single-leader/failover-steps.ts',
+        'replication/single-leader/operator/failover-steps.ts',
         'aheadOf(own, findHeirs(plan, seen.answered, old))',
         'aheadOf(own, [])',
       ],

@@ -2,7 +2,7 @@ import { sessions } from './conditions.ts';
 import type { Planted } from '../../planted/planted.ts';
 
 const token = 'replication/token.ts';
-const replica = 'replication/single-leader/replica.ts';
+const replica = 'replication/single-leader/replica/replica.ts';
 
 const served = 'who has seen a position is served only by a log that contains it';
 const lost = 'what a client has seen is called lost only by a log of its epoch or a later one';
@@ -26,7 +26,11 @@ export const session: readonly Planted[] = [
   {
     bug: 'what a client has seen is not looked at',
     edits: [
-      ['replication/single-leader/request-gate.ts', 'after === undefined || ', 'op.kind !== undefined || '],
+      [
+        'replication/single-leader/replica/role-gate.ts',
+        'after === undefined || ',
+        'op.kind !== undefined || ',
+      ],
     ],
     options: sessions,
     caughtBy: [served],
@@ -35,7 +39,7 @@ export const session: readonly Planted[] = [
     bug: 'a write is not asked what it is to follow',
     edits: [
       [
-        'replication/single-leader/request-gate.ts',
+        'replication/single-leader/replica/role-gate.ts',
         'after === undefined || ',
         'after === undefined || isWrite(op) || ',
       ],

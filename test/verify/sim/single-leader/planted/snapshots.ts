@@ -2,7 +2,7 @@ import type { Planted } from '../../planted/planted.ts';
 import { only } from './conditions.ts';
 
 const core = 'replication/snapshots-core.ts';
-const subscriptions = 'replication/single-leader/subscriptions.ts';
+const subscriptions = 'replication/single-leader/replica/subscriptions.ts';
 const shortLogs = { modeOptions: { sync: 'none', 'log-keep': '1KB', 'election-timeout': '600ms' } };
 const copying = { ...shortLogs, ...only('wipe', 'kill') };
 const whole = 'after the heal the cluster becomes whole and stays so';
@@ -24,7 +24,11 @@ export const snapshots: readonly Planted[] = [
   {
     bug: 'an empty node answers reads during its copy',
     edits: [
-      ['replication/single-leader/follower-refusal.ts', 'applied().index === 0', 'applied().index < 0'],
+      [
+        'replication/single-leader/replica/follower-refusal.ts',
+        'applied().index === 0',
+        'applied().index < 0',
+      ],
     ],
     options: copying,
     caughtBy: ['a node without data serves no reads'],
@@ -67,13 +71,15 @@ export const snapshots: readonly Planted[] = [
   },
   {
     bug: 'an install does not list the entries that it throws away',
-    edits: [['replication/single-leader/install-snapshot.ts', '  discardEntries(core,', '  void (core,']],
+    edits: [
+      ['replication/single-leader/replica/install-snapshot.ts', '  discardEntries(core,', '  void (core,'],
+    ],
     options: { ...shortLogs, ...only('kill', 'isolate', 'promote-forced') },
     caughtBy: ['what was durable leaves a log only into the discarded'],
   },
   {
     bug: 'a lost chunk is not sent again',
-    edits: [['replication/single-leader/snapshot-sender.ts', 'gapInRound === this.#round', 'false']],
+    edits: [['replication/single-leader/replica/snapshot-sender.ts', 'gapInRound === this.#round', 'false']],
     options: { ...shortLogs, ...only('wipe', 'link', 'reset') },
     caughtBy: [whole],
   },

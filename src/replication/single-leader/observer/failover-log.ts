@@ -1,0 +1,69 @@
+import { diskName, nodeOfDisk, type NodeId } from '../../node-id.ts';
+import type { SeenEvent } from '../../observer.ts';
+import { parseEpoch } from '../../position.ts';
+import type { FailoversView, FailoverView } from './view.ts';
+
+/** Every snapshot has the list, so it must not grow for ever. */
+const mostListed = 100;
+
+const noFailovers: FailoversView = { count: 0, unnecessary: 0, list: [] };
+
+/** Collects the automatic failovers from events. Probes would miss a leader that dies between two rounds. */
+export class FailoverLog {
+  view = noFailovers;
+  readonly #processes = new Map<NodeId, { readonly disk: string; readonly sinceMs: number }>();
+  /** The last detection of each replica. */
+  readonly #detectionMs = new Map<string, number>();
+
+  note(event: SeenEvent): void {
+    const { node, name, fields, tMs } = event;
+    if (node === null) return;
+    const [shard, ms] = [Number(fields['shard'] ?? 0), Number(fields['ms'])];
+    if (name === 'started') this.#processes.set(node, { disk: String(fields['disk']), sinceMs: tMs });
+    else if (endsProcess(event)) this.#processes.delete(node);
+    else if (name === 'failover-detected') this.#detectionMs.set(`${node} ${shard}`, ms);
+    else if (name === 'failover-chosen') this.#add(node, shard, event);
+    else if (name === 'failover-reconfigured') {
+      const list = this.view.list.map((one) =>
+        one.shard === shard && one.epoch === fields['epoch'] ? { ...one, reconfigurationMs: ms } : one,
+      );
+      this.view = { ...this.view, list };
+    }
+  }
+
+  forget(): void {
+    this.view = noFailovers;
+  }
+
+  #add(to: NodeId, shard: number, { fields, tMs }: SeenEvent): void {
+    const { disk } = parseEpoch(String(fields['from']))!;
+    const from = nodeOfDisk(disk);
+    const detectionMs = this.#detectionMs.get(`${to} ${shard}`) ?? null;
+    const choiceMs = Number(fields['ms']);
+    const old = this.#processes.get(from);
+    // A process that started during the silence has replaced one that really died.
+    const wasAlive = old?.disk === diskName(disk) && old.sinceMs <= tMs - choiceMs - (detectionMs ?? 0);
+    const failover: FailoverView = {
+      shard,
+      from,
+      to,
+      epoch: String(fields['epoch']),
+      by: String(fields['by']),
+      detectionMs,
+      choiceMs,
+      reconfigurationMs: null,
+      unnecessary: wasAlive,
+    };
+    const { count, unnecessary, list } = this.view;
+    this.view = {
+      count: count + 1,
+      unnecessary: unnecessary + Number(wasAlive),
+      list: [...list, failover].slice(-mostListed),
+    };
+  }
+}
+
+/** A replica that applies no more entries also reports `stopped`, with a position. */
+function endsProcess({ name, fields }: SeenEvent): boolean {
+  return name === 'killed' || name === 'exited' || (name === 'stopped' && !('at' in fields));
+}

@@ -1,0 +1,179 @@
+import { formatDuration, shortDuration } from '../../../lib/duration.ts';
+import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
+import { count } from '../../../lib/text.ts';
+import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from '../../observer.ts';
+import { failoverKinds, isAutomatic } from '../failover-options.ts';
+import { formatCopied, memberStates } from './join-view.ts';
+import { unknownLag, type LogReplicaReport } from './replica-view.ts';
+import type { FailoversView, LagView } from './view.ts';
+import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
+
+const [text, number, flag] = [scalar('string'), scalar('number'), scalar('boolean')];
+const epoch = { number, node: text, disk: number, text };
+const position = objectShape({ ...epoch, index: number });
+
+const receivedMeans = 'the last entry in the log of the node; in brackets if the node does not answer now';
+
+/** The fields of snapshots for a cluster with one leader, and their form in tables. */
+export const singleLeaderFields: ModeFields = {
+  briefOptions: briefSettings,
+  describeEvent: describeLeaderEvent,
+  recount: ({ failovers }: { readonly failovers: FailoversView }) => recountFailovers(failovers),
+  cluster: {
+    failovers: objectShape({
+      count: number,
+      unnecessary: number,
+      list: objectShape({
+        shard: number,
+        from: text,
+        to: text,
+        epoch: text,
+        by: scalar('string', failoverKinds.filter(isAutomatic)),
+        detectionMs: number,
+        choiceMs: number,
+        reconfigurationMs: number,
+        unnecessary: flag,
+      }),
+    }),
+    votesNeeded: number,
+    leaders: objectShape({ id: text, shard: number, epoch: objectShape(epoch), newest: flag }),
+    lost: objectShape({
+      acknowledged: number,
+      perhaps: number,
+      unseen: text,
+      former: text,
+      atRisk: objectShape({ node: text, shard: number, entries: number }),
+      unreadable: objectShape({ disk: text, shard: number, first: text, count: number, acknowledged: flag }),
+      upTo: text,
+    }),
+  },
+  replica: [
+    field('epoch', objectShape(epoch), {
+      title: 'EPOCH',
+      cell: ({ epoch: at }) => at.text,
+    }),
+    field('leader', text, { cell: ({ leader }) => leader ?? '-' }),
+    {
+      ...placeField('received', 'RECEIVED'),
+      screen: [{ ...indexColumn('received'), means: receivedMeans }],
+      lasts: true,
+    },
+    field('base', position),
+    placeField('durable'),
+    { ...placeField('applied', 'APPLIED'), screen: [{ ...indexColumn('applied'), isExtra: true }] },
+    placeField('committed'),
+    {
+      ...field(
+        'lag',
+        objectShape({ entries: number, bytes: number, receivedMs: number, appliedMs: number, forked: flag }),
+        { title: 'BEHIND', cell: behindCell },
+      ),
+      screen: [
+        {
+          title: 'behind',
+          means: 'how many entries of the leader the node lacks',
+          width: 6,
+          right: true,
+          cell: onReplica(briefBehind),
+        },
+        {
+          title: 'for',
+          means: 'how long the node has been behind',
+          width: 5,
+          right: true,
+          cell: onReplica(behindFor),
+        },
+      ],
+      unknown: unknownLag,
+    },
+    field('digest', objectShape({ kind: scalar('string', ['rows']), at: text, value: text }), {
+      cell: ({ digest }) => digest?.value ?? '?',
+    }),
+    field('candidate', flag),
+    field('established', flag),
+    field('lease', flag),
+    field('rival', text),
+    field('keptOut', flag),
+    field('member', scalar('string', memberStates)),
+    field(
+      'copy',
+      objectShape({
+        phase: scalar('string', ['copying', 'catching-up']),
+        from: text,
+        at: text,
+        bytes: number,
+        totalBytes: number,
+      }),
+    ),
+    field('rewinding', flag),
+    field('degraded', flag),
+  ],
+};
+
+type CellOf = (replica: LogReplicaReport) => Cell;
+
+function field(
+  name: keyof LogReplicaReport,
+  shape: ValueShape,
+  shown: { readonly title?: string; readonly cell?: CellOf } = {},
+): ReplicaField {
+  const { cell, ...rest } = shown;
+  return { name, shape, ...rest, ...(cell && { cell: onReplica(cell) }) };
+}
+
+/** Tables ask for a cell only if the replica answered. */
+function onReplica(cell: CellOf): (replica: ShownReplica) => Cell {
+  return (replica) => cell(replica as unknown as LogReplicaReport);
+}
+
+type PlaceName = 'received' | 'durable' | 'applied' | 'committed';
+
+function placeField(name: PlaceName, title?: string): ReplicaField {
+  return field(name, position, { ...(title && { title }), cell: (replica) => replica[name].text });
+}
+
+/** `1310`, or `1@n1/1310` if the position belongs to another epoch than the replica. */
+function indexColumn(name: PlaceName): ScreenColumn {
+  const cell = ({ epoch: own, ...replica }: LogReplicaReport): Cell => {
+    const place = replica[name];
+    const isOfEpoch = own.number === place.number && own.disk === place.disk;
+    return isOfEpoch || place.index === 0 ? String(place.index) : place.text;
+  };
+  return { title: name, right: true, cell: onReplica(cell) };
+}
+
+/**
+ * The number of entries that the replica lacks. While no node leads, it is in brackets, and compares the replica with
+ * the furthest log.
+ */
+function briefBehind({ lag, role, behind, copy }: LogReplicaReport): Cell {
+  if (copy?.phase === 'copying') return { text: formatCopied(copy), paint: 'caution' };
+  if (lag.forked === true) return { text: 'forked', paint: 'bad' };
+  if (role === 'leader' && lag.entries === 0) return { text: '-', paint: 'dim' };
+  if (lag.entries === null) {
+    if (behind === null) return { text: '?', paint: 'dim' };
+    return { text: `(${behind})`, paint: behind > 0 ? 'caution' : 'dim' };
+  }
+  if (lag.entries > 0) return { text: String(lag.entries), paint: 'caution' };
+  return (lag.appliedMs ?? 0) > 0 ? { text: 'apply', paint: 'caution' } : '0';
+}
+
+function behindFor({ lag: { entries, appliedMs, receivedMs } }: LogReplicaReport): Cell {
+  const ms = (entries === 0 ? appliedMs : receivedMs) ?? 0;
+  return ms === 0 ? { text: '-', paint: 'dim' } : { text: shortDuration(ms), paint: 'caution' };
+}
+
+function behindCell({ lag, role, copy }: LogReplicaReport): Cell {
+  if (copy?.phase === 'copying') return { text: `${formatCopied(copy)} copied`, paint: 'caution' };
+  if (role === 'leader' && lag.entries === 0) return '-';
+  if (lag.forked === true) return { text: 'forked', paint: 'bad' };
+  if (lag.entries === null) return '?';
+  if (lag.entries === 0 && (lag.appliedMs ?? 0) === 0) return { text: 'no', paint: 'good' };
+  return { text: lagText(lag), paint: 'caution' };
+}
+
+function lagText({ entries, receivedMs, appliedMs }: LagView): string {
+  const ms = entries === 0 ? appliedMs : receivedMs;
+  const what = entries === null || entries === 0 ? 'applying' : count(entries, 'entry');
+  return ms === null ? what : `${what}, ${formatDuration(ms)}`;
+}

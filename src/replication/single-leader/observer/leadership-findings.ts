@@ -1,0 +1,140 @@
+import { count, someOf } from '../../../lib/text.ts';
+import type { HealthFinding, SeenNode } from '../../observer.ts';
+import { compareEpochs, formatEpoch } from '../../position.ts';
+import { findElectorate } from '../operator/electorate.ts';
+import { isAutomatic } from '../failover-options.ts';
+import { lagOf } from './lag.ts';
+import { aheadOf, furthestOf, successorOf, type AnsweredNode } from '../operator/promotion.ts';
+
+interface SeenLeadership {
+  readonly shard: number;
+  readonly shards: number;
+  readonly nodes: readonly SeenNode[];
+  readonly answered: readonly AnsweredNode[];
+  readonly silent: readonly AnsweredNode[];
+  readonly leader: AnsweredNode | null;
+}
+
+/** The findings if a shard has no leader, several, or one that cannot take writes. The advice fits the settings. */
+export function judgeLeadership(seen: SeenLeadership): readonly HealthFinding[] {
+  const { leader, answered, silent } = seen;
+  if (leader !== null) {
+    const why = whyNotServing(leader.status);
+    const idle =
+      why === null ? [] : [badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null)];
+    return [...findRivals(leader, answered), ...idle];
+  }
+  const heir = successorOf(answered);
+  const text = heir === null ? null : aheadText(heir, silent);
+  const ahead = text === null ? [] : [{ level: 'caution', node: null, text, next: null } as const];
+  return [findLostMajority(seen) ?? describeVacancy(seen, heir), ...ahead];
+}
+
+/** Why a leader cannot serve yet, or any more, as a clause without its name; null if it can. */
+export function whyNotServing(leader: {
+  readonly lease: boolean | null;
+  readonly established: boolean | null;
+}): string | null {
+  if (leader.lease === false) return 'has no lease and acknowledges no writes: no majority answers it';
+  return leader.established === false ? 'waits for a majority to confirm its epoch and its members' : null;
+}
+
+function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): HealthFinding {
+  const { present, needed } = findElectorate(seen.answered);
+  const able = present.filter(
+    ({ status }) => status.settingsAt > 0 && status.stopped === null && (needed > 0 || !status.keptOut),
+  );
+  if (!isAutomatic(heir?.status.settings['failover']) || able.length === 0)
+    return badFinding('no leader: writes are refused', heir === null ? null : promoteLine(seen, heir));
+  const standing = able.filter(({ status }) => status.candidate).map(({ id }) => id);
+  const doing =
+    standing.length === 0
+      ? 'the followers wait for the election timeout'
+      : `${someOf(standing)} ${standing.length === 1 ? 'tries' : 'try'} to take over`;
+  return electionFinding('election-runs', doing, 'wait leader');
+}
+
+/** Null unless quorum failover lacks the voters for an election. */
+function findLostMajority(seen: SeenLeadership): HealthFinding | null {
+  const { nodes, answered, silent } = seen;
+  const { present, needed } = findElectorate(answered);
+  if (present.length >= needed) return null;
+  // An empty disk knows no voters, but a node that is down may know them.
+  const { voters } = furthestOf([...answered, ...silent])!.status.membership;
+  const left = nodes.filter(({ disk }) => voters.includes(disk));
+  const needs = `an election needs ${count(needed, 'vote')}`;
+  const back = bringBack(nodes);
+  if (left.length >= needed)
+    return electionFinding('too-few-voters', `${needs}, and only ${present.length} can be cast`, back);
+  return electionFinding(
+    'too-few-voters',
+    `${needs}, and too many voting disks are gone for good`,
+    back ?? `${promoteLine(seen, successorOf(answered)!)} --force`,
+  );
+}
+
+function bringBack(nodes: readonly SeenNode[]): string | null {
+  const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
+  const paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
+  if (down.length > 0) return `start ${down.join()}`;
+  return paused.length > 0 ? `resume ${paused.join()}` : null;
+}
+
+function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): readonly HealthFinding[] {
+  const old = answered
+    .filter(({ id, status }) => status.role === 'leader' && id !== leader.id)
+    .toSorted((a, b) => compareEpochs(b.status.epoch, a.status.epoch));
+  if (old.length === 0) return [];
+  const [names, newest] = [
+    `${old.length + 1} leaders: ${old.map(nameLeader).join(', ')}`,
+    nameLeader(leader),
+  ];
+  if ([leader, ...old].some(({ status }) => status.settings['fencing'] !== 'off'))
+    return [badFinding(`${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`, null)];
+  const next = leader.status.settings['catch'] === 'off' ? 'set fencing=on' : 'set fencing=on catch=off';
+  return [badFinding(`${names} and ${newest}, a split brain with fencing off`, next)];
+}
+
+/**
+ * Describes the entries that a promotion would lose. There may be more, because a silent node may have written since
+ * its last answer.
+ */
+function aheadText(heir: AnsweredNode, silent: readonly AnsweredNode[]): string | null {
+  const ahead = aheadOf(heir, silent);
+  if (ahead === null) return null;
+  const entries = lagOf(heir.status, ahead.status, [], 0).entries ?? 0;
+  return `${ahead.id} had at least ${count(entries, 'entry')} that ${heir.id} lacks`;
+}
+
+function nameLeader({ id, status }: AnsweredNode): string {
+  return `${id} (${formatEpoch(status.epoch)})`;
+}
+
+function promoteLine({ shard, shards }: SeenLeadership, { id }: AnsweredNode): string {
+  return `promote ${id}${shards === 1 ? '' : ` --shard ${shard}`}`;
+}
+
+function badFinding(text: string, next: string | null): HealthFinding {
+  return { level: 'bad', node: null, text, next };
+}
+
+const electionKinds = ['election-runs', 'too-few-voters'] as const;
+const noLeader = 'no leader: ';
+
+type ElectionFinding = HealthFinding & { readonly kind: (typeof electionKinds)[number] };
+
+function electionFinding(
+  kind: ElectionFinding['kind'],
+  reason: string,
+  next: string | null,
+): ElectionFinding {
+  return { ...badFinding(`${noLeader}${reason}`, next), kind };
+}
+
+/** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */
+export function findElectionFinding(findings: readonly HealthFinding[]): ElectionFinding | null {
+  const finding = findings.find((one): one is ElectionFinding =>
+    electionKinds.some((kind) => kind === one.kind),
+  );
+  return finding === undefined ? null : { ...finding, text: finding.text.slice(noLeader.length) };
+}

@@ -1,0 +1,66 @@
+import { count } from '../../../lib/text.ts';
+import { diskName, type DiskId, type NodeId } from '../../node-id.ts';
+import type { LeaderView, LostView } from './view.ts';
+
+/** The facts about a cluster that the texts about lost writes need. */
+export interface LossFacts {
+  readonly nodes: readonly { readonly id: NodeId; readonly disk: DiskId }[];
+  readonly leaders: readonly LeaderView[];
+  readonly lost: LostView;
+}
+
+/** `258 acknowledged writes are lost, and 3 that may have been acknowledged`; null if no loss is known. */
+function lossText({ acknowledged, perhaps, unseen }: LostView): string | null {
+  const known = acknowledged ?? 0;
+  const maybe = perhaps ?? 0;
+  if (known + maybe === 0) return null;
+  const parts = [
+    ...(known === 0 ? [] : [`${count(known, 'acknowledged write')} ${known === 1 ? 'is' : 'are'} lost`]),
+    ...(maybe === 0 ? [] : [`${known === 0 ? count(maybe, 'write') : maybe} ${lostPerhaps(known, maybe)}`]),
+  ];
+  const more = unseen.length === 0 ? '' : `; there may be more on disk ${unseen.join(', ')}`;
+  return `${parts.join(', ')}${more}`;
+}
+
+function lostPerhaps(known: number, maybe: number): string {
+  const are = maybe === 1 ? 'is' : 'are';
+  return known === 0
+    ? `${are} lost that may have been acknowledged`
+    : `more ${are} lost that may have been acknowledged`;
+}
+
+/** Describes the writes that are lost, or will be, with a line for each fact. */
+export function lossLines(facts: LossFacts): readonly string[] {
+  const told = lossText(facts.lost);
+  return [...(told === null ? goneText(facts) : [told, ...heldText(facts)]), ...atRiskText(facts)];
+}
+
+/** Lost writes on disks of nodes that do not answer: a line for each of these nodes. */
+function heldText({ nodes, lost: { unreadable } }: LossFacts): readonly string[] {
+  return nodes.flatMap(({ id, disk }) => {
+    const held = unreadable.filter((one) => one.disk === diskName(disk));
+    const total = held.reduce((sum, one) => sum + one.count, 0);
+    return total === 0 ? [] : [`${id} does not answer, and may still have ${total} of them`];
+  });
+}
+
+/**
+ * Describes disks that were replaced while no loss is known. It is not known either that nothing was lost with them.
+ */
+function goneText({ nodes, lost: { unseen } }: LossFacts): readonly string[] {
+  const present = new Set(nodes.map(({ disk }) => diskName(disk)));
+  const gone = unseen.filter((disk) => !present.has(disk));
+  const is = gone.length === 1 ? 'disk' : 'disks';
+  return gone.length === 0
+    ? []
+    : [`the old ${is} ${gone.join(', ')} may have had acknowledged writes that no other disk has`];
+}
+
+/** One line for each node that will have to discard entries. */
+function atRiskText({ leaders, lost: { atRisk } }: LossFacts): readonly string[] {
+  return atRisk.map(({ node, shard, entries }) => {
+    const leader = leaders.find((one) => one.newest && one.shard === shard)?.id ?? 'the leader';
+    const it = entries === 1 ? 'it' : 'them';
+    return `${node} has ${count(entries, 'entry')} that ${leader} lacks, and will discard ${it} when it follows ${leader}`;
+  });
+}

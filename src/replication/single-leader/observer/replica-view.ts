@@ -1,0 +1,84 @@
+import { formatHash } from '../../../lib/hash.ts';
+import type { ReplicaReport } from '../../observer.ts';
+import { epochView, positionView, type EpochView, type PositionView } from '../../position-view.ts';
+import { formatEpoch, formatPosition } from '../../position.ts';
+import type { NodeId } from '../../node-id.ts';
+import { listJoinTroubles, type JoinView } from './join-view.ts';
+import type { Role, SingleLeaderStatus } from '../status.ts';
+import type { LagView } from './view.ts';
+
+/** The facts about a replica that answered, as snapshots contain them. */
+export interface LogReplicaReport extends ReplicaReport, JoinView {
+  readonly role: Role;
+  readonly epoch: EpochView;
+  readonly leader: NodeId | null;
+  /** The log begins after this position. Earlier entries were trimmed, or came in a snapshot. */
+  readonly base: PositionView;
+  readonly received: PositionView;
+  readonly durable: PositionView;
+  readonly applied: PositionView;
+  readonly committed: PositionView;
+  readonly lag: LagView;
+  readonly digest: { readonly kind: 'rows'; readonly at: string; readonly value: string } | null;
+  readonly candidate: boolean;
+  readonly established: boolean;
+  readonly lease: boolean | null;
+  readonly rival: string | null;
+  readonly keptOut: boolean;
+  readonly rewinding: boolean;
+  readonly degraded: boolean;
+}
+
+export const unknownLag: LagView = {
+  entries: null,
+  bytes: null,
+  receivedMs: null,
+  appliedMs: null,
+  forked: null,
+};
+
+/** `isAudited`: the node has checked that its store contains the data that the digest describes. */
+export function replicaView(
+  status: SingleLeaderStatus,
+  lag: LagView,
+  { behind, isAudited }: { readonly behind: number | null; readonly isAudited: boolean },
+  join: JoinView,
+): LogReplicaReport {
+  const { digest } = status;
+  return {
+    role: status.role,
+    // Under `apply committed`, the data of a follower lack entries that its log has.
+    behind: behind === null ? null : behind + status.received.index - status.applied.index,
+    ...join,
+    troubles: [
+      ...(status.candidate ? ['candidate'] : []),
+      ...(status.keptOut ? ['kept-out'] : []),
+      ...listJoinTroubles(join),
+      ...(status.rewinding ? ['rewinding'] : []),
+      ...(lag.forked === true ? ['forked'] : []),
+      ...(status.degraded ? ['degraded'] : []),
+    ],
+    epoch: epochView(status.epoch),
+    leader: status.leader,
+    base: positionView(status.base),
+    received: positionView(status.received),
+    durable: positionView(status.durable),
+    applied: positionView(status.applied),
+    committed: positionView(status.committed),
+    lag,
+    digest: isAudited
+      ? { kind: digest.kind, at: formatPosition(digest.at), value: formatHash(digest.value) }
+      : null,
+    keys: status.keys,
+    suspects: status.suspects,
+    stopped: status.stopped,
+    candidate: status.candidate,
+    established: status.established,
+    lease: status.lease,
+    rival: status.rival === null ? null : formatEpoch(status.rival),
+    keptOut: status.keptOut,
+    rewinding: status.rewinding,
+    pending: status.pending,
+    degraded: status.degraded,
+  };
+}

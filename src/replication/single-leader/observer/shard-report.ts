@@ -1,0 +1,234 @@
+import { count } from '../../../lib/text.ts';
+import type { Agreement, HealthFinding, ReplicaReport, SeenNode, ShardReport } from '../../observer.ts';
+import { compareNodes, type NodeId } from '../../node-id.ts';
+import { epochView } from '../../position-view.ts';
+import {
+  compareEpochs,
+  containsAt,
+  formatEpoch,
+  formatPosition,
+  sameEpoch,
+  samePosition,
+} from '../../position.ts';
+import { describeJoin, listJoinTroubles, viewJoin, type JoinView } from './join-view.ts';
+import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
+import { furthestOf, lastLeaderOf, type AnsweredNode } from '../operator/promotion.ts';
+import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
+import { replicaView, unknownLag } from './replica-view.ts';
+import type { SingleLeaderStatus } from '../status.ts';
+import type { LagView, LeaderView } from './view.ts';
+
+/** The state of one shard, as the answers of its replicas show it. `leader` is the newest one that answered. */
+export interface SeenShard {
+  readonly shard: number;
+  /** The number of shards of the cluster. */
+  readonly shards: number;
+  readonly nodes: readonly SeenNode<SingleLeaderStatus>[];
+  readonly answered: readonly AnsweredReplica[];
+  /** The nodes that do not answer now, with their last answers. */
+  readonly silent: readonly AnsweredNode[];
+  readonly leader: AnsweredReplica | null;
+  readonly history: LeaderHistory;
+  readonly nowMs: number;
+}
+
+interface AnsweredReplica extends AnsweredNode {
+  readonly isAudited: boolean;
+}
+
+/** The settings according to the newest leader's log or, without a leader, to the furthest log. */
+export function settingsOf({ leader, answered }: SeenShard): Readonly<Record<string, string>> {
+  const teller = leader ?? furthestOf(answered);
+  return teller === null || teller.status.settingsAt === 0 ? {} : teller.status.settings;
+}
+
+/**
+ * The leaders of a shard, the newest first. The others have a lower epoch, and have not heard of the newest leader yet.
+ */
+export function leadersOf({ shard, answered, leader: newest }: SeenShard): readonly LeaderView[] {
+  return answered
+    .filter(({ status }) => status.role === 'leader')
+    .toSorted((a, b) => compareEpochs(b.status.epoch, a.status.epoch))
+    .map(({ id, status }) => ({
+      id,
+      shard,
+      epoch: epochView(status.epoch),
+      newest: newest !== null && sameEpoch(status.epoch, newest.status.epoch),
+    }));
+}
+
+export function reportShard(seen: SeenShard): ShardReport {
+  const { answered, leader, nodes } = seen;
+  const lags = new Map(answered.map(({ id, status }) => [id, lagFor(status, seen)]));
+  const contents = contentsOf(seen);
+  const leaders = leadersOf(seen);
+  const followers = idsOf(answered.filter(({ status }) => status.role === 'follower'));
+  const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
+  const leaderFirst = leader === null ? ids : [leader.id, ...ids.filter((id) => id !== leader.id)];
+  const minority = Math.floor((ids.length - 1) / 2);
+  return {
+    summary: `${leadsText(leader)}, ${followersText(ids.length, contents === 'behind')}`,
+    findings: findingsOf(seen, contents, lags),
+    missing: missingIn(seen),
+    contents,
+    difference: differenceIn(answered),
+    fingerprint: answered
+      .map(({ id, status: { digest } }) => `${id} ${formatPosition(digest.at)} ${digest.value}`)
+      .join(),
+    writers: leader === null ? [] : [leader.id],
+    writes: leader?.status.received.index ?? null,
+    lastWriter: leader === null ? lastLeaderOf(answered) : null,
+    roles: {
+      leader: leaders.filter(({ newest }) => newest).map(({ id }) => id),
+      'leader.old': leaders.filter(({ newest }) => !newest).map(({ id }) => id),
+      followers,
+      follower: followers,
+      lagging: idsOf(answered.filter(({ id }) => (lags.get(id)?.entries ?? 0) > 0)),
+      // A majority is counted among all members, whether they run or not.
+      minority: leaderFirst.slice(0, minority),
+      majority: leaderFirst.slice(minority),
+    },
+    replicas: Object.fromEntries(
+      answered.map(({ id, status, isAudited }): [NodeId, ReplicaReport] => [
+        id,
+        replicaView(
+          status,
+          lags.get(id) ?? unknownLag,
+          { behind: behindOf(status, seen), isAudited },
+          joinOf(status, seen),
+        ),
+      ]),
+    ),
+  };
+}
+
+function idsOf(answered: readonly AnsweredNode[]): readonly NodeId[] {
+  return answered.map(({ id }) => id).toSorted(compareNodes);
+}
+
+function joinOf(status: SingleLeaderStatus, { leader, answered }: SeenShard): JoinView {
+  return viewJoin(status, (leader ?? furthestOf(answered)!).status);
+}
+
+function lagFor(status: SingleLeaderStatus, { leader, history, nowMs }: SeenShard): LagView {
+  return leader === null ? unknownLag : lagOf(status, leader.status, history, nowMs);
+}
+
+/** The number of entries that the replica lacks. Without a leader, it is compared with the furthest log. */
+function behindOf(status: SingleLeaderStatus, { leader, answered, nowMs }: SeenShard): number | null {
+  const standard = leader ?? furthestOf(answered);
+  return standard === null ? null : lagOf(status, standard.status, [], nowMs).entries;
+}
+
+function leadsText(leader: AnsweredReplica | null): string {
+  return leader === null ? 'no leader' : `${leader.id} leads epoch ${formatEpoch(leader.status.epoch)}`;
+}
+
+/**
+ * The text for followers that lack no entry. Under load, their contents can still differ, because the nodes answer at
+ * different moments.
+ */
+export function followersText(nodes: number, isBehind: boolean): string {
+  if (nodes === 1) return 'alone';
+  return isBehind ? 'followers keep up with new writes' : 'all followers are up to date';
+}
+
+function findingsOf(
+  seen: SeenShard,
+  contents: Agreement,
+  lags: ReadonlyMap<NodeId, LagView>,
+): readonly HealthFinding[] {
+  const found = [...judgeLeadership(seen)];
+  const add = (
+    level: HealthFinding['level'],
+    node: NodeId | null,
+    text: string,
+    next: string | null = null,
+  ) => void found.push({ level, node, text, next });
+  const { answered, leader } = seen;
+  if (contents === 'diverged') add('bad', null, 'diverged');
+  for (const { id, status } of answered) {
+    const trouble =
+      describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
+    if (status.keptOut)
+      add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
+    else if (trouble !== null) add('caution', id, trouble);
+  }
+  if (leader !== null) add('good', null, leadsText(leader));
+  return found;
+}
+
+/** As a clause without the node's name: `is 3 entries behind`. */
+function troubleOf(
+  { rewinding, degraded }: SingleLeaderStatus,
+  { forked, entries }: LagView,
+  leader: AnsweredReplica | null,
+): string | null {
+  if (rewinding) return 'waits for the leader, to compare logs';
+  if (forked === true) return 'has entries that the leader lacks';
+  if (degraded) return 'acknowledges without its followers';
+  if (leader === null || entries === null || entries === 0) return null;
+  return `is ${count(entries, 'entry')} behind`;
+}
+
+/** Null if every follower has caught up, or has stopped and reports the reason. */
+function missingIn({ nodes, answered, leader }: SeenShard): string | null {
+  const silent = nodes.filter(({ id }) => !answered.some((one) => one.id === id)).map(({ id }) => id);
+  if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
+  if (leader === null) return 'waiting for a leader';
+  // Waiting ends neither a split brain nor a refusal to rejoin.
+  if (answered.some(({ status }) => status.rival !== null || status.keptOut)) return null;
+  if (whyNotServing(leader.status) !== null) return `waiting for a majority to follow ${leader.id}`;
+  const behind = answered.filter(
+    ({ status }) =>
+      status.stopped === null &&
+      (!isCaughtUp(status, leader.status) || listJoinTroubles(viewJoin(status, leader.status)).length > 0),
+  );
+  return behind.length === 0 ? null : `waiting for ${behind.map(({ id }) => id).join(', ')} to catch up`;
+}
+
+/**
+ * Compares the contents of the replicas. Different contents at the same position and chain are `diverged`. A log that
+ * went on without the leader's entries is `forked`, even if it has the same length: its node does not catch up, but has
+ * to discard entries. Other differences in position are `behind`.
+ */
+function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
+  const statuses = answered.map(({ status }) => status);
+  const audited = answered.filter((one) => one.isAudited).map(({ status }) => status);
+  const diverged = audited.some((a, i) =>
+    audited.slice(i + 1).some((b) => atSamePlace(a, b) && a.digest.value !== b.digest.value),
+  );
+  if (diverged) return 'diverged';
+  const standard = (leader ?? furthestOf(answered))?.status;
+  const isForked = ({ received }: SingleLeaderStatus): boolean =>
+    standard !== undefined && containsAt(standard.epochs, standard.received, received) === 'forked';
+  if (statuses.some(isForked)) return 'forked';
+  if (audited.length < nodes.length || audited.length === 0) return 'unknown';
+  return statuses.every((status) => atSamePlace(status, statuses[0]!)) ? 'equal' : 'behind';
+}
+
+function differenceIn(answered: readonly AnsweredReplica[]): string {
+  const [first, ...others] = answered;
+  if (first === undefined) return '';
+  // Before this check, the digest only says what the data should be.
+  const unaudited = answered.find(({ isAudited }) => !isAudited);
+  if (unaudited !== undefined) return `${unaudited.id} has yet to check its data`;
+  const at = formatPosition(first.status.digest.at);
+  for (const { id, status } of others) {
+    const here = formatPosition(status.digest.at);
+    if (here !== at) return `${id} is at ${here}, ${first.id} at ${at}`;
+    if (status.digest.value !== first.status.digest.value)
+      return `${id} differs from ${first.id} at ${at}: diverged`;
+  }
+  return '';
+}
+
+/**
+ * Whether the digests of two replicas belong to the same history. The chain belongs to the end of the log, so it is
+ * compared only if both digests do, too.
+ */
+function atSamePlace(a: SingleLeaderStatus, b: SingleLeaderStatus): boolean {
+  if (!samePosition(a.digest.at, b.digest.at)) return false;
+  const bothAtEnd = [a, b].every(({ digest, received }) => samePosition(digest.at, received));
+  return !bothAtEnd || a.chain === b.chain;
+}

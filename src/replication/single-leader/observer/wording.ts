@@ -1,0 +1,59 @@
+import { formatDuration, parseDuration } from '../../../lib/duration.ts';
+import { count } from '../../../lib/text.ts';
+import type { OptionSpec } from '../../mode.ts';
+import type { ClusterReport, SeenEvent } from '../../observer.ts';
+import { failoverOptions } from '../failover-options.ts';
+import { singleLeaderOptions } from '../settings.ts';
+import type { FailoversView } from './view.ts';
+
+type Texts = SeenEvent['fields'];
+
+/** `sync`, and the settings of failover that differ from their defaults. */
+export function briefSettings(options: ClusterReport['options']): readonly string[] {
+  const changed = findChanged(failoverOptions, options).map((name) => `${name} ${options[name]}`);
+  return [`sync ${options['sync'] ?? '?'}`, ...changed];
+}
+
+/** A config entry or its event, without the settings that have their defaults: `sync=1 failover=quorum`. */
+export function describeConfig(texts: Texts): string {
+  const names = new Set(['sync', ...findChanged(singleLeaderOptions, texts), 'members', 'joining', 'at']);
+  if (texts['failover'] === 'quorum' && texts['voters'] !== texts['members']) names.add('voters');
+  return [...names].flatMap((name) => (texts[name] ? [`${name}=${texts[name]}`] : [])).join(' ');
+}
+
+function findChanged(options: readonly OptionSpec[], texts: Texts): readonly string[] {
+  return options.flatMap(({ name, fallback }) => {
+    const text = String(texts[name] ?? fallback);
+    return (parseDuration(text) ?? text) === (parseDuration(fallback) ?? fallback) ? [] : [name];
+  });
+}
+
+const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
+  config: describeConfig,
+  'failover-detected': ({ leader, ms }) => `detection took ${tookText(ms)}: no heartbeat from ${leader}`,
+  'failover-chosen': ({ epoch, votes, ms }) =>
+    `choice took ${tookText(ms)}: it leads ${epoch} ${votes === null ? 'without a vote' : `with ${count(Number(votes), 'vote')}`}`,
+  'failover-reconfigured': ({ followers, ms }) =>
+    `reconfiguration took ${tookText(ms)}: ${followers || 'no node'} ${String(followers).includes(',') ? 'follow' : 'follows'} it`,
+};
+
+export function describeLeaderEvent({ name, fields }: SeenEvent): string | null {
+  const text = eventTexts[name]?.(fields) ?? null;
+  return text === null || fields['shard'] === undefined ? text : `${text} shard=${fields['shard']}`;
+}
+
+/** The number of failovers, and the phases of the last one. */
+export function recountFailovers({ count: all, unnecessary, list }: FailoversView): readonly string[] {
+  const last = list.at(-1);
+  if (last === undefined) return [];
+  const needless = unnecessary === 0 ? '' : `, ${unnecessary} unnecessary (the old leader was still alive)`;
+  const phases = `detection ${tookText(last.detectionMs)}, choice ${tookText(last.choiceMs)}, reconfiguration ${tookText(last.reconfigurationMs)}`;
+  return [
+    `${count(all, 'automatic failover')}${needless}`,
+    `the last one, from ${last.from} to ${last.to}: ${phases}`,
+  ];
+}
+
+function tookText(ms: Texts[string] | undefined): string {
+  return typeof ms === 'number' ? formatDuration(ms) : '?';
+}

@@ -1,0 +1,140 @@
+import type { NodeId } from '../../node-id.ts';
+import { compareEpochs } from '../../position.ts';
+import { findElectorate, findVoters } from './electorate.ts';
+import {
+  findAnswer,
+  lookAtNodes,
+  pauseSteps,
+  sendCommand,
+  type NodeAnswers,
+  type OperatorSteps,
+  type Promoted,
+  type PromotionPlan,
+  type PromotionSteps,
+} from './promotion-plan.ts';
+import { beginLeadership, promotionSteps, refuseMinority } from './promotion-steps.ts';
+import { aheadOf, currentLeader, lastLeaderOf, successorOf, type AnsweredNode } from './promotion.ts';
+
+/** A promotion in which the steps may choose the node. */
+export interface ReplacementPlan extends Omit<PromotionPlan, 'node' | 'force'> {
+  /** Null: the follower with the longest log. */
+  readonly node: NodeId | null;
+  readonly killsOld?: boolean;
+  onChosen?(node: NodeId, old: NodeId | null): void;
+}
+
+/** Under load a follower is often a moment behind another one. It gets this long to show that it keeps up. */
+const keepUpMs = 1000;
+const lookEveryMs = 20;
+const maxTries = 5;
+
+/** The leader hands over, or nothing changes. */
+export function* switchoverSteps(plan: ReplacementPlan): PromotionSteps {
+  const seen = yield* lookAtNodes();
+  const old = currentLeader(seen.answered)?.id;
+  if (old === undefined) return { type: 'no-leader' };
+  const heirs = findHeirs(plan, seen.answered, old);
+  const reached = heirs.filter(({ id }) => plan.reaches?.(old, id) ?? true);
+  const node = plan.node ?? chooseConnected(plan, seen.answered, reached.length > 0 ? reached : heirs)?.id;
+  if (node === undefined) return { type: 'no-follower' };
+  plan.onChosen?.(node, old);
+  return yield* promotionSteps({ ...plan, node, force: false, needsHandover: true });
+}
+
+/** Replaces the leader as if it had died. This loses the entries that it has not sent, and none that an heir has. */
+export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
+  const seen = yield* lookAtNodes();
+  const leader = currentLeader(seen.answered);
+  const last = leader?.id ?? lastLeaderOf(seen.answered);
+  if (leader !== null && given.node === leader.id) return { type: 'led-already', epoch: leader.status.epoch };
+  const victim = given.killsOld === true && last !== given.node ? last : null;
+  // A node that has stepped down is a follower like the others.
+  const old = leader?.id ?? victim;
+  const heirs = findHeirs(given, seen.answered, old);
+  const node = given.node ?? chooseConnected(given, seen.answered, heirs)?.id;
+  if (node === undefined) return { type: 'no-follower' };
+  const plan = { ...given, node, force: false };
+  plan.onChosen?.(node, last);
+  const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, victim);
+  if (refusal !== null) return refusal;
+  // The node needs the old leader's vote, and gets it only if it has all of that log.
+  if (refuseMinority(plan, seen.answered, old) !== null) return yield* promotionSteps(plan);
+  if (victim !== null) yield { do: 'kill', node: victim };
+  const result = yield* promoteFurthest(plan, old);
+  const isOther = result.type === 'promoted' && result.epoch.disk !== findAnswer(seen, node)?.status.disk;
+  return isOther && given.node !== null ? yield* promotionSteps(plan) : result;
+}
+
+/** The followers that can lead. If some of them can get a majority, the others are left out. */
+export function findHeirs(
+  { reaches }: Pick<PromotionPlan, 'reaches'>,
+  answered: readonly AnsweredNode[],
+  old: NodeId | null,
+): readonly AnsweredNode[] {
+  const electorate = findElectorate(answered);
+  const followers = electorate.present.filter(
+    ({ id, status }) =>
+      id !== old && status.role === 'follower' && status.stopped === null && !status.keptOut,
+  );
+  const electable = followers.filter(
+    ({ id }) => findVoters(electorate, id, reaches).length >= electorate.needed,
+  );
+  return electable.length > 0 ? electable : followers;
+}
+
+/** An heir with the longest log. If several have it, one that reaches the most other nodes. */
+function chooseConnected(
+  { reaches }: ReplacementPlan,
+  answered: readonly AnsweredNode[],
+  heirs: readonly AnsweredNode[],
+): AnsweredNode | null {
+  const electorate = findElectorate(answered);
+  const longest = heirs.filter((heir) => aheadOf(heir, heirs) === null);
+  const reached = longest.map(({ id }) => findVoters(electorate, id, reaches).length);
+  return successorOf(longest.filter((_, i) => reached[i] === Math.max(...reached)));
+}
+
+/** Null once the node has the entries that the heirs had at the first look. */
+function* refuseLaggard(
+  node: NodeId,
+  first: NodeAnswers,
+  heirs: readonly AnsweredNode[],
+): OperatorSteps<Promoted | null> {
+  for (let seen = first; ; seen = yield* lookAtNodes()) {
+    const own = findAnswer(seen, node);
+    if (own === null) return { type: 'silent' };
+    const ahead = aheadOf(own, heirs);
+    if (ahead === null) return null;
+    if (seen.nowMs - first.nowMs > keepUpMs) return { type: 'behind', ahead, own };
+    yield* pauseSteps(lookEveryMs);
+  }
+}
+
+/**
+ * The old leader may still send entries. So the other followers first promise to take no more, which fixes the ends of
+ * their logs. If one of them is ahead by then, it becomes the leader instead.
+ */
+function* promoteFurthest(plan: PromotionPlan, old: NodeId | null): PromotionSteps {
+  let { node } = plan;
+  let seen = yield* lookAtNodes();
+  for (let tries = 1; findAnswer(seen, node) !== null; tries += 1) {
+    const chosen = node;
+    const epoch = plan.draw(chosen, seen.answered);
+    const mustPromise = ({ id, status }: AnsweredNode): boolean =>
+      id !== chosen && id !== old && status.role === 'follower' && compareEpochs(status.epoch, epoch) < 0;
+    const others = seen.answered.filter(mustPromise).map(({ id }) => id);
+    if (others.length > 0) yield* sendCommand(others, { kind: 'promise', epoch, at: null });
+    seen = yield* lookAtNodes();
+    const own = findAnswer(seen, chosen);
+    if (own === null) break;
+    // An election may have ended meanwhile, and its winner may have taken writes.
+    const winner = currentLeader(seen.answered);
+    if (winner !== null && winner.id !== old) return yield* promotionSteps({ ...plan, node });
+    const ahead = aheadOf(own, findHeirs(plan, seen.answered, old));
+    if (ahead === null && (tries >= maxTries || !seen.answered.some(mustPromise)))
+      return yield* beginLeadership({ ...plan, node }, epoch, null);
+    if (ahead !== null && tries >= maxTries) return { type: 'behind', ahead, own };
+    node = ahead?.id ?? chosen;
+  }
+  return { type: 'silent' };
+}

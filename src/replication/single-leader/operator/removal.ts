@@ -1,0 +1,98 @@
+import type { NodeId } from '../../node-id.ts';
+import { majorityOf } from '../../quorum.ts';
+import { copiesRequired } from '../ack-rule.ts';
+import { countsDisk, fullMembersOf } from '../membership.ts';
+import { successorOf, type AnsweredNode } from './promotion.ts';
+import { formatSync, readSettings } from '../settings.ts';
+
+/** The replicas of a shard that answer, and the newest leader among them. */
+export interface LedShard {
+  readonly leader: AnsweredNode;
+  readonly answered: readonly AnsweredNode[];
+}
+
+interface Shortfall {
+  readonly detail: string;
+  /** A node that would have to take part. */
+  readonly awaited: NodeId;
+}
+
+export type Obstacle =
+  | { readonly code: 'last-node' }
+  /** `instead`: settings that work without the node. `needsAnyNode`: a new node could take its place. */
+  | {
+      readonly code: 'node-needed';
+      readonly sync: string;
+      readonly instead: string;
+      readonly needsAnyNode: boolean;
+    }
+  | ({ readonly code: 'too-few-left' } & Shortfall);
+
+/** The reason why a shard cannot do without a node; null if it can. */
+export function findObstacle(node: NodeId, shard: LedShard): Obstacle | null {
+  const { status, id: leader } = shard.leader;
+  const { sync, failover } = readSettings(status.settings);
+  const rest = fullMembersOf(status.membership).filter((id) => id !== node);
+  if (rest.length === 0) return { code: 'last-node' };
+  const working = listWorking(shard).map(({ id }) => id);
+  const needed = { code: 'node-needed', sync: formatSync(sync) } as const;
+  if (sync.kind === 'count' && sync.count >= rest.length)
+    return { ...needed, instead: `sync=${rest.length - 1 || 'none'}`, needsAnyNode: true };
+  if (sync.kind === 'node' && sync.node === node) {
+    const other = rest.find((id) => id !== leader && working.includes(id));
+    return { ...needed, instead: `sync=${other ?? 'none on-sync-lost=block'}`, needsAnyNode: false };
+  }
+  // The removal of a node that does no work makes nothing worse.
+  if (!working.includes(node)) return null;
+  const absent = rest.filter((id) => !working.includes(id));
+  const copies = copiesRequired(sync, rest.length);
+  const needs = [
+    { by: 'The cluster', nodes: 1 },
+    { by: 'A majority', nodes: failover === 'quorum' ? majorityOf(rest.length) : 0 },
+    { by: `The setting sync=${needed.sync}`, nodes: copies.count + 1 },
+  ];
+  const unmet = needs.find(({ nodes }) => nodes > rest.length - absent.length);
+  if (unmet === undefined) return null;
+  const detail = `${unmet.by} would need ${unmet.nodes} of ${rest.join(', ')}, but ${absent.join(', ')} cannot take part`;
+  return { code: 'too-few-left', detail, awaited: absent[0]! };
+}
+
+/** The follower that takes over from a leader that is removed. One exists if `findObstacle` has found nothing. */
+export function chooseHeir(shard: LedShard): NodeId {
+  return successorOf(listWorking(shard).filter(({ id }) => id !== shard.leader.id))!.id;
+}
+
+/**
+ * Null once the node's disk may be deleted. The disk may hold one of the copies that `sync` has promised, so the other
+ * nodes must first meet the rule for all entries up to the removal. If too few of them work, the removal of a node that
+ * is down does not wait for that: otherwise two dead nodes could never be removed under `sync=all`.
+ */
+export function findUnconfirmed(node: NodeId, shard: LedShard): Shortfall | null {
+  const { id: leader, status } = shard.leader;
+  const { membership, established, committed, settingsAt, followers } = status;
+  const members = fullMembersOf(membership);
+  const copies = copiesRequired(readSettings(status.settings).sync, members.length);
+  const working = listWorking(shard).map(({ id }) => id);
+  const canConfirm = working.length > copies.count && working.includes(copies.node ?? leader);
+  const needsCopies = canConfirm || shard.answered.some(({ id }) => id === node);
+  const isLogged = !membership.members.includes(node);
+  if (isLogged && established && (committed.index >= settingsAt || !needsCopies)) return null;
+  if (!isLogged && established)
+    return { detail: `${leader} did not write the change into its log`, awaited: leader };
+  const confirmed = followers.filter(({ durable }) => durable.index >= settingsAt).map(({ id }) => id);
+  const awaited = members.find((id) => id !== leader && !confirmed.includes(id)) ?? leader;
+  return { detail: `${awaited} did not confirm the change in time`, awaited };
+}
+
+/** The leader, and the full members that it can count on now. */
+function listWorking({ leader, answered }: LedShard): readonly AnsweredNode[] {
+  const { membership, suspects, settings } = leader.status;
+  return answered.filter(
+    ({ id, status }) =>
+      id === leader.id ||
+      (countsDisk(membership, settings['failover'], status.disk) &&
+        !suspects.includes(id) &&
+        status.stopped === null &&
+        !status.keptOut),
+  );
+}

@@ -1,0 +1,242 @@
+import { type DiscardedEntry, type DiscardedRun, runsOf } from '../../discarded.ts';
+import type { Entry } from '../../entry.ts';
+import { type Epoch, formatPosition, type Position, sameEpoch } from '../../position.ts';
+import { messageClasses } from '../../message-class.ts';
+import type { DiskId, NodeId } from '../../node-id.ts';
+import type { Boot, Effect, TraceName } from '../../protocol.ts';
+import { readsState, type Outcome, type ReadOp, type Request, type RequestId } from '../../request.ts';
+import type { Store } from '../../store.ts';
+import type { SingleLeaderMessage } from '../message.ts';
+import { formatSettings, readSettings, type SingleLeaderSettings } from '../settings.ts';
+import { assert } from '../../../lib/assert.ts';
+import { AcknowledgedWrites } from './acknowledged.ts';
+import {
+  countsDisk,
+  formatMembership,
+  fullMembersOf,
+  readMembership,
+  type Membership,
+} from '../membership.ts';
+
+const idsPerBoot = 2 ** 36;
+
+/** The contents of the newest config entry. */
+interface Config {
+  readonly index: number;
+  readonly settings: SingleLeaderSettings;
+  readonly membership: Membership;
+  readonly fullMembers: readonly NodeId[];
+  readonly peers: readonly NodeId[];
+}
+
+/** The data that both roles share: the node's name, its store, the time, and the effects of the current step. */
+export class Core {
+  readonly self: NodeId;
+  readonly disk: DiskId;
+  readonly boot: number;
+  readonly store: Store;
+  readonly rng: Boot['rng'];
+  readonly options: Boot['options'];
+  /** The nodes that the cluster should have. A leader changes the members in its log until they are these. */
+  wantedMembers: readonly NodeId[];
+  /** When this replica last heard a leader, or was one. */
+  leaderHeardAtMs = 0;
+  /** Until then it votes for no other node, because a lease may depend on it. */
+  noVoteBeforeMs = 0;
+  /** The entries that the running turn has received. `log.read` returns only those of earlier turns. */
+  receivedInTurn: Entry[] = [];
+  now = 0;
+  /** The wall clock, for entries. No decision depends on it. */
+  wall = 0;
+  /** The end of the log at the last commit. `log.last()` includes the running turn. */
+  durable: Position;
+  /** The highest position that is known to meet the leader's acknowledgement rule. */
+  committed: Position;
+  readonly acknowledged = new AcknowledgedWrites();
+  #discarded: readonly DiscardedRun[] | null = null;
+  #effects: Effect[] = [];
+  #lastId = 0;
+  #cachedConfig: Config | null = null;
+
+  constructor(boot: Boot) {
+    this.self = boot.self;
+    ({ disk: this.disk, boot: this.boot } = boot.store.local.get());
+    this.wantedMembers = boot.members;
+    this.store = boot.store;
+    this.rng = boot.rng;
+    this.options = boot.options;
+    this.durable = boot.store.log.last();
+    this.committed = boot.store.log.base();
+  }
+
+  get promised(): Epoch {
+    return this.store.local.get().promised;
+  }
+
+  get voted(): Epoch {
+    return this.store.local.get().voted;
+  }
+
+  /** The index at which the newest epoch of the log begins. */
+  get epochFirst(): number {
+    return this.store.log.epochs().at(-1)?.firstIndex ?? 0;
+  }
+
+  /**
+   * The settings of the newest config entry in the log. Without such an entry, these are the settings that the cluster
+   * was created with.
+   */
+  get settings(): SingleLeaderSettings {
+    return this.#config().settings;
+  }
+
+  /** The index of that entry; 0 if there is none. */
+  get configIndex(): number {
+    return this.#config().index;
+  }
+
+  get membership(): Membership {
+    return this.#config().membership;
+  }
+
+  /** The members that are not joining. Majorities and the acknowledgement rule count these. */
+  get fullMembers(): readonly NodeId[] {
+    return this.#config().fullMembers;
+  }
+
+  /** The other members, including those that are joining. */
+  get peers(): readonly NodeId[] {
+    return this.#config().peers;
+  }
+
+  /** It grows with the number of members, to limit the traffic, as long as three heartbeats fit into a timeout. */
+  get heartbeatMs(): number {
+    return Math.max(100, Math.min(10 * this.peers.length, this.settings.electionTimeoutMs / 3));
+  }
+
+  /** Whether the votes and acknowledgements of a disk count. */
+  counts(disk: DiskId): boolean {
+    return countsDisk(this.membership, this.settings.failover, disk);
+  }
+
+  wantMembers(nodes: readonly NodeId[]): void {
+    this.wantedMembers = nodes;
+    if (this.configIndex === 0) this.forgetConfig();
+  }
+
+  /** For a leader. The entry is in force at once, and is replicated like any other. */
+  appendConfig(settings: SingleLeaderSettings, membership: Membership): Position {
+    const texts = formatSettings(settings);
+    const hasNewSettings = this.configIndex === 0 || settings !== this.settings;
+    const config = { ...texts, ...formatMembership(membership) };
+    const { at } = this.store.log.append({
+      epoch: this.promised,
+      wall: this.wall,
+      body: { kind: 'config', config },
+    });
+    this.forgetConfig();
+    if (hasNewSettings) this.trace('config', { ...texts, at: formatPosition(at) });
+    return at;
+  }
+
+  /** The high part of an id is the boot, and the low part the time in ms. So the ids ascend over a disk's life. */
+  drawId(): number {
+    this.#lastId = Math.max(this.boot * idsPerBoot + Math.floor(this.now), this.#lastId + 1);
+    return this.#lastId;
+  }
+
+  noteLeaderHeard(): void {
+    this.leaderHeardAtMs = this.now;
+    this.noVoteBeforeMs = this.now + this.settings.electionTimeoutMs;
+  }
+
+  noteCommit(): void {
+    this.durable = this.store.log.last();
+    this.receivedInTurn = [];
+  }
+
+  /** Called whenever the log has gained or lost a config entry. */
+  forgetConfig(): void {
+    this.#cachedConfig = null;
+  }
+
+  /** Writes that were cut off this disk's log. */
+  get discarded(): readonly DiscardedRun[] {
+    this.#discarded ??= runsOf(this.store.local.discarded());
+    return this.#discarded;
+  }
+
+  /** For a leader: the rule covers its log up to `covered`, and writes are answered up to `answerable`. */
+  cover(covered: Position, answerable: Position): void {
+    if (covered.index > this.committed.index) this.committed = covered;
+    if (sameEpoch(answerable.epoch, this.promised)) this.acknowledged.markUpTo(answerable);
+  }
+
+  discard(entries: readonly DiscardedEntry[]): void {
+    this.store.local.discard(entries);
+    this.#discarded = null;
+  }
+
+  readLevelOf({ local }: Request): SingleLeaderSettings['readLevel'] {
+    return local === true ? 'local' : this.settings.readLevel;
+  }
+
+  read(op: ReadOp): Outcome & { readonly type: 'ok' } {
+    const { state } = this.store;
+    assert(readsState(op), 'a replica gets only operations of its mode');
+    return { type: 'ok', at: state.applied(), copies: 1, result: state.read(op) };
+  }
+
+  send(to: NodeId, message: SingleLeaderMessage): void {
+    this.#effects.push({ type: 'send', to, lane: messageClasses[message.class].lane, message });
+  }
+
+  reply(id: RequestId, outcome: Outcome): void {
+    this.#effects.push({ type: 'reply', id, outcome });
+  }
+
+  timer(name: string, at: number | null): void {
+    this.#effects.push({ type: 'timer', name, at });
+  }
+
+  shutDown(node: NodeId, afterMs: number, why: string): void {
+    this.#effects.push({ type: 'shut-down', node, afterMs, why });
+  }
+
+  trace(name: TraceName, fields: Readonly<Record<string, string | number | boolean | null>>): void {
+    this.#effects.push({ type: 'trace', event: { name, fields } });
+  }
+
+  takeEffects(): readonly Effect[] {
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+
+  /**
+   * True if the log has entries, but none of the promised epoch. Such a log may end in entries that the leader of that
+   * epoch never had, and reads could show what is about to be undone.
+   */
+  tailInDoubt(): boolean {
+    const last = this.store.log.last();
+    return last.index > 0 && !sameEpoch(last.epoch, this.promised);
+  }
+
+  #config(): Config {
+    this.#cachedConfig ??= this.#readConfig();
+    return this.#cachedConfig;
+  }
+
+  #readConfig(): Config {
+    const newest = this.store.log.newest('config');
+    const texts = newest?.body.kind === 'config' ? (newest.body.config as Boot['options']) : {};
+    const membership = readMembership(texts, this.wantedMembers);
+    return {
+      index: newest?.at.index ?? 0,
+      settings: readSettings({ ...this.options, ...texts }),
+      membership,
+      fullMembers: fullMembersOf(membership),
+      peers: membership.members.filter((member) => member !== this.self),
+    };
+  }
+}

@@ -1,0 +1,101 @@
+import { compareEpochs, formatEpoch, type Epoch } from '../../position.ts';
+import type { MessageInput } from '../../protocol.ts';
+import type { Core } from './core.ts';
+import type { Leader } from './leader.ts';
+import type { EpochMessage } from '../message.ts';
+import type { Roles } from './roles.ts';
+
+/** An order to shut down the other leader takes this long, like a power switch. Its sender cannot take it back. */
+const shootMs = 200;
+
+/** Decides what a replica does when it learns of another epoch than its own. */
+export class Fencing {
+  readonly #core: Core;
+  readonly #roles: Roles;
+  /** The other leaders that `#leader` has heard, by epoch and boot. */
+  readonly #rivals = new Map<string, { readonly epoch: Epoch; readonly atMs: number }>();
+  #leader: Leader | null = null;
+
+  constructor(core: Core, roles: Roles) {
+    this.#core = core;
+    this.#roles = roles;
+  }
+
+  /** The epoch of another leader that this one hears and ignores; null if there is none. */
+  get rival(): Epoch | null {
+    if (this.#leader !== this.#roles.current) return null;
+    const { now, settings } = this.#core;
+    return (
+      [...this.#rivals.values()].find(({ atMs }) => now - atMs < settings.electionTimeoutMs)?.epoch ?? null
+    );
+  }
+
+  /** True if the message belongs to the epoch that the replica leads or follows, which the message may have changed. */
+  admitMessage(input: MessageInput, message: EpochMessage): boolean {
+    const { promised, voted } = this.#core.store.local.get();
+    const { leader } = this.#roles;
+    const isOlder = compareEpochs(message.epoch, voted) < 0;
+    const isNewer = !isOlder && compareEpochs(message.epoch, promised) > 0;
+    const isFence = message.class === 'reject' && message.reason === 'stale-epoch';
+    if (!isOlder && !isNewer && !isFence) return true;
+    // Two leaders have two logs, and so two sets of settings. Fencing on either side is enough.
+    const fences = this.#isOn || isFence || (message.class === 'heartbeat' && message.fences);
+    if (leader !== null && !fences) {
+      if (message.class === 'heartbeat') this.#meetRival(leader, input, message.epoch);
+      return false;
+    }
+    if (isNewer)
+      this.#roles.follow(
+        message.epoch,
+        `${message.class} of ${formatEpoch(message.epoch)} from ${input.from}`,
+      );
+    else if (isFence && leader !== null)
+      this.#roles.vote(message.voted, `${input.from} has voted for ${formatEpoch(message.voted)}`);
+    else if (fences && (message.class === 'heartbeat' || message.class === 'append'))
+      this.#core.send(input.from, {
+        class: 'reject',
+        epoch: promised,
+        voted,
+        stream: null,
+        reason: 'stale-epoch',
+      });
+    return isNewer;
+  }
+
+  /**
+   * False if the client has seen a later epoch than this replica. That ends the replica's own epoch. It only raises the
+   * vote, because a client that names an epoch that no node leads must not stop all reads.
+   */
+  admitClient(epochSeen: Epoch | undefined): boolean {
+    if (epochSeen === undefined || !this.#isOn || compareEpochs(epochSeen, this.#core.promised) <= 0)
+      return true;
+    this.#roles.vote(epochSeen, `a client has seen ${formatEpoch(epochSeen)}`);
+    return false;
+  }
+
+  get #isOn(): boolean {
+    return this.#core.settings.fencing === 'on';
+  }
+
+  #meetRival(leader: Leader, { from, boot }: MessageInput, epoch: Epoch): void {
+    const { self, now, settings } = this.#core;
+    if (this.#leader !== leader) this.#rivals.clear();
+    this.#leader = leader;
+    const other = formatEpoch(epoch);
+    // The setting is part of the key, so that a catch that is switched on acts on a leader that is known already.
+    const key = `${other} ${boot} ${settings.catch}`;
+    const isKnown = this.#rivals.has(key);
+    this.#rivals.set(key, { epoch, atMs: now });
+    if (isKnown) return;
+    this.#core.trace('split-brain-seen', { other });
+    if (settings.catch === 'shoot') {
+      this.#core.trace('safety-catch', { catch: 'shoot', other, stops: from });
+      this.#core.shutDown(from, shootMs, `the safety catch of ${self} saw two leaders`);
+    } else if (settings.catch === 'older' && compareEpochs(epoch, leader.epoch) > 0) {
+      this.#core.trace('safety-catch', { catch: 'older', other, stops: self });
+      // With this promise the node comes back as a follower.
+      this.#roles.follow(epoch, `its safety catch saw ${other}`);
+      this.#core.shutDown(self, 0, `its safety catch saw the newer leader ${from}`);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import { sameEpoch, type Epoch } from '../../position.ts';
+import { isWrite, type Op, type Request, type RequestId } from '../../request.ts';
+import type { Core } from './core.ts';
+import type { Follower } from './follower.ts';
+import { Leader } from './leader.ts';
+
+interface Held {
+  readonly id: RequestId;
+  readonly request: Request;
+  readonly untilMs: number;
+}
+
+/**
+ * Requests that wait during a switchover. The wait has its own deadline, so that a leader takes writes again even if
+ * the supervisor dies.
+ */
+export class HeldRequests {
+  readonly #core: Core;
+  /** The epoch that this node led when it began to hold requests back; null if it holds none back. */
+  epoch: Epoch | null = null;
+  #untilMs = 0;
+  #held: Held[] = [];
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  /** False from the deadline on, even before the timer is stepped: the node may have been paused meanwhile. */
+  get isHolding(): boolean {
+    return this.epoch !== null && this.#core.now < this.#untilMs;
+  }
+
+  /**
+   * Writes wait, and so does every request after one that waits, so that a client that sends a write and a read has
+   * them done in that order. A node that has stepped down holds back the requests that it could only refuse.
+   */
+  holds(op: Op, role: Leader | Follower): boolean {
+    if (this.epoch === null) return false;
+    if (this.#held.length > 0) return true;
+    if (role instanceof Leader) return isWrite(op);
+    return isWrite(op) || op.kind === 'copies' ? role.knownLeader === null : role.rewinding;
+  }
+
+  /** True once this node follows the next leader, or is the next leader. */
+  isOver(role: Leader | Follower): boolean {
+    if (this.epoch === null) return false;
+    if (role instanceof Leader) return !sameEpoch(role.epoch, this.epoch);
+    return role.knownLeader !== null && !role.rewinding;
+  }
+
+  begin(epoch: Epoch, forMs: number): void {
+    this.epoch = epoch;
+    this.#untilMs = this.#core.now + forMs;
+    this.#core.timer('held', this.#untilMs);
+  }
+
+  /** The host limits how many requests its clients have open, and with it how many wait here. */
+  add(held: Held): void {
+    this.#held.push(held);
+  }
+
+  /** Ends the wait, and returns the requests that waited, in order. */
+  end(): readonly Held[] {
+    const held = this.#held;
+    this.epoch = null;
+    this.#held = [];
+    this.#core.timer('held', null);
+    return held;
+  }
+}

@@ -1,0 +1,148 @@
+import { unreachable } from '../../../lib/assert.ts';
+import { nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
+import {
+  compareEpochs,
+  formatEpoch,
+  formatPosition,
+  samePosition,
+  type Epoch,
+  type Position,
+} from '../../position.ts';
+import type { ModeOptions, OperatorCommand } from '../../protocol.ts';
+import type { Outcome, RequestId } from '../../request.ts';
+import type { Candidacy } from './candidacy.ts';
+import type { Core } from './core.ts';
+import { fullMembersOf, withJoining, withVoters, type Membership } from '../membership.ts';
+import type { RoleGate } from './role-gate.ts';
+import type { Roles } from './roles.ts';
+import { formatSettings, parseSettings } from '../settings.ts';
+
+export interface ReplicaParts {
+  readonly core: Core;
+  readonly roles: Roles;
+  readonly gate: RoleGate;
+  readonly candidate: Candidacy;
+}
+
+/** Carries out a command of the supervisor. Null: the answer comes later. */
+export function runOperatorCommand(
+  parts: ReplicaParts,
+  id: RequestId,
+  command: OperatorCommand,
+): Outcome | null {
+  switch (command.kind) {
+    case 'promote':
+      return promote(parts, id, command);
+    case 'set':
+      return changeSettings(parts, command.settings);
+    case 'hold-writes':
+      return holdWrites(parts, command.forMs);
+    case 'promise':
+      return promise(parts, command.epoch, command.at);
+    case 'members':
+      parts.core.wantMembers(command.nodes);
+      parts.roles.leader?.changeMembers();
+      return okAt(parts.core.store.log.last());
+    default:
+      return unreachable(command);
+  }
+}
+
+function changeSettings({ core, roles }: ReplicaParts, changes: ModeOptions): Outcome {
+  if (roles.leader === null) return notLeader(roles);
+  const settings = parseSettings({ ...formatSettings(core.settings), ...changes }, core.fullMembers);
+  return typeof settings === 'string' ? unsupported(settings) : okAt(roles.leader.changeSettings(settings));
+}
+
+function holdWrites({ core, roles, gate }: ReplicaParts, forMs: number): Outcome {
+  if (roles.leader === null) return notLeader(roles);
+  const at = core.store.log.last();
+  if (forMs > 0) {
+    if (gate.held.epoch === null) core.trace('writes-held', { at: formatPosition(at), forMs });
+    gate.held.begin(roles.leader.epoch, forMs);
+  } else if (gate.held.epoch !== null) gate.serveHeld();
+  return okAt(at);
+}
+
+/**
+ * A leader refuses, and goes on leading, if it took a write after it said where its log ends, or if its time for
+ * holding writes back is over.
+ */
+function promise({ core, roles, gate }: ReplicaParts, epoch: Epoch, at: Position | null): Outcome {
+  const { promised, voted, store } = core;
+  const last = store.log.last();
+  const mayStepDown = at !== null && gate.held.isHolding && samePosition(at, last);
+  if (compareEpochs(epoch, voted) < 0 || (roles.leader !== null && !mayStepDown))
+    return unsupported(
+      `it already knows the epoch ${formatEpoch(voted)}, and its log ends at ${formatPosition(last)}`,
+    );
+  if (compareEpochs(epoch, promised) > 0)
+    roles.follow(epoch, `${nodeOfDisk(epoch.disk)} is to lead ${formatEpoch(epoch)}`);
+  return okAt(last);
+}
+
+function promote(
+  { core, roles, candidate }: ReplicaParts,
+  id: RequestId,
+  { epoch, settings: given = {}, imposedVoters }: OperatorCommand & { readonly kind: 'promote' },
+): Outcome | null {
+  const refusal = findRefusal(core, roles, epoch);
+  if (refusal !== null) return unsupported(refusal);
+  const hasVoters = core.settings.failover === 'quorum';
+  const membership = membershipAfter(core, imposedVoters);
+  const hasGiven = Object.keys(given).length > 0;
+  // An old `sync` may name a node that is gone. That must not stop a promotion, because only a leader can change it.
+  const settings = hasGiven
+    ? parseSettings({ ...formatSettings(core.settings), ...given }, fullMembersOf(membership))
+    : core.settings;
+  if (typeof settings === 'string') return unsupported(settings);
+  const changesMembers = !core.counts(core.disk) || (hasVoters && imposedVoters !== undefined);
+  const needsConfig = core.configIndex === 0 || hasGiven || changesMembers;
+  const begin = (): Outcome =>
+    okAt(roles.beginEpoch(epoch, { config: needsConfig ? { settings, membership } : undefined }));
+  if (!hasVoters || imposedVoters !== undefined)
+    return roles.prepareToLead() ? begin() : unsupported(`it is stopped: ${roles.stopped}`);
+  if (!core.counts(core.disk)) return unsupported('its disk does not vote yet');
+  const detail = 'it did not get the votes of a majority';
+  candidate.standAtOnce(epoch, (hasWon) =>
+    core.reply(id, hasWon ? begin() : { type: 'refused', code: 'no-quorum', detail }),
+  );
+  return null;
+}
+
+/**
+ * A leader is always a full member. Other nodes that are joining still have to catch up. A forced promotion also drops
+ * the nodes that were removed after this log ends: they could keep the leader from ever having a majority.
+ */
+function membershipAfter(
+  { membership, fullMembers, wantedMembers, self, disk }: Core,
+  imposedVoters: readonly DiskId[] | undefined,
+): Membership {
+  const voters = (imposedVoters ?? []).filter((one) => fullMembers.includes(nodeOfDisk(one)));
+  const stays = (node: NodeId): boolean => imposedVoters === undefined || wantedMembers.includes(node);
+  const left = {
+    ...membership,
+    members: membership.members.filter(stays),
+    joining: membership.joining.filter(stays),
+  };
+  return withVoters(withJoining(left, self), [...voters, disk]);
+}
+
+function findRefusal({ disk, promised, voted }: Core, { stopped }: Roles, epoch: Epoch): string | null {
+  if (epoch.disk !== disk) return `the epoch ${formatEpoch(epoch)} belongs to another disk`;
+  if (compareEpochs(epoch, promised) <= 0 || compareEpochs(epoch, voted) < 0)
+    return `it already knows the epoch ${formatEpoch(voted)}`;
+  return stopped === null ? null : `it is stopped: ${stopped}`;
+}
+
+function okAt(at: Position): Outcome {
+  return { type: 'ok', at, copies: 1, result: { kind: 'written' } };
+}
+
+function unsupported(detail: string): Outcome {
+  return { type: 'refused', code: 'unsupported', detail };
+}
+
+function notLeader({ follower }: Roles): Outcome {
+  return { type: 'refused', code: 'not-leader', writer: follower?.knownLeader ?? null };
+}

@@ -1,0 +1,138 @@
+import { unreachable } from '../../../lib/assert.ts';
+import { nodeOfDisk } from '../../node-id.ts';
+import type { Boot, Effect, Input, MessageInput, OperatorCommand, Replica } from '../../protocol.ts';
+import type { Request, RequestId } from '../../request.ts';
+import { Candidacy } from './candidacy.ts';
+import { Core } from './core.ts';
+import { Fencing } from './fencing.ts';
+import type { EpochMessage, SingleLeaderMessage } from '../message.ts';
+import { runOperatorCommand } from './operator-commands.ts';
+import { statusOf } from './read-status.ts';
+import { RoleGate } from './role-gate.ts';
+import { Roles } from './roles.ts';
+import type { SingleLeaderStatus } from '../status.ts';
+import { answerCandidate, answerPoll } from './voter.ts';
+
+/** Gives each input to the part of the replica that handles it. README.md has the rules. */
+export class SingleLeaderReplica implements Replica {
+  readonly #core: Core;
+  readonly #roles: Roles;
+  readonly #gate: RoleGate;
+  readonly #fencing: Fencing;
+  readonly #candidate: Candidacy;
+
+  constructor(boot: Boot) {
+    this.#core = new Core(boot);
+    this.#roles = new Roles(this.#core);
+    this.#gate = new RoleGate(this.#core, this.#roles);
+    this.#fencing = new Fencing(this.#core, this.#roles);
+    this.#candidate = new Candidacy(this.#core, this.#roles);
+  }
+
+  step(input: Input): readonly Effect[] {
+    this.#core.now = input.now;
+    this.#core.wall = input.wall;
+    switch (input.type) {
+      case 'start':
+        this.#roles.start();
+        break;
+      case 'message':
+        this.#onMessage(input);
+        // A snapshot changes the state, and so can a heartbeat under this setting. No `appended` follows them.
+        if (this.#core.settings.apply === 'committed' || input.message.class === 'snapshot')
+          this.#gate.serveWaiting();
+        break;
+      case 'request':
+        this.#onRequest(input.id, input.request);
+        break;
+      case 'timer':
+        this.#onTimer(input.name);
+        break;
+      case 'appended':
+        this.#core.noteCommit();
+        this.#roles.current.onAppended(input.entries);
+        this.#gate.serveWaiting();
+        break;
+      case 'operator':
+        this.#onOperator(input.id, input.command);
+        break;
+      default:
+        unreachable(input);
+    }
+    this.#candidate.withdrawIfOvertaken();
+    if (input.type !== 'appended') this.#gate.serveUnlocked();
+    if (this.#gate.held.isOver(this.#roles.current)) this.#gate.serveHeld();
+    return this.#core.takeEffects();
+  }
+
+  status(): SingleLeaderStatus {
+    return statusOf(this.#core, this.#roles.current, {
+      holding: this.#gate.held.epoch !== null,
+      candidate: this.#candidate.isStanding,
+      rival: this.#fencing.rival,
+    });
+  }
+
+  /** Any node may send: this log may not have the entry yet that made the sender a member. */
+  #onMessage(input: MessageInput): void {
+    const message = input.message as SingleLeaderMessage;
+    switch (message.class) {
+      case 'poll':
+        return answerPoll(this.#core, this.#roles, input.from, message);
+      case 'ask-vote':
+        return answerCandidate(this.#core, this.#roles, input.from, message);
+      case 'polled':
+        return this.#candidate.onPolled(input, message);
+      case 'vote':
+        return this.#candidate.onVote(input, message);
+      default:
+        if (this.#fencing.admitMessage(input, message)) this.#onEpochMessage(input, message);
+    }
+  }
+
+  #onEpochMessage(input: MessageInput, message: EpochMessage): void {
+    const follower = nodeOfDisk(message.epoch.disk) === input.from ? this.#roles.follower : null;
+    const leader = this.#core.peers.includes(input.from) ? this.#roles.leader : null;
+    switch (message.class) {
+      case 'heartbeat':
+        return follower?.onHeartbeat(input, message);
+      case 'append':
+        return follower?.onAppend(message);
+      case 'reject':
+        return follower?.onReject(message);
+      case 'subscribe':
+        return leader?.onSubscribe(input, message);
+      case 'snapshot':
+        return follower?.onSnapshot(message);
+      case 'snapshot-ack':
+        return leader?.onSnapshotAck(input, message);
+      case 'ack':
+        return leader?.onAck(input, message);
+      default:
+        return unreachable(message);
+    }
+  }
+
+  #onRequest(id: RequestId, request: Request): void {
+    if (this.#fencing.admitClient(request.epochSeen))
+      this.#gate.serve(id, request, this.#core.now + (request.waitMs ?? 0));
+    else this.#core.reply(id, { type: 'refused', code: 'stale-leader', writer: null });
+  }
+
+  #onTimer(name: string): void {
+    const { leader, follower, current } = this.#roles;
+    if (name === 'token') this.#gate.serveWaiting();
+    else if (name === 'held') this.#gate.serveHeld();
+    else if (name === 'campaign') this.#candidate.onTimer();
+    else if (name === 'suspect' && follower?.suspectIfSilent() === true) this.#candidate.stand();
+    else if (name === 'heartbeat' && leader?.mustResign === true)
+      this.#roles.resign('no majority answers it');
+    else current.onTimer(name);
+  }
+
+  #onOperator(id: RequestId, command: OperatorCommand): void {
+    const parts = { core: this.#core, roles: this.#roles, gate: this.#gate, candidate: this.#candidate };
+    const outcome = runOperatorCommand(parts, id, command);
+    if (outcome !== null) this.#core.reply(id, outcome);
+  }
+}

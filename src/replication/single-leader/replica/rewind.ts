@@ -1,0 +1,55 @@
+import { writersOf, type Entry } from '../../entry.ts';
+import { formatPosition, samePosition, type Position } from '../../position.ts';
+import { asKeyChange } from '../../rows.ts';
+import type { Core } from './core.ts';
+import type { Rejoin } from './rejoin.ts';
+
+/**
+ * Undoes the entries of this log after `fork`, newest first, by the old values that each entry has. Entries that are
+ * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen.
+ */
+export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
+  const { log, state } = core.store;
+  const cut = entriesAfter(core, fork);
+  for (const entry of cut.toReversed()) {
+    if (entry.at.index <= state.applied().index) state.undo(entry);
+  }
+  discardEntries(core, cut, rejoin);
+  log.cutAfter(fork);
+  core.durable = log.last();
+  if (core.committed.index > fork.index) core.committed = fork;
+  core.forgetConfig();
+  core.trace('rewound', { to: formatPosition(fork), entries: cut.length });
+}
+
+export function discardEntries(core: Core, cut: readonly Entry[], rejoin: Rejoin): void {
+  rejoin.discard(cut);
+  for (const entry of cut) {
+    core.trace('discarded', {
+      at: formatPosition(entry.at),
+      by: writersOf(entry),
+      key: keysOf(entry),
+      acknowledged: core.acknowledged.wasAcknowledged(entry) ?? null,
+    });
+  }
+}
+
+const readBytes = 1024 * 1024;
+
+export function entriesAfter(core: Core, position: Position): readonly Entry[] {
+  const entries: Entry[] = [];
+  let at = position;
+  while (!samePosition(at, core.store.log.last())) {
+    const page = core.store.log.read(at, readBytes);
+    entries.push(...page);
+    at = page.at(-1)!.at;
+  }
+  return entries;
+}
+
+/** The keys that an entry wrote, as text for people; null if it wrote none. */
+function keysOf(entry: Entry): string | null {
+  if (entry.body.kind !== 'rows') return null;
+  const keys = entry.body.changes.flatMap((change) => asKeyChange(change)?.key ?? []);
+  return [...new Set(keys)].join(',');
+}

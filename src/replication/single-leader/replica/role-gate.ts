@@ -1,0 +1,72 @@
+import { sameEpoch } from '../../position.ts';
+import { isWrite, type Request, type RequestId } from '../../request.ts';
+import type { Core } from './core.ts';
+import { HeldRequests } from './held-requests.ts';
+import type { Roles } from './roles.ts';
+import { TokenWaits } from './token-waits.ts';
+import { WriteLock } from './write-lock.ts';
+
+/** Gives each request of a client to the current role, once it waits for no switchover, copy or entry. */
+export class RoleGate {
+  readonly held: HeldRequests;
+  readonly #core: Core;
+  readonly #roles: Roles;
+  readonly #tokens: TokenWaits;
+  readonly #lock = new WriteLock();
+
+  constructor(core: Core, roles: Roles) {
+    this.#core = core;
+    this.#roles = roles;
+    this.held = new HeldRequests(core);
+    this.#tokens = new TokenWaits(core);
+  }
+
+  /**
+   * Only a log that contains the request's token may serve it. A read can wait for that. A write cannot: a leader's
+   * log gets no entries but its own, so it will never have the entries of an older epoch that it lacks.
+   */
+  serve(id: RequestId, request: Request, untilMs: number): void {
+    const { op, after } = request;
+    const role = this.#roles.current;
+    if (this.held.holds(op, role)) {
+      this.held.add({ id, request, untilMs });
+      return;
+    }
+    if ((this.#isLocked || !this.#lock.isEmpty) && this.#lock.holds(request)) {
+      this.#lock.add({ id, request, untilMs });
+      return;
+    }
+    const check = after === undefined || !this.#serves(request) ? null : this.#tokens.check(after);
+    if (check === null || check.held === 'yes') role.onRequest(id, request);
+    else if (check.held === 'not-yet' && !isWrite(op) && this.#core.now < untilMs)
+      this.#tokens.add({ id, request, untilMs });
+    else this.#tokens.refuse(id, check);
+  }
+
+  serveWaiting(): void {
+    for (const { id, request, untilMs } of this.#tokens.takeAll()) this.serve(id, request, untilMs);
+  }
+
+  serveHeld(): void {
+    const { leader } = this.#roles;
+    const stillLeads =
+      leader !== null && this.held.epoch !== null && sameEpoch(this.held.epoch, leader.epoch);
+    const held = this.held.end();
+    if (stillLeads) this.#core.trace('writes-resumed', { waited: held.length });
+    for (const { id, request, untilMs } of held) this.serve(id, request, untilMs);
+  }
+
+  serveUnlocked(): void {
+    if (this.#lock.isEmpty || this.#isLocked) return;
+    for (const { id, request, untilMs } of this.#lock.takeAll()) this.serve(id, request, untilMs);
+  }
+
+  /** During a switchover the locked requests move to `held`, so that they stay ahead of later ones. */
+  get #isLocked(): boolean {
+    return this.held.epoch === null && this.#roles.leader?.subscriptions.locksWrites === true;
+  }
+
+  #serves(request: Request): boolean {
+    return this.#roles.follower?.serves(request) ?? request.op.kind !== 'copies';
+  }
+}

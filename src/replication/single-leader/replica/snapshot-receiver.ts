@@ -1,0 +1,136 @@
+import { nodeOfDisk } from '../../node-id.ts';
+import { formatPosition, type Position } from '../../position.ts';
+import type { SnapshotChunk, SnapshotWriter } from '../../snapshots.ts';
+import type { Core } from './core.ts';
+import { installSnapshot } from './install-snapshot.ts';
+import type { SnapshotOffer, SnapshotPart } from '../message.ts';
+import type { Rejoin } from './rejoin.ts';
+import type { CopyStatus } from '../status.ts';
+
+const progressMs = 1000;
+/** Under load the end of the log moves on. A follower has caught up once it reaches an end that is this recent. */
+const caughtUpMs = 1000;
+
+interface Copy {
+  readonly offer: SnapshotOffer;
+  readonly writer: SnapshotWriter;
+  next: number;
+  gapInRound: number | null;
+  keys: number;
+}
+
+/** Takes a follower through the copy of a snapshot, and then watches it catch up. */
+export class SnapshotReceiver {
+  status: CopyStatus | null = null;
+  readonly #core: Core;
+  readonly #rejoin: Rejoin;
+  #copy: Copy | null = null;
+  #phaseBeganMs = 0;
+  #reportedAtMs = 0;
+  #target: { readonly index: number; readonly heardAtMs: number } | null = null;
+
+  constructor(core: Core, rejoin: Rejoin) {
+    this.#core = core;
+    this.#rejoin = rejoin;
+  }
+
+  get isCopying(): boolean {
+    return this.#copy !== null;
+  }
+
+  /** With a full disk the receiver is silent, and the copy waits. A write would end the turn, and the copy with it. */
+  onOffer(offer: SnapshotOffer): void {
+    const { store, promised, now } = this.#core;
+    if (store.local.isFull() || offer.id < (this.#copy?.offer.id ?? 0)) return;
+    const { epochs, last: at } = offer.header.head;
+    if (!this.#rejoin.admit(store.log.fork(epochs, at))) return this.cancel();
+    if (this.#copy?.offer.id !== offer.id) {
+      const writer = store.snapshots.receive(offer.header);
+      this.#copy = { offer, writer, next: 0, gapInRound: null, keys: 0 };
+      const from = nodeOfDisk(promised.disk);
+      this.status = { phase: 'copying', from, at, bytes: 0, totalBytes: 0 };
+      this.#phaseBeganMs = this.#reportedAtMs = now;
+    }
+    this.#ack(this.#copy);
+  }
+
+  /** Unless the answer is `more`, the copy is over, and the follower must subscribe again. */
+  onPart({ id, round, seq, chunk }: SnapshotPart): 'more' | 'installed' | 'damaged' {
+    const copy = this.#copy;
+    if (copy?.offer.id !== id || this.#core.store.local.isFull()) return 'more';
+    if (seq > copy.next) copy.gapInRound = Math.max(round, copy.gapInRound ?? 0);
+    const added = seq === copy.next && chunk !== null ? this.#add(copy, chunk) : 'more';
+    if (added === 'more') this.#ack(copy);
+    if (added !== 'complete') return added;
+    this.#install(copy);
+    return 'installed';
+  }
+
+  cancel(): void {
+    if (this.#copy === null) return;
+    this.#copy.writer.cancel();
+    this.#copy = this.status = null;
+  }
+
+  /** Called for each heartbeat on an accepted stream, with the end of the leader's log. */
+  checkCaughtUp(leaderLast: Position): void {
+    if (this.status?.phase !== 'catching-up') return;
+    const { durable, now } = this.#core;
+    if (this.#target === null || now - this.#target.heardAtMs > caughtUpMs)
+      this.#target = { index: leaderLast.index, heardAtMs: now };
+    if (durable.index < this.#target.index) return;
+    const { from, at } = this.status;
+    const entries = durable.index - at.index;
+    this.#core.trace('caught-up', { from, at: formatPosition(durable), entries, ms: this.#endPhase() });
+    this.status = null;
+  }
+
+  #add(copy: Copy, chunk: SnapshotChunk): ReturnType<SnapshotWriter['add']> {
+    copy.next += 1;
+    copy.gapInRound = null;
+    copy.keys += chunk.pairs.length;
+    this.#noteProgress(copy, chunk);
+    return copy.writer.add(chunk);
+  }
+
+  /** The leader would have to read all values to know the total. They come first, so the receiver extrapolates. */
+  #noteProgress({ offer, keys }: Copy, chunk: SnapshotChunk): void {
+    const { head } = offer.header;
+    const before = this.status!;
+    const bytes = before.bytes + chunk.bytes;
+    const estimate =
+      chunk.pairs.length > 0
+        ? Math.round((bytes / keys) * head.keys) + head.lastTotal - head.baseTotal
+        : before.totalBytes;
+    const totalBytes = chunk.end === null ? Math.max(estimate, bytes) : bytes;
+    this.status = { ...before, bytes, totalBytes };
+    if (this.#core.now - this.#reportedAtMs < progressMs) return;
+    this.#reportedAtMs = this.#core.now;
+    this.#core.trace('snapshot-progress', {
+      from: before.from,
+      at: formatPosition(before.at),
+      bytes,
+      totalBytes,
+    });
+  }
+
+  #install({ offer, writer, keys }: Copy): void {
+    const unlisted = installSnapshot(this.#core, offer, writer, this.#rejoin);
+    this.#copy = this.#target = null;
+    this.status = { ...this.status!, phase: 'catching-up' };
+    const { from, at, bytes } = this.status;
+    const ms = this.#endPhase();
+    this.#core.trace('snapshot-installed', { from, at: formatPosition(at), bytes, keys, ms, unlisted });
+  }
+
+  #endPhase(): number {
+    const ms = Math.round(this.#core.now - this.#phaseBeganMs);
+    this.#phaseBeganMs = this.#core.now;
+    return ms;
+  }
+
+  #ack({ offer, next, gapInRound }: Copy): void {
+    const { promised: epoch } = this.#core;
+    this.#core.send(nodeOfDisk(epoch.disk), { class: 'snapshot-ack', epoch, id: offer.id, next, gapInRound });
+  }
+}

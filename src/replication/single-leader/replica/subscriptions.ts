@@ -1,0 +1,141 @@
+import { epochAt, formatPosition, samePosition, type Position } from '../../position.ts';
+import type { MessageInput } from '../../protocol.ts';
+import type { Backing } from './backing.ts';
+import type { Core } from './core.ts';
+import type { Subscribe } from '../message.ts';
+import { endCopy, type Peer, type Peers } from './peers.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
+import { Stream } from './stream.ts';
+import { Trimmer } from './trimmer.ts';
+
+/** A new leader needs about this long to learn what its followers have. */
+const learnMs = 500;
+
+/** Decides whether a leader serves a follower from its log or with a snapshot, and how much log it keeps for that. */
+export class Subscriptions {
+  readonly #core: Core;
+  readonly #peers: Peers;
+  readonly #backing: Backing;
+  readonly #trimmer: Trimmer;
+  readonly #startedAtMs: number;
+
+  constructor(core: Core, peers: Peers, backing: Backing) {
+    this.#core = core;
+    this.#peers = peers;
+    this.#backing = backing;
+    this.#trimmer = new Trimmer(core);
+    this.#startedAtMs = core.now;
+  }
+
+  /** A receiver that has died must not stop the writes for longer than it takes to notice. */
+  get locksWrites(): boolean {
+    if (this.#core.settings.snapshot !== 'locking') return false;
+    return [...this.#peers.all()].some(({ copy }) => copy?.isAnswered === true);
+  }
+
+  /** True if the follower has a new stream. */
+  answer(peer: Peer, input: MessageInput, message: Subscribe): boolean {
+    const { stream, copy } = peer;
+    if (stream !== null && stream.disk === input.disk && message.stream <= stream.stream) {
+      if (message.stream === stream.stream) stream.open();
+      return false;
+    }
+    if (copy !== null && copy.disk === input.disk && message.stream <= copy.stream) {
+      if (message.stream === copy.stream) copy.offer();
+      return false;
+    }
+    if (copy !== null)
+      endCopy(peer, samePosition(copy.at, message.last) ? null : 'the follower starts again');
+    return this.#open(peer, input, message);
+  }
+
+  /** Called for each heartbeat. */
+  watchCopies(): void {
+    for (const peer of this.#peers.all()) {
+      if (peer.copy?.isGone === true) endCopy(peer, 'the follower does not answer');
+      peer.copy?.probe(peer.rttMs);
+    }
+  }
+
+  /**
+   * Every node may trim up to this index: a majority has the entries, and so has each member that answers. A silent
+   * member holds nothing back, or one dead node would fill the disks of all others.
+   */
+  get trimLimit(): number {
+    const needed = [...this.#peers.all()].map(
+      (peer) => peer.copy?.base.index ?? (peer.suspected ? Number.POSITIVE_INFINITY : heldIndex(peer)),
+    );
+    return Math.min(this.#majorityIndex, ...needed);
+  }
+
+  trim(): void {
+    this.#trimmer.step(this.trimLimit);
+    const base = this.#core.store.log.base();
+    // Its next heartbeat tells such a follower to subscribe again.
+    for (const peer of this.#peers.all()) if (heldIndex(peer) < base.index) peer.stream = null;
+  }
+
+  /** Raft 5.4.2: a majority makes entries safe only once it also has one of this epoch. */
+  get #majorityIndex(): number {
+    const { majorityIndex, isEstablished } = this.#backing;
+    return isEstablished && majorityIndex >= this.#core.epochFirst ? majorityIndex : 0;
+  }
+
+  #open(peer: Peer, input: MessageInput, message: Subscribe): boolean {
+    const { log } = this.#core.store;
+    const answer = { class: 'reject', epoch: this.#core.promised, stream: message.stream } as const;
+    const fork = log.fork(message.epochs, message.last);
+    const why = this.#findSnapshotReason(message, fork);
+    if (why !== null) {
+      this.#takeSnapshot(peer, input, message, why);
+    } else if (fork.index < message.last.index) {
+      this.#core.send(input.from, { ...answer, reason: 'fork', fork });
+    } else if (log.chainAt(fork) !== message.chain) {
+      this.#core.send(input.from, { ...answer, reason: 'diverged', at: fork });
+    } else {
+      peer.stream = new Stream(this.#core, input.from, input.disk, message);
+      this.#core.trace('subscribed', { follower: input.from, from: formatPosition(fork) });
+      peer.stream.open();
+      return true;
+    }
+    return false;
+  }
+
+  #findSnapshotReason({ last, baseIndex }: Subscribe, fork: Position): string | null {
+    const { log, state } = this.#core.store;
+    if (last.index === 0 && state.size() > 0) return 'it has no data';
+    if (fork.index < baseIndex) return 'it has trimmed the entries that it must undo';
+    // A follower that can rewind does that first.
+    return fork.index === last.index && fork.index < log.base().index ? 'its part of the log is gone' : null;
+  }
+
+  #takeSnapshot(peer: Peer, input: MessageInput, { stream }: Subscribe, why: string): void {
+    const { store, settings } = this.#core;
+    const index = Math.max(this.#findSafeIndex(peer), store.log.base().index);
+    // Otherwise a snapshot right after a failover would carry the whole log.
+    if (index === store.log.base().index && this.#core.now < this.#startedAtMs + learnMs) return;
+    const reader = store.snapshots.take({ epoch: epochAt(store.log.epochs(), index), index });
+    // The follower repeats its subscription.
+    if (reader === null) return;
+    peer.stream = null;
+    peer.copy = new SnapshotSender(this.#core, input, stream, reader);
+    const { last, keys } = reader.header.head;
+    const locking = settings.snapshot === 'locking';
+    this.#core.trace('snapshot-taken', { for: peer.id, at: formatPosition(last), keys, why, locking });
+    peer.copy.offer();
+  }
+
+  /** No failover can take back the entries up to here. The receiver gets the later ones, so that it can undo them. */
+  #findSafeIndex(receiver: Peer): number {
+    const { settings, committed, fullMembers } = this.#core;
+    if (settings.failover === 'quorum') return Math.min(committed.index, this.#majorityIndex);
+    const others = [...this.#peers.all()].filter(
+      (peer) => peer !== receiver && fullMembers.includes(peer.id),
+    );
+    return Math.min(committed.index, ...others.map(heldIndex));
+  }
+}
+
+function heldIndex({ stream }: Peer): number {
+  return stream?.durable.index ?? 0;
+}

@@ -1,0 +1,40 @@
+import { isWrite, type Op, type Request, type RequestId } from '../../request.ts';
+
+interface Locked {
+  readonly id: RequestId;
+  readonly request: Request;
+  readonly untilMs: number;
+}
+
+/** The requests that wait for the end of a copy under `--snapshot locking`. The host limits their number. */
+export class WriteLock {
+  readonly #waiting: Locked[] = [];
+  readonly #keys = new Set<string>();
+
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
+  /** Writes wait. A read waits only behind a write that it could see, because one client may have sent both. */
+  holds({ op, local }: Request): boolean {
+    if (isWrite(op)) return true;
+    if (local === true || op.kind === 'copies') return false;
+    return namedKeys(op)?.some((key) => this.#keys.has(key)) ?? !this.isEmpty;
+  }
+
+  add(locked: Locked): void {
+    this.#waiting.push(locked);
+    for (const key of namedKeys(locked.request.op) ?? []) this.#keys.add(key);
+  }
+
+  takeAll(): readonly Locked[] {
+    this.#keys.clear();
+    return this.#waiting.splice(0);
+  }
+}
+
+/** Null for an operation on all keys. */
+function namedKeys(op: Op): readonly string[] | null {
+  if ('keys' in op) return op.keys;
+  return 'key' in op ? [op.key] : null;
+}
