@@ -42,7 +42,7 @@ describe.for(commandNames)('%s', (name) => {
 
   test('a global option that makes no sense', async () => {
     const args = Object.values((await commands[name].load()).args).filter(({ verbatim }) => !verbatim);
-    const words = args.map(({ placeholder }) => sensible[placeholder] ?? 'n1');
+    const words = name === 'node' ? ['add'] : args.map(({ placeholder }) => sensible[placeholder] ?? 'n1');
     for (const [option, value] of [
       ['--timeout', 'soon'],
       ['--timeout', '0s'],
