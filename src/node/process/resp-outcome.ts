@@ -48,7 +48,7 @@ function formatRedirect(self: NodeId, writer: NodeId | null, ports: ClientPorts)
 }
 
 const sentences = {
-  fenced: 'a later epoch has fenced this node',
+  fenced: 'this node has stepped down as the leader',
   'stale-leader': 'this client has seen a later epoch than this node',
   'no-quorum': 'no majority answers this node, so its lease has lapsed',
   copying: 'this node has no data until it has copied them from the leader',

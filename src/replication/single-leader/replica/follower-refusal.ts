@@ -11,10 +11,12 @@ interface FollowerFacts {
 
 /** Null if a follower answers this request itself. That is always a read. */
 export function findFollowerRefusal(core: Core, follower: FollowerFacts, request: Request): Outcome | null {
-  const { knownLeader: writer, deposed, stopped, rewinding } = follower;
+  const { knownLeader: writer, stopped, rewinding } = follower;
   const { op } = request;
   if (isWrite(op) || op.kind === 'copies' || leavesToLeader(core, request)) {
     if (writer !== null) return { type: 'refused', code: 'not-leader', writer };
+    // A leader that stepped down for lack of a majority knows no later epoch.
+    const deposed = follower.deposed && core.voted.disk !== core.disk;
     return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', writer };
   }
   if (stopped !== null) return { type: 'refused', code: 'stopped', detail: stopped };
