@@ -50,6 +50,10 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
     { before: [...quorum, 'isolate n3'], line: 'promote n3' },
     { before: [...quorum, 'kill n1,n2 --wipe', 'start n1,n2'], line: 'promote n3', then: ['put x 1'] },
   ],
+  'no-data': ['failover', 'promote n3'].map((line) => ({
+    before: ['put x 1', 'kill n1,n2', 'kill n3 --wipe', 'start n3'],
+    line,
+  })),
   'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },

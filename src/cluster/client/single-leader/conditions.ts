@@ -21,7 +21,8 @@ export const leaderConditions = {
     create: (nodes) => inEveryShard(() => caughtUp(nodes)),
   },
   leader: {
-    summary: 'every shard has a leader that can take writes; or the node that you name leads a shard',
+    summary:
+      'every shard has a leader, with its majority if it needs one; or the node that you name leads a shard',
     create: leader,
     remedy: ({ cluster, node, shard }) =>
       node === null

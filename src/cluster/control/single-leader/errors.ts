@@ -70,6 +70,12 @@ export const leaderErrors = {
       return isForced ? `Skip the votes, which may lose writes: ${force}.` : endCause(f, '');
     },
   ),
+  'no-data': row(
+    refused,
+    'No node that answers has the data.',
+    'These nodes are empty or still joining. As the leader, one of them would make the others discard their writes.',
+    (f) => `Bring the other nodes back: \`replab restart${c(f)} ${f.absent}\`.`,
+  ),
   'no-follower': row(
     refused,
     'No follower can take over.',

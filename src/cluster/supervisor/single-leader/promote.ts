@@ -161,6 +161,8 @@ function errorOf(failed: Failed, facts: Facts): ReplabError {
         voters: failed.voters.join(),
         needed: failed.needed,
       });
+    case 'no-data':
+      return new ReplabError('no-data', { ...facts, absent: failed.absent.join() });
     case 'cancelled':
       return new ReplabError('interrupted', facts);
     case 'behind':

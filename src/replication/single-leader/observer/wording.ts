@@ -30,7 +30,8 @@ function findChanged(options: readonly OptionSpec[], texts: Texts): readonly str
 
 const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
   config: describeConfig,
-  'failover-detected': ({ leader, ms }) => `detection took ${tookText(ms)}: no heartbeat from ${leader}`,
+  'failover-detected': ({ leader, ms }) =>
+    `detection took ${tookText(ms)}: no heartbeat from ${leader ?? 'any leader'}`,
   'failover-chosen': ({ epoch, votes, ms }) =>
     `choice took ${tookText(ms)}: it leads ${epoch} ${votes === null ? 'without a vote' : `with ${count(Number(votes), 'vote')}`}`,
   'failover-reconfigured': ({ followers, ms }) =>

@@ -12,7 +12,7 @@ import {
   type PromotionPlan,
   type PromotionSteps,
 } from './promotion-plan.ts';
-import { beginLeadership, promotionSteps, refuseMinority } from './promotion-steps.ts';
+import { beginLeadership, promotionSteps, refuseMinority, refuseNewcomers } from './promotion-steps.ts';
 import { aheadOf, currentLeader, lastLeaderOf, successorOf, type AnsweredNode } from './promotion.ts';
 
 /** A promotion in which the steps may choose the node. */
@@ -47,6 +47,8 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   const leader = currentLeader(seen.answered);
   const last = leader?.id ?? lastLeaderOf(seen.answered);
   if (leader !== null && given.node === leader.id) return { type: 'led-already', epoch: leader.status.epoch };
+  const withoutData = refuseNewcomers(given, seen.answered);
+  if (withoutData !== null) return withoutData;
   const victim = given.killsOld === true && last !== given.node ? last : null;
   // A node that has stepped down is a follower like the others.
   const old = leader?.id ?? victim;
@@ -57,8 +59,14 @@ export function* failoverSteps(given: ReplacementPlan): PromotionSteps {
   plan.onChosen?.(node, last);
   const refusal = (yield* refuseLaggard(node, seen, heirs)) ?? refuseMinority(plan, seen.answered, victim);
   if (refusal !== null) return refusal;
-  // The node needs the old leader's vote, and gets it only if it has all of that log.
-  if (refuseMinority(plan, seen.answered, old) !== null) return yield* promotionSteps(plan);
+  // The old leader hands over if the node needs its vote, or if no other node has the data.
+  const needsOld =
+    refuseMinority(plan, seen.answered, old) ??
+    refuseNewcomers(
+      plan,
+      seen.answered.filter(({ id }) => id !== old),
+    );
+  if (needsOld !== null) return yield* promotionSteps(plan);
   if (victim !== null) yield { do: 'kill', node: victim };
   const result = yield* promoteFurthest(plan, old);
   const isOther = result.type === 'promoted' && result.epoch.disk !== findAnswer(seen, node)?.status.disk;

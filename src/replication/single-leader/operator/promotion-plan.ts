@@ -63,6 +63,8 @@ export type Promoted =
   | { readonly type: 'no-leader' | 'no-follower' }
   /** Under quorum failover, the node could get only the votes of `voters`. */
   | { readonly type: 'no-majority'; readonly voters: readonly NodeId[]; readonly needed: number }
+  /** Only new or empty nodes answer, and the `absent` ones have the data. */
+  | { readonly type: 'no-data'; readonly absent: readonly NodeId[] }
   /** Another node has entries that this one lacks, and no leader could send them. */
   | { readonly type: 'behind'; readonly ahead: AnsweredNode; readonly own: AnsweredNode }
   /** The leader remains the leader, because this node did not receive the entries that it lacked. */

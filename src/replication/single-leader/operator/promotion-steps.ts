@@ -1,5 +1,6 @@
 import type { NodeId } from '../../node-id.ts';
 import { compareEpochs, containsAt, type Epoch, type Position } from '../../position.ts';
+import { fullMembersOf } from '../membership.ts';
 import { findElectorate, findVoters } from './electorate.ts';
 import { aheadOf, currentLeader, type AnsweredNode } from './promotion.ts';
 import type { SingleLeaderStatus } from '../status.ts';
@@ -39,7 +40,9 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
     const own = findAnswer(seen, plan.node);
     if (own === null) return { type: 'silent' };
     const leader = currentLeader(seen.answered);
-    const refusal = isFirst(seen, own) ? null : refuseMinority(plan, seen.answered);
+    const refusal = isFirst(seen, own)
+      ? null
+      : (refuseNewcomers(plan, seen.answered) ?? refuseMinority(plan, seen.answered));
     // Force also gives new voters to a leader that has lost its majority.
     if (leader?.id === plan.node && (refusal === null || !plan.force))
       return { type: 'led-already', epoch: own.status.epoch };
@@ -53,6 +56,20 @@ export function* promotionSteps(givenPlan: PromotionPlan): PromotionSteps {
     else return { type: 'not-reached', ...gapOf(leader, own) };
   }
   return result;
+}
+
+/** No acknowledgement has waited for a node that is empty or joining, so its promotion could lose all writes. */
+export function refuseNewcomers(
+  { settings }: Pick<PromotionPlan, 'settings'>,
+  answered: readonly AnsweredNode[],
+): Promoted | null {
+  const hasData = ({ id, status }: AnsweredNode): boolean =>
+    status.received.index > 0 && fullMembersOf(status.membership).includes(id);
+  if (settings !== undefined || answered.some(hasData)) return null;
+  const absent = (answered[0]?.status.membership.members ?? []).filter((member) =>
+    answered.every(({ id, status }) => id !== member && status.membership.members.includes(member)),
+  );
+  return absent.length === 0 ? null : { type: 'no-data', absent };
 }
 
 /** An attempt without enough votes would only depose the leader, so it is refused before anything changes. */

@@ -60,7 +60,7 @@ export class Candidacy {
       this.#silence = { heardAtMs, detectedAtMs: now };
       const ms = Math.round(now - heardAtMs);
       this.#core.trace('failover-detected', {
-        leader: nodeOfDisk(promised.disk),
+        leader: promised.disk === this.#core.disk ? null : nodeOfDisk(promised.disk),
         epoch: formatEpoch(promised),
         ms,
       });
