@@ -91,7 +91,8 @@ export const operator: readonly Planted[] = [
     caughtBy: ['a whole cluster takes a write'],
     options: {
       modeOptions: { sync: 'none' },
-      ...only('promote'),
+      ...only('switchover'),
+      nodes: ['n1', 'n2'],
       workload: { ...busy.workload!, clients: 1, thinkMs: [0, 600] },
       faultsMs: 1500,
     },

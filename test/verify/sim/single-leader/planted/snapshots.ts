@@ -1,5 +1,5 @@
 import type { Planted } from '../../planted/planted.ts';
-import { only } from './conditions.ts';
+import { distant, only } from './conditions.ts';
 
 const core = 'replication/snapshots-core.ts';
 const subscriptions = 'replication/single-leader/replica/subscriptions.ts';
@@ -80,7 +80,7 @@ export const snapshots: readonly Planted[] = [
   {
     bug: 'a lost chunk is not sent again',
     edits: [['replication/single-leader/replica/snapshot-sender.ts', 'gapInRound === this.#round', 'false']],
-    options: { ...shortLogs, ...only('wipe', 'link', 'reset') },
+    options: { ...shortLogs, ...only('add-node'), ...distant, faultsMs: 3000 },
     caughtBy: [whole],
   },
 ];
