@@ -4,6 +4,7 @@ import type { ModeName } from '../../../src/replication/modes.ts';
 import { chaosKinds } from '../../../src/verify/sim/chaos-kinds.ts';
 import { runSimOn } from '../../../src/verify/sim/pool.ts';
 import type { SimReport } from '../../../src/verify/sim/report.ts';
+import { runSim } from '../../../src/verify/sim/run.ts';
 
 /** REPLAB_SEEDS is how many, REPLAB_SEED the first; `npm run test:long` runs those that come after these. */
 export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 300);
@@ -49,8 +50,20 @@ export function testSeeds(mode: ModeName, { marks, never, actions, share = 1 }: 
     expect(report.faults[kind] ?? 0).toBeGreaterThan(0);
   });
 
-  test('coverage: frames were delivered, held, lost and refused as outdated', () => {
-    for (const count of Object.values(report.messages)) expect(count).toBeGreaterThan(0);
+  test('coverage: frames were delivered, held and lost', () => {
+    const { outdated: _, ...common } = report.messages;
+    for (const count of Object.values(common)) expect(count).toBeGreaterThan(0);
+  });
+
+  // A few hundred drawn seeds can miss this: a new process must overtake the frames of the one before it.
+  test('coverage: frames were refused as outdated', () => {
+    const options = {
+      network: { latencyMs: [1, 200], loss: 0, duplicate: 0, reorder: 0.3, backoffMs: [50, 500] },
+      chaos: { kinds: ['kill-process'], gapMs: [200, 600], lastsMs: [1, 10] },
+    } as const;
+    const { failure, messages } = runSim({ mode, seed: 1, seeds: 2, options });
+    expect(failure).toBeNull();
+    expect(messages.outdated).toBeGreaterThan(0);
   });
 
   test('coverage: operations were acknowledged, refused and unknown', () => {
