@@ -44,12 +44,18 @@ export class Fencing {
       if (message.class === 'heartbeat') this.#meetRival(leader, input, message.epoch);
       return false;
     }
+    const deposes = isFence && leader !== null && compareEpochs(message.voted, voted) > 0;
+    // A promise on a full disk would fail the turn, and the replica that is created then would lead again.
+    if ((isNewer || deposes) && this.#core.store.local.isFull()) {
+      if (leader !== null) this.#roles.resign(`${input.from} knows a later epoch`);
+      return false;
+    }
     if (isNewer)
       this.#roles.follow(
         message.epoch,
         `${message.class} of ${formatEpoch(message.epoch)} from ${input.from}`,
       );
-    else if (isFence && leader !== null)
+    else if (deposes)
       this.#roles.vote(message.voted, `${input.from} has voted for ${formatEpoch(message.voted)}`);
     else if (fences && (message.class === 'heartbeat' || message.class === 'append'))
       this.#core.send(input.from, {

@@ -38,6 +38,7 @@ export function answerCandidate(
   if (order < 0 || !isUpToDate(core, last)) return;
   if (!ordered && hearsLeader(core, roles)) return;
   if (order > 0) {
+    if (core.store.local.isFull()) return;
     roles.vote(ballot, `it votes for ${formatEpoch(ballot)}`);
     core.trace('voted', { for: from, epoch: formatEpoch(ballot) });
   }

@@ -106,7 +106,9 @@ export class ReplyRules {
   }
 
   #learn(process: Process, input: Input, turn: JudgedTurn): void {
-    if (!turn.failed) process.learned = higher(process.learned, findFence(input, turn));
+    // A node cannot keep an epoch that it could not write to its disk.
+    if (!turn.failed && !turn.node.conditions.diskFull)
+      process.learned = higher(process.learned, findFence(input, turn));
     if (input.type === 'request')
       process.asked.set(input.id, { request: input.request, learned: process.learned });
   }
