@@ -95,3 +95,19 @@ test('a client waits for an election that needs no vote of a dead joining node',
   await ok('kill', 'n4,@leader');
   await ok('put', 'x', '1');
 });
+
+test('a replaced leader steps down although its disk is full', async () => {
+  const { ok } = await cluster(...quorum);
+  await ok('disk', 'n1', 'full');
+  await ok('failover');
+  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '20s');
+});
+
+test('a replaced leader cannot remove the nodes that have the newer writes', async () => {
+  const { ok, say } = await cluster('--sync', 'majority');
+  for (const line of ['isolate n1', 'failover', 'kill n2,n3']) await ok(...line.split(' '));
+  expect(await say(['node', 'rm', 'n2'])).toMatchObject({
+    exit: 8,
+    document: { error: { code: 'too-few-left' } },
+  });
+});

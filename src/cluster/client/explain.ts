@@ -82,7 +82,10 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
     return (snapshot, from) => ({ ...suspectTrouble(facts, snapshot, from) });
   if (code === 'no-quorum' && typeof node === 'string') return (snapshot) => quorumFacts(node, snapshot);
   // `wait` and `node` name the node that they waited for.
-  if (['timeout', 'too-few-left', 'not-joined'].includes(code) && typeof awaited === 'string')
+  if (
+    ['timeout', 'too-few-left', 'member-absent', 'not-joined'].includes(code) &&
+    typeof awaited === 'string'
+  )
     return (snapshot, from) => ({ ...troubleOf(awaited, snapshot, otherThan(awaited, snapshot) ?? from) });
   // The command waited for the whole cluster: for a writer, or for followers to catch up.
   if (code === 'timeout' && node === undefined) {

@@ -47,6 +47,12 @@ export const memberErrors = {
     (f) => `${detail(f, 'Too few other nodes answer.')} ${because(f, '')}`.trim(),
     (f) => endCause(f, seeStatus(f)),
   ),
+  'member-absent': row(
+    refused,
+    (f) => `Quorum failover cannot begin without ${f.awaited}.`,
+    (f) => `A node that misses this change could still take over without votes. ${because(f, '')}`.trim(),
+    (f) => endCause(f, seeStatus(f)),
+  ),
   'log-trimmed': row(
     refused,
     (f) => `The log of ${f.node} begins after ${f.base}.`,

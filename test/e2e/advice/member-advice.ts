@@ -21,5 +21,6 @@ export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> =
     inNewCluster('--nodes 2 --sync 1', [], 'node rm n2'),
     inNewCluster('--sync n2 --on-sync-lost handover', [], 'node rm n2'),
   ],
+  'member-absent': [{ before: ['kill n3'], line: 'set --preset consensus' }],
   'too-few-left': [inNewCluster('--sync 1', ['kill n3'], 'node rm n2')],
 };

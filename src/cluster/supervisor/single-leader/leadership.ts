@@ -7,6 +7,7 @@ import type { Outcome } from '../../../replication/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type { ClusterOperator, OperatorDependencies, SettingTexts } from '../operator.ts';
 import { liveOptions, refuseSettings } from '../spec.ts';
+import { awaitQuorumEverywhere, refuseAbsentMembers } from './begin-quorum.ts';
 import { brokenPromotions, shardsWithoutEpoch } from './first-leaders.ts';
 import { logsOf } from './logs.ts';
 import { createMemberOperator } from './members.ts';
@@ -83,6 +84,10 @@ async function set(
   const before = leaders[0]!.status.settings;
   refuseSettings(spec, settings, before);
   const differing = leaders.filter(({ status }) => !holds(status.settings, settings));
+  const toQuorum = differing.filter(
+    ({ status }) => settings['failover'] === 'quorum' && status.settings['failover'] !== 'quorum',
+  );
+  for (const leader of toQuorum) refuseAbsentMembers(dependencies, leader);
   // Without fencing an old leader goes on under the settings of its own log, so it gets the change too.
   const rivals = leaders.flatMap(({ id: newest, shard }) =>
     logsOf(reports, shard)
@@ -109,6 +114,7 @@ async function set(
     }),
   );
   await toldRivals;
+  for (const leader of toQuorum) await awaitQuorumEverywhere(dependencies, leader);
   // If a leader dies next, the observer judges its writes by the settings of its last answer.
   await sampler.fresh();
   return {

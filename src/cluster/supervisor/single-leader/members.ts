@@ -1,10 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { compareEpochs, parseEpoch, zeroEpoch, type Epoch } from '../../../replication/position.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';
 import {
   chooseHeir,
+  findNewerData,
   findObstacle,
   findUnconfirmed,
   type LedShard,
@@ -35,12 +37,13 @@ export function createMemberOperator(
   promote: ClusterOperator['promote'],
 ): MemberOperator {
   const { spec } = dependencies;
+  const newestEpochs = trackNewestEpochs(dependencies);
   return {
     findSource: async () => (await findLeaders(dependencies))[0]!.leader.id,
     async release(node, removal) {
       const shards = await findLeaders(dependencies);
       for (const [shard, seen] of shards.entries()) {
-        const obstacle = findObstacle(node, seen);
+        const obstacle = findObstacle(node, seen) ?? findNewerData(node, seen, newestEpochs.get(shard));
         if (obstacle === null) continue;
         const { code, ...facts } = obstacle;
         throw new ReplabError(code, {
@@ -66,6 +69,17 @@ export function createMemberOperator(
       return { handedOver, options: fitOptions(spec.options, shards[0]!.leader.status.settings, remaining) };
     },
   };
+}
+
+/** For each shard, the highest epoch that a node has led. The nodes that answer may not have heard of it. */
+function trackNewestEpochs({ events }: OperatorDependencies): ReadonlyMap<number, Epoch> {
+  const newest = new Map<number, Epoch>();
+  events.subscribe(({ name, fields }) => {
+    if (name !== 'promoted') return;
+    const [shard, epoch] = [Number(fields['shard'] ?? 0), parseEpoch(String(fields['epoch']))!];
+    if (compareEpochs(epoch, newest.get(shard) ?? zeroEpoch) > 0) newest.set(shard, epoch);
+  });
+  return newest;
 }
 
 async function findLeaders(dependencies: OperatorDependencies): Promise<readonly LedShard[]> {

@@ -1,4 +1,5 @@
 import type { NodeId } from '../../node-id.ts';
+import { compareEpochs, formatEpoch, type Epoch } from '../../position.ts';
 import { majorityOf } from '../../quorum.ts';
 import { copiesRequired } from '../ack-rule.ts';
 import { countsDisk, fullMembersOf } from '../membership.ts';
@@ -55,6 +56,19 @@ export function findObstacle(node: NodeId, shard: LedShard): Obstacle | null {
   if (unmet === undefined) return null;
   const detail = `${unmet.by} would need ${unmet.nodes} of ${rest.join(', ')}, but ${absent.join(', ')} cannot take part`;
   return { code: 'too-few-left', detail, awaited: absent[0]! };
+}
+
+/** A leader that was replaced without noticing cannot judge a removal: an absent node may have the newer writes. */
+export function findNewerData(
+  node: NodeId,
+  { leader, answered }: LedShard,
+  newest: Epoch | undefined,
+): Obstacle | null {
+  if (newest === undefined || compareEpochs(newest, leader.status.epoch) <= 0) return null;
+  if (answered.some(({ id, status }) => id === node && compareEpochs(status.epoch, leader.status.epoch) <= 0))
+    return null;
+  const detail = `${leader.id} has not heard of the epoch ${formatEpoch(newest)}, whose writes ${node} may have`;
+  return { code: 'too-few-left', detail, awaited: node };
 }
 
 /** The follower that takes over from a leader that is removed. One exists if `findObstacle` has found nothing. */

@@ -1,0 +1,52 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { formatDuration } from '../../../lib/duration.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
+import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
+import { ReplabError } from '../../control/errors.ts';
+import type { OperatorDependencies } from '../operator.ts';
+import { readCuts } from './cuts.ts';
+import { logsOf } from './logs.ts';
+
+type ShardLeader = AnsweredNode & { readonly shard: number };
+
+const confirmMs = 10_000;
+const lookEveryMs = 10;
+
+/**
+ * A member that misses the change to quorum failover can still become the leader without votes, and undo writes that a
+ * majority has acknowledged. So every member must take part in this change.
+ */
+export function refuseAbsentMembers(dependencies: OperatorDependencies, { id, status }: ShardLeader): void {
+  const reaches = readCuts(dependencies);
+  const members = fullMembersOf(status.membership);
+  const absent = dependencies.nodes.find(
+    (node) =>
+      node.id !== id && members.includes(node.id) && (node.state !== 'running' || !reaches(id, node.id)),
+  );
+  if (absent !== undefined)
+    throw new ReplabError('member-absent', { cluster: dependencies.spec.name, awaited: absent.id });
+}
+
+export async function awaitQuorumEverywhere(
+  { sampler, spec }: OperatorDependencies,
+  leader: ShardLeader,
+): Promise<void> {
+  const endMs = performance.now() + confirmMs;
+  const open = new Set<NodeId>(fullMembersOf(leader.status.membership));
+  for (; ; await wait(lookEveryMs)) {
+    for (const { id, status } of logsOf((await sampler.fresh()).reports, leader.shard))
+      if (status.settingsAt > leader.status.settingsAt && status.settings['failover'] === 'quorum')
+        open.delete(id);
+    const [awaited] = open;
+    if (awaited === undefined) return;
+    if (performance.now() < endMs) continue;
+    const what = `The leader has the new settings, but sending them to ${awaited}`;
+    throw new ReplabError('timeout', {
+      cluster: spec.name,
+      what,
+      within: formatDuration(confirmMs),
+      awaited,
+    });
+  }
+}
