@@ -31,7 +31,7 @@ export interface LostChange {
   readonly was: string | null;
   /** The operation, such as `incr`, if only a history has the write. */
   readonly operation: string | null;
-  /** A user (`--as`), or a history and its process: `l1/3`. Null for a Redis client without a name. */
+  /** A user (`--as`), `manual`, or a load and its process: `l1/3`. Null for a Redis client without a name. */
   readonly client: string | null;
   /** By the clock of the node that took the write. Null if the write is `gone`. */
   readonly time: string | null;
@@ -42,5 +42,7 @@ export interface LostChange {
    * can be written back. `gone`: no disk has it.
    */
   readonly state: 'stranded' | 'discarded' | 'kept' | 'gone';
+  /** The fate of the key of a `kept` write. Null for other writes, and if the log is trimmed too far to show it. */
+  readonly since: 'untouched' | 'restored' | 'overwritten' | null;
   readonly nodes: readonly NodeId[];
 }

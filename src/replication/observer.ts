@@ -11,6 +11,8 @@ export interface Observer<S extends ReplicaStatus = ReplicaStatus> {
   note(answers: readonly ProbeAnswer<S>[]): void;
   /** Takes each event of the cluster, because some states begin and end between two rounds. */
   noteEvent?(event: SeenEvent): void;
+  /** The knowledge that the next supervisor of a kept cluster needs, as data for JSON. */
+  readonly memory?: { dump(): unknown; load(dumped: unknown): void };
   /** True if replicas change, or lack data that others have. The next round then comes sooner. */
   isMoving(): boolean;
   /** Called after all data were removed. Everything that was remembered about them is then out of date. */

@@ -37,7 +37,7 @@ describe('losing the leader', () => {
       nodes: [{ node: 'n1', state: 'diverged', reason: 'forked' }, {}, {}],
     });
 
-    await ok('expect', 'lost.acknowledged = 0 and lost.atRisk[node="n1"].entries = 1');
+    await ok('expect', 'lost.acknowledged = 1 and lost.atRisk[node="n1"].entries = 1');
     expect(await ok('heal')).toMatch(/^1 acknowledged write is lost$/m);
     await ok('wait', 'converged');
     await ok('expect', 'lost.acknowledged = 1 and lost.perhaps = 0');

@@ -145,13 +145,14 @@ test('a wiped disk: what it alone had is lost as far as that was seen, and more 
   await ok('put', 'x', 'n1 only');
   const wiped = await ok('kill', 'n1', '--wipe');
   expect(wiped).toContain('the old disk n1 may have had acknowledged writes that no other disk has');
-  expect(await ok('promote', 'n2')).toMatch(/^1 acknowledged write is lost; there may be more on disk n1$/m);
+  expect(await ok('promote', 'n2')).toMatch(
+    /^at least 1 acknowledged write is lost; there may be more on disk n1$/m,
+  );
   await ok('heal');
   await ok('start', 'n1');
   await ok('down', '--keep');
-  // The contents of that disk are not known any more.
   await ok('up', '-c', 'c1');
-  expect(await json('status')).toMatchObject({ lost: { acknowledged: null, perhaps: null } });
+  expect(await json('status')).toMatchObject({ lost: { acknowledged: 1, complete: false } });
   await ok('reset');
   await ok('expect', 'lost.acknowledged = 0');
 });

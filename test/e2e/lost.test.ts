@@ -68,6 +68,36 @@ test('after a wipe, lost lists what a history has, counts the rest, and does not
   expect(await lost()).toMatchObject({ exit: 2, count: 0, complete: false });
 });
 
+test('the losses of a removed node count in all commands, also after `down --keep`', async () => {
+  const { ok, say, lost } = await strandWrites('--rejoin', 'keep');
+  await ok('heal');
+  await ok('wait', 'caught-up');
+  expect(await ok('node', 'rm', 'n1')).toMatch(/only n1 had kept[^]*"plain"/);
+  expect(await say(['lost', '--restore'])).toMatchObject({ exit: 1, document: { notKept: 2 } });
+  await ok('down', '--keep');
+  await ok('up', '-c', 'c1');
+  expect(await lost()).toMatchObject({ exit: 1, count: 2 });
+  await ok('expect', 'lost.acknowledged = 2');
+  const checked = await say(['check', 'manual', '--as', 'lost-writes']);
+  expect(checked.exit).toBe(1);
+  expect(checked.stdout).not.toContain('did not answer');
+});
+
+test('--restore undoes no newer deletion, and writes a key back only once', async () => {
+  const { ok, say, lost } = await strandWrites('--rejoin', 'keep');
+  await ok('put', 'y', 'plain');
+  await ok('del', 'y');
+  await ok('heal');
+  await ok('wait', 'caught-up');
+  expect(await say(['lost', '--restore'])).toMatchObject({
+    exit: 1,
+    document: { restored: 1, byValue: 0, conflicts: [{ key: 'y' }] },
+  });
+  await ok('put', 'x', 'old');
+  expect(await say(['lost', '--restore'])).toMatchObject({ document: { restored: 0, unchanged: 1 } });
+  expect((await lost()).writes.map(({ since }) => since)).toEqual(['restored', 'overwritten']);
+});
+
 test.for(['the log', 'a snapshot'])(
   'the new leader refuses a node, then lets it keep its writes and join by %s',
   async (way) => {
@@ -92,7 +122,7 @@ test.for(['the log', 'a snapshot'])(
     await ok('wait', 'caught-up');
     expect((await ok('events', '--node', 'n1')).includes('snapshot-installed')).toBe(way === 'a snapshot');
     expect(await lost()).toMatchObject(bothWrites('kept'));
-    const conflicts = [{ key: 'y', value: 'plain', now: 'newer' }];
+    const conflicts = [{ key: 'y', value: 'plain' }];
     expect(await say(['lost', '--restore'])).toMatchObject({ exit: 1, document: { restored: 1, conflicts } });
     expect([await ok('get', 'x'), await ok('get', 'y')]).toEqual(['mine\n', 'newer\n']);
     expect(await say(['lost', '--restore'])).toMatchObject({ document: { restored: 0, unchanged: 1 } });

@@ -22,7 +22,7 @@ export function checkText(report: CheckReport, style: Style): string {
   const keys = `${count(report.keys, 'key')}${report.keyed ? ', from tuples' : ''}`;
   const head = `${style.bold(report.file)}: ${what}, ${keys}; ${how.join(', ')}`;
   const width = Math.max(0, ...report.claims.map((claim) => nameOf(claim).length));
-  const claims = report.claims.flatMap((claim) => claimLines(claim, width, style));
+  const claims = shortenReasons(report.claims).flatMap((claim) => claimLines(claim, width, style));
   const none = ['', 'There is no claim that fits these operations.'];
   const torn = report.torn
     ? [style.caution('The last line is incomplete: the process that wrote it was killed.')]
@@ -70,6 +70,18 @@ export function checkText(report: CheckReport, style: Style): string {
   ].join('\n');
 }
 
+/** One cause often allows many violations. Rows that follow each other name it once. */
+function shortenReasons(claims: readonly CheckedClaim[]): readonly CheckedClaim[] {
+  const reasons = claims.map((claim) =>
+    claim.verdict === 'violated' && standingOf(claim) === 'allowed' ? claim.promise!.why : null,
+  );
+  return claims.map((claim, i) =>
+    reasons[i] !== null && reasons[i] === reasons[i - 1]
+      ? { ...claim, promise: { ...claim.promise!, why: 'for the same reason' } }
+      : claim,
+  );
+}
+
 /** Explains exit 2 of a load whose few promises are all undecided. */
 function explainUndecided({ claims }: CheckReport): readonly string[] {
   const promised = claims.filter(({ promise }) => promise?.state !== 'allowed');
@@ -77,7 +89,12 @@ function explainUndecided({ claims }: CheckReport): readonly string[] {
   const names = promised.map(({ name }) => name).join(', ');
   return [
     '',
-    `The exit code is 2, because the cluster promised only ${names}, which the history does not decide. To require a claim, name it with --as.`,
+    `The exit code is 2, because the cluster promised only ${names}, which the history does not decide. Exit 0 needs at least one promise that was seen to hold. To require a claim, name it with --as.`,
+    ...(promised.some(({ name }) => name === 'convergence')
+      ? [
+          'Convergence needs the final reads of all nodes. Next time, run `replab heal` and `replab start all` before the load ends.',
+        ]
+      : []),
   ];
 }
 

@@ -2,7 +2,7 @@ import { basename, dirname } from 'node:path';
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { readLogRecords } from '../../cluster/client/log-records.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { paths } from '../../cluster/control/state-dir.ts';
+import { manualHistory, paths } from '../../cluster/control/state-dir.ts';
 import { logLine } from '../../verify/history/logs.ts';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
 import { readHeader } from '../../verify/history/read-history.ts';
@@ -27,7 +27,9 @@ export async function withLogsNow(context: Context, file: string, text: string):
       if (!text.endsWith('\n')) return text;
       const logs = await readLogRecords(await cluster.freshSnapshot(), cluster.name);
       if (readHeader(text)?.life !== cluster.life()) return text;
-      return text + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('');
+      const nodes = [...new Set(logs.map(({ node }) => node))];
+      const current = id === manualHistory && nodes.length > 0 ? replaceNodes(text, nodes) : text;
+      return current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('');
     });
   } catch (error) {
     if (error instanceof ReplabError && error.code === 'load-running') throw error;
@@ -35,4 +37,10 @@ export async function withLogsNow(context: Context, file: string, text: string):
     if (error instanceof ReplabError || error instanceof HistoryMistake) return text;
     throw error;
   }
+}
+
+/** The history of single commands records no changes of members, so its header may name nodes that were removed. */
+function replaceNodes(text: string, nodes: readonly string[]): string {
+  const end = text.indexOf('\n');
+  return JSON.stringify({ ...(JSON.parse(text.slice(0, end)) as object), nodes }) + text.slice(end);
 }

@@ -43,6 +43,8 @@ export const paths = {
   socket: (dir: string): string => join(dir, 'control.sock'),
   lock: (dir: string): string => join(dir, 'lock'),
   events: (dir: string): string => join(dir, 'events.ndjson'),
+  /** The memory of the mode's observer. */
+  observed: (dir: string): string => join(dir, 'observed.json'),
   supervisorLog: (dir: string): string => join(dir, 'logs', 'supervisor.log'),
   /** Results kept by `--save`. */
   saved: (dir: string): string => join(dir, 'saved'),
@@ -205,6 +207,8 @@ const ownNames: readonly string[] = [
   'lock',
   'logs',
   'nodes',
+  'observed.json',
+  'observed.json.new',
   'saved',
   'sessions',
 ];

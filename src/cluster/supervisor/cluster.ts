@@ -19,6 +19,7 @@ import { Loads } from './loads.ts';
 import { clientsFor } from './machine-limits.ts';
 import { ManagedNode } from './node.ts';
 import { NodeHits } from './node-hits.ts';
+import { keepObserverMemory } from './observer-file.ts';
 import { startReaper, type Reaper } from './reaper-link.ts';
 import type { RecordFile } from './record-file.ts';
 import { replacedDisks } from './replaced-disks.ts';
@@ -83,10 +84,10 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   const { spec, nodes, ports } = roster;
   const mode = findMode(spec.mode)!;
   const { shards, options } = spec;
-  const replaced = replacedDisks(events.after(0), record.now.nodes);
-  const observer = mode.observe({ shards, options, replaced });
+  const observer = mode.observe({ shards, options, replaced: replacedDisks(events.after(0), nodes) });
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards, mode, observer });
+  keepObserverMemory({ dir, record, observer, sampler, events });
   const faults = createFaultControl({
     cluster: spec.name,
     regions: regionNames(spec.regions),

@@ -90,7 +90,7 @@ function countUnread(subject: Subject): number {
 function undecidedText({ undecided, acknowledged }: TallyCounts, { silent }: LogPlaces): string {
   const where =
     silent.length === 0
-      ? 'only a node whose log is from an older epoch has them'
+      ? 'only a node whose log is from an older epoch has them (`replab lost` lists them as stranded)'
       : `${silent.join(', ')} did not answer, and may have them`;
   return `${undecided} of ${acknowledged} acknowledged writes are in no other log: ${where}`;
 }

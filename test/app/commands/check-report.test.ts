@@ -36,6 +36,13 @@ test.for([
   expect(checkText(report, plain)).toContain(shown);
 });
 
+test('rows that are allowed for one reason name it once', () => {
+  const report = judged('any', true);
+  const row = report.claims.find(({ name }) => name === 'linearizable')!;
+  const text = checkText({ ...report, claims: [row, row, row] }, plain);
+  expect(text.split(row.promise!.why)).toHaveLength(2);
+});
+
 test('keys of several kinds are judged apart, and one of no kind leaves the whole unknown', () => {
   const lines = [
     { f: 'write', key: 'x', value: 1 },

@@ -5,11 +5,17 @@ import { lossLines } from '../../../src/replication/single-leader/observer/loss-
 import type { LostView } from '../../../src/replication/single-leader/observer/view.ts';
 import { epochOf } from './statuses.ts';
 
-const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, disk: diskOf(id) }));
+const nodes = ['n1', 'n2', 'n3'].map((id) => ({
+  id,
+  disk: diskOf(id),
+  state: id === 'n3' ? ('killed' as const) : ('running' as const),
+}));
 const leaders = [{ id: 'n1', shard: 0, epoch: epochView(epochOf(1, 'n1')), newest: true }];
 const none: LostView = {
   acknowledged: 0,
   perhaps: 0,
+  complete: true,
+  timedOut: [],
   unseen: [],
   former: [],
   atRisk: [],
@@ -22,20 +28,24 @@ test.for<readonly [lost: Partial<LostView>, told: readonly string[]]>([
   [{ acknowledged: null, perhaps: null, unseen: ['n1'] }, []],
   [{ acknowledged: 1 }, ['1 acknowledged write is lost']],
   [
-    { acknowledged: 258, perhaps: 1, unseen: ['n1'] },
+    { acknowledged: 258, perhaps: 1, complete: false, unseen: ['n1'] },
     [
-      '258 acknowledged writes are lost, 1 more is lost that may have been acknowledged; there may be more on disk n1',
+      'at least 258 acknowledged writes are lost, 1 more is lost that may have been acknowledged; there may be more on disk n1',
+      '`replab lost` may know more: it also reads all disks and the histories of clients',
     ],
   ],
   [
     {
       acknowledged: 3,
       unseen: ['n3'],
-      unreadable: [{ disk: 'n3', shard: 0, first: '1@n1/3', count: 2, acknowledged: true }],
+      unreadable: [
+        { disk: 'n3', shard: 0, first: '1@n1/3', count: 2, acknowledged: true },
+        { disk: 'n2', shard: 0, first: '1@n1/5', count: 1, acknowledged: true },
+      ],
     },
     [
       '3 acknowledged writes are lost; there may be more on disk n3',
-      'n3 does not answer, and may still have 2 of them',
+      'n3 is down, and its disk may still have 2 of them',
     ],
   ],
   [{ perhaps: 2 }, ['2 writes are lost that may have been acknowledged']],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
-import type { Position } from '../../../src/replication/position.ts';
+import type { SeenEvent } from '../../../src/replication/observer.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import {
   judgeAcknowledged,
@@ -8,7 +8,11 @@ import {
   type Disks,
   type DiskReport,
 } from '../../../src/replication/single-leader/observer/losses.ts';
-import { withSeen } from '../../../src/replication/token.ts';
+import {
+  enterEvent,
+  enterStatus,
+  type EntryLedger,
+} from '../../../src/replication/single-leader/observer/entry-ledger.ts';
 import { epochOf, statusOf, type LogShape } from './statuses.ts';
 
 const [one, two] = [epochOf(1, 'n1'), epochOf(2, 'n3')];
@@ -43,7 +47,16 @@ const gaveUp = (from: number, to: number, acknowledged: boolean | null) => ({
 const semiSync = { role: 'leader', settings: { sync: '1' } } as const;
 const upTo = (index: number) => ({ acknowledged: [{ epoch: one, index }] });
 
-describe('writes that no log contains any more', () => {
+function countLost(logs: readonly DiskReport[], ...events: readonly Pick<SeenEvent, 'name' | 'fields'>[]) {
+  const ledger: EntryLedger = {};
+  for (const { replicas } of logs) enterStatus(ledger, replicas[0]!);
+  for (const event of events) enterEvent(ledger, { tMs: 0, node: 'n1', ...event });
+  return lostOf(logs, { nodes: three, replaced: [], ledgers: [ledger] });
+}
+
+const wentOn = [heard('n2', '5+3'), heard('n3', '5+3', { role: 'leader' })];
+
+describe('writes that the cluster has gone on without', () => {
   test.for<readonly [what: string, logs: readonly DiskReport[], lost: object]>([
     [
       'none',
@@ -100,8 +113,22 @@ describe('writes that no log contains any more', () => {
     ],
     [
       'a leader of an old epoch has yet to give up what it has',
-      [heard('n1', '9', { role: 'leader' }), heard('n2', '5'), heard('n3', '5+1', { role: 'leader' })],
-      { acknowledged: 0, atRisk: [{ node: 'n1', shard: 0, entries: 4 }] },
+      [
+        heard('n1', '9', { role: 'leader', ...upTo(9) }),
+        heard('n2', '5'),
+        heard('n3', '5+1', { role: 'leader' }),
+      ],
+      { acknowledged: 4, complete: true, atRisk: [{ node: 'n1', shard: 0, entries: 4 }] },
+    ],
+    [
+      'writes that were trimmed before the rest was discarded',
+      [heard('n1', '5+3', gaveUp(99, 105, true)), ...wentOn],
+      { acknowledged: 100, complete: true, unreadable: [{ first: '1@n1/6', count: 93 }] },
+    ],
+    [
+      'a follower knows of writes that the leader made after its own answer',
+      [heard('n1', '9', { role: 'leader' }), heard('n2', '9', upTo(12)), heard('n3', '9')],
+      { acknowledged: 0 },
     ],
     [
       'given up, and no node that answers knows whether they were acknowledged',
@@ -137,11 +164,27 @@ describe('writes that no log contains any more', () => {
       { acknowledged: null, unseen: ['n3'] },
     ],
   ])('%s', ([, logs, lost]) => {
-    const acknowledged = logs
-      .flatMap(({ replicas }) => replicas[0]!.acknowledged)
-      .reduce(withSeen, [] as readonly Position[]);
-    const disks = { nodes: three, replaced: [], acknowledged: [acknowledged] };
-    expect(lostOf(logs, disks)).toMatchObject(lost);
+    expect(countLost(logs)).toMatchObject(lost);
+  });
+
+  test('changes of settings and members are not writes', () => {
+    const logs = [heard('n1', '9', { role: 'leader', settingsAt: 9, ...upTo(9) }, false), ...wentOn];
+    const events = [
+      { name: 'config', fields: { at: '1@n1/6' } },
+      { name: 'members', fields: { at: '1@n1/8' } },
+    ];
+    expect(countLost(logs, ...events).unreadable).toMatchObject([{ first: '1@n1/7', count: 1 }]);
+  });
+
+  test('a write that timed out is not known to be acknowledged, although the rule covered it later', () => {
+    const event = { name: 'write-unknown', fields: { at: '1@n1/7', code: 'not-replicated' } };
+    const lost = countLost([heard('n1', '5+3', gaveUp(6, 8, true)), ...wentOn], event);
+    expect(lost).toMatchObject({
+      acknowledged: 2,
+      perhaps: 1,
+      complete: false,
+      timedOut: [{ first: '1@n1/7', count: 1 }],
+    });
   });
 });
 

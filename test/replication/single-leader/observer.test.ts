@@ -246,7 +246,7 @@ describe('what earlier rounds showed', () => {
     const { cluster, facts, notes } = observer.report(after, 1000);
     expect(cluster['lost']).toMatchObject({ acknowledged: 4, upTo: ['1@n1/9'] });
     expect(facts).toMatchObject({ epoch: '2@n2', lost: '4' });
-    expect(notes).toEqual([expect.stringMatching(/^4 acknowledged writes are lost/)]);
+    expect(notes).toEqual(['4 acknowledged writes are lost']);
     observer.forget();
     note(observer, after);
     expect(observer.report(after, 1000)).toMatchObject({

@@ -4,7 +4,13 @@ import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/sing
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import type { DiscardedEntry } from '../../../replication/discarded.ts';
 import { nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
-import { comparePositions, formatPosition, sameEpoch, type Position } from '../../../replication/position.ts';
+import {
+  comparePositions,
+  formatPosition,
+  parsePosition,
+  sameEpoch,
+  type Position,
+} from '../../../replication/position.ts';
 import { judgeAcknowledged } from '../../../replication/single-leader/observer/losses.ts';
 import { parseShards, withSeen } from '../../../replication/token.ts';
 
@@ -69,11 +75,14 @@ export function joinCopies(
 ): readonly GivenUp[] {
   // A leader acknowledges the writes of its epoch in order.
   const upTo = recorded.reduce(withSeen, readAcknowledged(snapshot, shard));
+  const confirmed = new Set(recorded.map(formatPosition));
   const mayHave = [...unread, ...snapshot.lost.former.map((name) => parseDisk(name)!)];
   return [...Map.groupBy(all, ({ at }) => formatPosition(at)).values()]
     .map((copies): GivenUp => {
       const { disk: _, needs: __, isInLog: ___, ...entry } = copies[0]!;
-      const acknowledged = isUpTo(entry.at, upTo) ? true : judgeAcknowledged(entry.at.epoch, copies, mayHave);
+      const judged = isUpTo(entry.at, upTo) || judgeAcknowledged(entry.at.epoch, copies, mayHave);
+      const isInDoubt = hasTimedOut(snapshot, shard, entry.at) && !confirmed.has(formatPosition(entry.at));
+      const acknowledged = judged === true && isInDoubt ? null : judged;
       const nodes = [...new Set(copies.map(({ disk }) => nodeOfDisk(disk)))];
       return { nodes, shard, entry, copies, acknowledged };
     })
@@ -81,7 +90,7 @@ export function joinCopies(
 }
 
 /** For each epoch, the last position that a node has reported as acknowledged. */
-export function readAcknowledged({ lost }: SingleLeaderSnapshot, shard: number): readonly Position[] {
+function readAcknowledged({ lost }: SingleLeaderSnapshot, shard: number): readonly Position[] {
   return lost.upTo.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
 }
 
@@ -94,6 +103,15 @@ export async function askDiscarded(
     throw new ReplabError('node-down', { cluster, node: view.id, state: view.state });
   const reader = openNodeReader(view, { cluster, shard });
   return await reader.discarded().finally(() => reader.close());
+}
+
+function hasTimedOut({ lost }: SingleLeaderSnapshot, shard: number, at: Position): boolean {
+  return lost.timedOut.some((run) => {
+    const { epoch, index } = parsePosition(run.first)!;
+    return (
+      run.shard === shard && sameEpoch(epoch, at.epoch) && index <= at.index && at.index < index + run.count
+    );
+  });
 }
 
 function isUpTo(at: Position, upTo: readonly Position[]): boolean {

@@ -189,28 +189,41 @@ function jsonOf(node: string, shard: number, entry: Entry): object {
   return { schema: 'replab.log-entry/1', node, shard, ...entry, at: positionView(entry.at) };
 }
 
-/** Lost writes whose values cannot be read: their disk is gone, or its node does not answer. */
+/** Lost writes whose values cannot be read: they are trimmed, their disk is gone, or its node does not answer. */
 export function unreadableItems(
   { nodes, lost }: SingleLeaderSnapshot,
   asked: DiscardedFilter,
 ): readonly StreamItem[] {
-  const present = new Set(nodes.map(({ disk }) => diskName(disk)));
   return lost.unreadable.flatMap((run) => {
     const node = nodeOfDisk(parseDisk(run.disk)!);
     const isAsked = (asked.node ?? node) === node && (asked.shard ?? run.shard) === run.shard;
-    return isAsked ? [unreadableItem(run, node, present.has(run.disk))] : [];
+    return isAsked
+      ? [
+          unreadableItem(
+            run,
+            node,
+            nodes.find(({ disk }) => diskName(disk) === run.disk),
+          ),
+        ]
+      : [];
   });
 }
 
-function unreadableItem(run: UnreadableView, node: string, isPresent: boolean): StreamItem {
+function unreadableItem(
+  run: UnreadableView,
+  node: string,
+  owner: SingleLeaderSnapshot['nodes'][number] | undefined,
+): StreamItem {
   const { disk, shard, acknowledged } = run;
   const first = parsePosition(run.first)!;
   const last = formatPosition({ ...first, index: first.index + run.count - 1 });
   const places = run.count === 1 ? run.first : `${run.first} to ${last}`;
   const values = run.count === 1 ? 'the value' : 'the values';
-  const why = isPresent
-    ? `${node} does not answer, and only its disk has ${values}`
-    : `only the old disk ${disk} had ${values}`;
+  const hidden =
+    owner?.role === null
+      ? `${node} does not answer, and only its disk has ${values}`
+      : `${node} has trimmed ${values} from its log`;
+  const why = owner === undefined ? `only the old disk ${disk} had ${values}` : hidden;
   const told = acknowledged === true ? 'acknowledged' : 'perhaps acknowledged';
   return {
     json: {

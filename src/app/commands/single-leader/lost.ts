@@ -4,6 +4,7 @@ import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
 import { opening } from '../opening.ts';
 import { flag, integer } from '../params.ts';
+import { isRestorable } from './lost/later-writes.ts';
 import { formatLost } from './lost/lost-text.ts';
 import { restoreKept } from './lost/restore.ts';
 
@@ -11,11 +12,12 @@ export const lostCommand = defineCommand({
   name: 'lost',
   summary: 'list the acknowledged writes that are gone: key, value, client and time; exit 1 if there are any',
   notes: [
-    'replab reads the disks of all nodes, also of dead and cut-off ones, and the histories of its own clients. So it finds the writes of any Redis client. CLIENT is the user (`--as`), or a history and its process (`l1/3`); a plain Redis client has no name.',
+    'replab reads the disks of all nodes, also of dead and cut-off ones, and the histories of its own clients. So it finds the writes of any Redis client. CLIENT is the user (`--as`), `manual` for other single commands, or a load and its process (`l1/3`); a plain Redis client has no name.',
     'STATE `stranded`: an old leader or its follower still has the write, but the cluster has gone on without it. `discarded`: this node has rejoined. `kept`: it has rejoined under `--rejoin keep`. `gone`: only a history has the write.',
-    'A write counts as acknowledged once the leader has sent `ok`. `perhaps acknowledged` means that the leader died before replab learned whether it had.',
+    'A write counts as acknowledged once the leader has sent `ok`. `perhaps acknowledged` means that the leader died before replab learned whether it had, or that the write timed out and was replicated later: its client then got `ok` only if it repeated the write.',
+    '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
     'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
-    '`--restore` writes the kept writes back, as new writes; the list still shows the lost ones. It skips a key whose value has changed since. It exits with 1 if it skips anything.',
+    '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it compares the values, and says so. It exits with 1 if it skips anything.',
   ],
   args: {},
   options: {
@@ -38,9 +40,7 @@ export const lostCommand = defineCommand({
         json: { schema: 'replab.lost/1', cluster: cluster.name, ...report },
         exit: exitOf(report),
         text: (style) => formatLost(report, options.limit, style),
-        next: report.writes.some(({ state }) => state === 'kept')
-          ? [`replab lost -c ${cluster.name} --restore`]
-          : [],
+        next: report.writes.some(isRestorable) ? [`replab lost -c ${cluster.name} --restore`] : [],
       };
     }),
 });

@@ -7,10 +7,15 @@ import { parseRate } from '../../../faults/measures.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
+import type { LostChange } from '../../../model/lost-report.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, nodeWords, regionWords, type Completes } from '../completes.ts';
 import { opening } from '../opening.ts';
 import { completing, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
+import { isRestorable } from './lost/later-writes.ts';
+import { tabulateLost } from './lost/lost-text.ts';
 
 const actions = ['add', 'rm'];
 /** A large copy may take long. Without `--timeout`, the command gives up earlier only if the copy stands still. */
@@ -31,6 +36,7 @@ export const nodeCommand = defineCommand({
   notes: [
     '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact position of its log, and then the entries after that position. Writes go on meanwhile. The node counts for `sync` and for majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node goes on joining.',
     '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
+    'If the node has kept lost writes under `--rejoin keep`, run `replab lost --restore` first. Otherwise `rm` prints them one last time (`kept` in `--json`).',
     'Changes run one after the other, and need a leader. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
     '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
   ],
@@ -137,13 +143,14 @@ async function remove(context: Context, cluster: ClusterConnection, word: string
   const { name, spec } = cluster;
   const before = await cluster.freshSnapshot();
   const node = selectNode(word, before, { chance: context.chance });
+  const kept = await findKeptOnlyBy(node, before, cluster, context);
   const answer = await cluster.request(
     'node-rm',
     { node },
     { onItem: ({ progress }) => context.progress(progress) },
   );
   const losses = await findLosses(cluster, before);
-  const json = { schema: 'replab.node-rm/1', cluster: name, ...answer, lost: losses.lost };
+  const json = { schema: 'replab.node-rm/1', cluster: name, ...answer, lost: losses.lost, kept };
   return {
     kind: 'document',
     json,
@@ -155,11 +162,32 @@ async function remove(context: Context, cluster: ClusterConnection, word: string
             `it handed ${spec.shards > 1 ? `shard ${shard} ` : ''}over to ${heir}, which leads epoch ${epoch}`,
         ),
         ...answer.healed.map((fault) => `${fault.id} (${fault.text}) ended with it`),
+        ...(kept.length === 0
+          ? []
+          : [
+              style.caution(
+                `only ${node} had kept these lost writes, so \`lost --restore\` cannot write them back any more:`,
+              ),
+              tabulateLost(kept, style),
+            ]),
         ...losses.lines.map((line) => style.caution(line)),
         style.dim(`event ${answer.event}`),
       ].join('\n'),
     next: [`replab status -c ${name}`, ...losses.next],
   };
+}
+
+/** The removal deletes these values, so the command prints them one last time. */
+async function findKeptOnlyBy(
+  node: string,
+  { lost }: Snapshot & { readonly lost?: LostView },
+  cluster: ClusterConnection,
+  context: Context,
+): Promise<readonly LostChange[]> {
+  if (lost === undefined || (lost.acknowledged ?? 0) + (lost.perhaps ?? 0) === 0) return [];
+  const { findLostWrites } = await import('./lost/find-lost.ts');
+  const { writes } = await findLostWrites(cluster, (line) => context.progress(line));
+  return writes.filter((write) => isRestorable(write) && write.nodes.join() === node);
 }
 
 function parseAction(word: string): string {

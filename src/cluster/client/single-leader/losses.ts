@@ -40,12 +40,13 @@ export async function lossesSince(cluster: ClusterConnection, whole: Snapshot): 
   };
 }
 
-/** The figures count all losses since `up`. This text says how many of them happened before this command. */
+/** The figures count all losses since `up`. A command can also reveal losses that it did not cause. */
 function earlierText(before: LostView, now: LostView): readonly string[] {
   const [earlier, all] = [sumOf(before), sumOf(now)];
   if (earlier === 0 || all === 0) return [];
-  if (earlier < all) return [`${earlier} of them ${earlier === 1 ? 'was' : 'were'} lost before`];
-  return [`${all === 1 ? 'it was' : 'they were'} lost before this command`];
+  return [
+    earlier < all ? `the count was ${earlier} before this command` : 'this command did not raise the count',
+  ];
 }
 
 /** Lists the entries that nodes have discarded since `before`, acknowledged or not. */
@@ -69,16 +70,24 @@ function sumOf({ acknowledged, perhaps }: LostView): number {
  * True while a node is about to discard entries: the newest leader lacks some of its entries, or it does not know this
  * leader yet, and the two nodes reach each other.
  */
-function isGivingUp({ leaders, nodes, links, options, lost: { atRisk } }: SingleLeaderSnapshot): boolean {
+function isGivingUp({
+  leaders,
+  nodes,
+  links,
+  options,
+  lost: { atRisk, unreadable },
+}: SingleLeaderSnapshot): boolean {
   return leaders.some((leader) => {
     if (!leader.newest) return false;
     const passes = (from: string, to: string): boolean =>
       links.some((link) => link.from === from && link.to === to && ['ok', 'slow'].includes(link.state));
-    return nodes.some(({ id, replicas }) => {
+    return nodes.some(({ id, state, replicas }) => {
       const here = { id, shard: leader.shard };
       const { keptOut, role } = replicas[here.shard]!;
       if (keptOut === true || (role === 'leader' && options['fencing'] === 'off')) return false;
+      // A node that discards many entries may miss a probe.
       const isTorn =
+        (role === null && state === 'running' && unreadable.length > 0) ||
         atRisk.some(({ node, shard }) => node === here.id && shard === here.shard) ||
         leaders.some((old) => !old.newest && old.id === here.id && old.shard === here.shard) ||
         replicas[here.shard]?.rewinding === true;

@@ -40,10 +40,12 @@ export const singleLeaderFields: ModeFields = {
     lost: objectShape({
       acknowledged: number,
       perhaps: number,
+      complete: flag,
       unseen: text,
       former: text,
       atRisk: objectShape({ node: text, shard: number, entries: number }),
       unreadable: objectShape({ disk: text, shard: number, first: text, count: number, acknowledged: flag }),
+      timedOut: objectShape({ shard: number, first: text, count: number }),
       upTo: text,
     }),
   },

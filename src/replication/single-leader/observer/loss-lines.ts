@@ -1,16 +1,17 @@
 import { count } from '../../../lib/text.ts';
 import { diskName, type DiskId, type NodeId } from '../../node-id.ts';
+import type { NodeState } from '../../observer.ts';
 import type { LeaderView, LostView } from './view.ts';
 
 /** The facts about a cluster that the texts about lost writes need. */
 export interface LossFacts {
-  readonly nodes: readonly { readonly id: NodeId; readonly disk: DiskId }[];
+  readonly nodes: readonly { readonly id: NodeId; readonly disk: DiskId; readonly state: NodeState }[];
   readonly leaders: readonly LeaderView[];
   readonly lost: LostView;
 }
 
 /** `258 acknowledged writes are lost, and 3 that may have been acknowledged`; null if no loss is known. */
-function lossText({ acknowledged, perhaps, unseen }: LostView): string | null {
+function lossText({ acknowledged, perhaps, complete, unseen }: LostView): string | null {
   const known = acknowledged ?? 0;
   const maybe = perhaps ?? 0;
   if (known + maybe === 0) return null;
@@ -19,7 +20,7 @@ function lossText({ acknowledged, perhaps, unseen }: LostView): string | null {
     ...(maybe === 0 ? [] : [`${known === 0 ? count(maybe, 'write') : maybe} ${lostPerhaps(known, maybe)}`]),
   ];
   const more = unseen.length === 0 ? '' : `; there may be more on disk ${unseen.join(', ')}`;
-  return `${parts.join(', ')}${more}`;
+  return `${known === 0 || complete ? '' : 'at least '}${parts.join(', ')}${more}`;
 }
 
 function lostPerhaps(known: number, maybe: number): string {
@@ -29,18 +30,28 @@ function lostPerhaps(known: number, maybe: number): string {
     : `more ${are} lost that may have been acknowledged`;
 }
 
+const moreSources = '`replab lost` may know more: it also reads all disks and the histories of clients';
+
 /** Describes the writes that are lost, or will be, with a line for each fact. */
 export function lossLines(facts: LossFacts): readonly string[] {
   const told = lossText(facts.lost);
-  return [...(told === null ? goneText(facts) : [told, ...heldText(facts)]), ...atRiskText(facts)];
+  return [
+    ...(told === null
+      ? goneText(facts)
+      : [told, ...heldText(facts), ...(facts.lost.complete ? [] : [moreSources])]),
+    ...atRiskText(facts),
+  ];
 }
 
-/** Lost writes on disks of nodes that do not answer: a line for each of these nodes. */
-function heldText({ nodes, lost: { unreadable } }: LossFacts): readonly string[] {
-  return nodes.flatMap(({ id, disk }) => {
+/** Lost writes on disks of nodes that are down or paused: a line for each of these nodes. */
+function heldText({ nodes, lost: { unreadable, acknowledged, perhaps } }: LossFacts): readonly string[] {
+  return nodes.flatMap(({ id, disk, state }) => {
     const held = unreadable.filter((one) => one.disk === diskName(disk));
     const total = held.reduce((sum, one) => sum + one.count, 0);
-    return total === 0 ? [] : [`${id} does not answer, and may still have ${total} of them`];
+    if (total === 0 || state === 'running' || state === 'starting') return [];
+    const all = total === 1 ? 'it' : 'them';
+    const which = total === (acknowledged ?? 0) + (perhaps ?? 0) ? all : `${total} of them`;
+    return [`${id} is ${state === 'paused' ? state : 'down'}, and its disk may still have ${which}`];
   });
 }
 

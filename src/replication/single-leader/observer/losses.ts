@@ -1,6 +1,7 @@
 import type { DiscardedRun } from '../../discarded.ts';
 import { diskName, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import {
+  comparePositions,
   containsAt,
   epochAt,
   forkOf,
@@ -15,6 +16,7 @@ import { fullMembersOf } from '../membership.ts';
 import { readSettings, singleLeaderOptions } from '../settings.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import { newestLeader } from '../operator/promotion.ts';
+import type { EntryLedger, EpochFacts } from './entry-ledger.ts';
 import type { LostView } from './view.ts';
 import { survivalOf, type LogHistory } from '../../survival.ts';
 import { formatPlace } from '../../token.ts';
@@ -34,12 +36,13 @@ export interface Disks {
   readonly nodes: readonly { readonly id: NodeId; readonly disk: DiskId }[];
   /** Disks that were replaced before this supervisor began. It does not know their contents. */
   readonly replaced: readonly DiskId[];
-  /** For each shard, the last position of each epoch that any node ever reported as acknowledged. */
-  readonly acknowledged: readonly (readonly Position[])[];
+  /** One for each shard. */
+  readonly ledgers: readonly EntryLedger[];
 }
 
 /**
- * Finds the writes that no log of an answering node contains: discarded ones, and those on disks that do not answer.
+ * Finds the writes that the cluster has gone on without: the furthest log of an answering node lacks them. They may be
+ * discarded, still in the log of another node, or on no disk any more.
  */
 export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
   const { nodes, replaced } = disks;
@@ -50,45 +53,41 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
   const upTo: string[] = [];
   const atRisk: LostView['atRisk'][number][] = [];
   const unreadable: LostView['unreadable'][number][] = [];
+  const timedOut: LostView['timedOut'][number][] = [];
   let [acknowledged, perhaps] = [0, 0];
-  for (const [shard, told] of disks.acknowledged.entries()) {
+  for (const [shard, ledger] of disks.ledgers.entries()) {
     const of = ({ replicas }: DiskReport): SingleLeaderStatus => replicas[shard]!;
     const logs = heard.filter(({ answers }) => answers).map((one) => logOf(of(one)));
     const silent = heard.filter(({ answers }) => !answers);
     const unread = [...silent.map(({ disk }) => disk), ...never, ...replaced];
-    const runs = heard.flatMap((one) => {
-      const { disk, answers } = one;
-      const own = [...of(one).discarded, ...(answers ? [] : writesIn(of(one)))];
-      return own.map((run) => ({ ...run, disk, answers }));
-    });
-    for (const { count, at, isTold, disk, isReadable } of piecesOf(runs, told, logs, unread)) {
-      if (isTold === false || survivalOf(at, logs, all) !== 'lost') continue;
-      if (!isReadable) {
-        unreadable.push({
-          disk: diskName(disk),
-          shard,
-          first: formatPosition(at),
-          count,
-          acknowledged: isTold,
-        });
-      }
+    const furthest = logs.toSorted((a, b) => comparePositions(b.last, a.last)).slice(0, 1);
+    const runs = heard.flatMap((one) => listRuns(one, of(one), furthest));
+    for (const piece of findLostPieces(runs, ledger, { furthest, all, unread })) {
+      const { count, isTold } = piece;
+      if (isTold === false) continue;
+      const run = { shard, first: formatPosition(piece.at), count };
+      if (!piece.isReadable) unreadable.push({ disk: diskName(piece.disk), ...run, acknowledged: isTold });
+      if (piece.isTimedOut) timedOut.push(run);
       if (isTold === true) acknowledged += count;
       else perhaps += count;
     }
     for (const one of silent) if (mayHoldMore(of(one), logs, unread.length)) unseen.add(diskName(one.disk));
     atRisk.push(...overruled(heard, of).map((one) => ({ ...one, shard })));
-    upTo.push(...told.map((position) => formatPlace(shard, position)));
+    for (const { epoch, acknowledged: index } of Object.values(ledger))
+      if (index > 0) upTo.push(formatPlace(shard, { epoch, index }));
   }
   const isAllSeen = unseen.size === 0;
   return {
     acknowledged: acknowledged > 0 || (perhaps === 0 && isAllSeen) ? acknowledged : null,
     perhaps: perhaps > 0 || isAllSeen ? perhaps : null,
+    complete: perhaps === 0 && isAllSeen,
     unseen: [...unseen].toSorted(),
     former: [...heard.map(({ disk }) => disk), ...replaced]
       .filter((disk) => !nodes.some((node) => node.disk === disk))
       .map(diskName),
     atRisk,
     unreadable,
+    timedOut,
     upTo,
   };
 }
@@ -126,25 +125,42 @@ function mayHoldMore(status: SingleLeaderStatus, logs: readonly LogHistory[], un
   return role === 'leader' || !isHeld(received);
 }
 
-/**
- * The entries of a log that may be writes. The first entry of an epoch is not a write, and neither is the newest one
- * with settings.
- */
-function writesIn(status: SingleLeaderStatus): readonly DiscardedRun[] {
-  const { epochs, received, settingsAt } = status;
+/** The entries of a disk that may be lost: those that it has discarded, and its log unless the furthest one has it. */
+function listRuns(
+  { disk, answers }: DiskReport,
+  status: SingleLeaderStatus,
+  furthest: readonly LogHistory[],
+): readonly Run[] {
+  const { epochs, received, settingsAt, base } = status;
+  const discarded = status.discarded.map((run) => ({ ...run, disk, isReadable: answers }));
+  if (survivalOf(received, furthest, false) === 'kept') return discarded;
   const needs = copiesNeededBy(status);
-  return epochs.flatMap(({ epoch, firstIndex }, i): readonly DiscardedRun[] => {
-    const [from, to] = [firstIndex + 1, endOf(epochs, i, received)];
-    const inside = settingsAt >= from && settingsAt <= to;
-    const parts = inside
-      ? [[from, settingsAt - 1] as const, [settingsAt + 1, to] as const]
-      : [[from, to] as const];
-    return parts.flatMap(([first, last]) =>
-      first > last
-        ? []
-        : [{ epoch, from: first, to: last, acknowledged: null, needs: first > settingsAt ? needs : 1 }],
-    );
-  });
+  const logged = epochs.flatMap(({ epoch, firstIndex }, i) =>
+    splitRange(firstIndex + 1, endOf(epochs, i, received), [settingsAt + 1, base.index + 1]).map(
+      ({ from, to }): Run => ({
+        epoch,
+        from,
+        to,
+        disk,
+        acknowledged: null,
+        needs: from > settingsAt ? needs : 1,
+        isReadable: answers && from > base.index,
+      }),
+    ),
+  );
+  return [...discarded, ...logged];
+}
+
+/** Divides the indexes from `first` to `last`, so that a new part begins at each of the `cuts`. */
+function splitRange(
+  first: number,
+  last: number,
+  cuts: readonly number[],
+): readonly Pick<Run, 'from' | 'to'>[] {
+  const starts = [...new Set([first, ...cuts])]
+    .filter((index) => first <= index && index <= last)
+    .toSorted((a, b) => a - b);
+  return starts.map((from, i) => ({ from, to: (starts[i + 1] ?? last + 1) - 1 }));
 }
 
 /** How many disks have a write that is acknowledged under the settings of a config entry. */
@@ -192,41 +208,62 @@ interface Piece {
   readonly isTold: boolean | null;
   /** A disk that had the writes. */
   readonly disk: DiskId;
-  /** True if an answering node has discarded the writes, because it keeps their values. */
+  /** True if an answering node has the values. */
   readonly isReadable: boolean;
+  readonly isTimedOut: boolean;
 }
 
-interface Run extends DiscardedRun {
-  readonly disk: DiskId;
-  readonly answers: boolean;
+interface Run extends DiscardedRun, Pick<Piece, 'disk' | 'isReadable'> {}
+
+interface Sight {
+  /** The furthest log of an answering node; empty if no node answers. */
+  readonly furthest: readonly LogHistory[];
+  /** True if all nodes answer. */
+  readonly all: boolean;
+  readonly unread: readonly DiskId[];
 }
 
-/**
- * Divides the runs into pieces that do not overlap, even if several disks had the same writes. Within a piece, the same
- * is known about all writes, and each log contains all of them or none.
- */
-function piecesOf(
+/** The pieces do not overlap, even if several disks had the same writes. The same is known about all writes of a piece. */
+function findLostPieces(runs: readonly Run[], ledger: EntryLedger, sight: Sight): readonly Piece[] {
+  const byEpoch = Map.groupBy(runs, ({ epoch }) => formatEpoch(epoch));
+  return Object.entries(ledger).flatMap(([name, facts]) =>
+    divideEpoch(facts, byEpoch.get(name) ?? [], sight),
+  );
+}
+
+/** The indexes of an epoch have no gaps. So a write counts even if every disk that had it has trimmed it. */
+function divideEpoch(
+  facts: EpochFacts,
   runs: readonly Run[],
-  told: readonly Position[],
-  logs: readonly LogHistory[],
-  unread: readonly DiskId[],
+  { furthest, all, unread }: Sight,
 ): readonly Piece[] {
-  return [...Map.groupBy(runs, ({ epoch }) => formatEpoch(epoch)).values()].flatMap((own) => {
-    const { epoch } = own[0]!;
-    const upTo = told.find((position) => sameEpoch(position.epoch, epoch))?.index ?? 0;
-    const ends = logs.flatMap(({ epochs, last }) =>
-      epochs.flatMap((start, i) => (sameEpoch(start.epoch, epoch) ? [endOf(epochs, i, last) + 1] : [])),
-    );
-    const cuts = new Set([...own.flatMap(({ from, to }) => [from, to + 1]), upTo + 1, ...ends]);
-    const places = [...cuts].toSorted((a, b) => a - b);
-    return places.slice(0, -1).flatMap((index, i): readonly Piece[] => {
-      const having = own.filter(({ from, to }) => from <= index && index <= to);
-      const [one] = having;
-      if (one === undefined) return [];
-      const isTold = index <= upTo ? true : judgeAcknowledged(epoch, having, unread);
-      const isReadable = having.some(({ answers }) => answers);
-      const count = places[i + 1]! - index;
-      return [{ at: { epoch, index }, count, isTold, disk: one.disk, isReadable }];
-    });
-  });
+  const { epoch, configs, timedOut } = facts;
+  const upTo = Math.max(facts.acknowledged, ...runs.map((run) => (run.acknowledged === true ? run.to : 0)));
+  const first = facts.first === null ? Math.min(...runs.map(({ from }) => from)) : facts.first + 1;
+  const last = Math.max(upTo, ...runs.map(({ to }) => to));
+  const keptEnds = furthest.flatMap((log) =>
+    log.epochs.flatMap((start, i) =>
+      sameEpoch(start.epoch, epoch) ? [endOf(log.epochs, i, log.last) + 1] : [],
+    ),
+  );
+  const cuts = [
+    ...[...runs, ...timedOut].flatMap(({ from, to }) => [from, to + 1]),
+    ...configs.flatMap((index) => [index, index + 1]),
+    upTo + 1,
+  ];
+  return splitRange(Math.max(first, ...keptEnds), last, cuts).flatMap(
+    ({ from: index, to }): readonly Piece[] => {
+      const covers = (run: Pick<Run, 'from' | 'to'>): boolean => run.from <= index && index <= run.to;
+      const [at, having] = [{ epoch, index }, runs.filter(covers)];
+      const isSeen = having.length > 0;
+      // A write that no disk has shown may be newer than the leader's last answer. Only a later epoch proves its loss.
+      if (configs.includes(index) || survivalOf(at, furthest, all && isSeen) !== 'lost') return [];
+      const judged = index <= upTo || (isSeen ? judgeAcknowledged(epoch, having, unread) : null);
+      // The client of a write that timed out got `ok` only if it repeated the write.
+      const isTimedOut = timedOut.some(covers);
+      const isTold = judged === true && isTimedOut ? null : judged;
+      const [disk, isReadable] = [having[0]?.disk ?? epoch.disk, having.some((run) => run.isReadable)];
+      return [{ at, count: to - index + 1, isTold, disk, isReadable, isTimedOut }];
+    },
+  );
 }

@@ -10,8 +10,8 @@ import type {
 import type { DiskId, NodeId } from '../../node-id.ts';
 import { containsAt, formatEpoch, type Position } from '../../position.ts';
 import { shardsOf } from '../../shard.ts';
-import { withSeen } from '../../token.ts';
 import { findElectorate } from '../operator/electorate.ts';
+import { enterEvent, enterStatus, type EntryLedger } from './entry-ledger.ts';
 import { FailoverLog } from './failover-log.ts';
 import { addSample, isCaughtUp, type LeaderHistory } from './lag.ts';
 import { lossLines } from './loss-lines.ts';
@@ -20,7 +20,19 @@ import { newestLeader, type AnsweredNode } from '../operator/promotion.ts';
 import { singleLeaderOptions } from '../settings.ts';
 import { followersText, leadersOf, reportShard, settingsOf, type SeenShard } from './shard-report.ts';
 import type { SingleLeaderStatus } from '../status.ts';
-import type { LostView } from './view.ts';
+import type { FailoversView, LostView } from './view.ts';
+
+interface LastReport {
+  readonly node: NodeId;
+  readonly replicas: ProbeAnswer['replicas'];
+}
+
+interface Remembered {
+  readonly heard: readonly (readonly [DiskId, LastReport])[];
+  readonly replaced: readonly DiskId[];
+  readonly ledgers: readonly EntryLedger[];
+  readonly failovers: FailoversView;
+}
 
 /** Judges a cluster by the newest leader of each shard, because the other replicas should have what this leader has. */
 export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
@@ -28,13 +40,9 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   readonly #shards: readonly number[];
   #histories: readonly LeaderHistory[];
   /** The last report of each disk since `up` or `reset`. */
-  readonly #heard = new Map<DiskId, { readonly node: NodeId; readonly replicas: ProbeAnswer['replicas'] }>();
+  readonly #heard = new Map<DiskId, LastReport>();
   #replaced: readonly DiskId[];
-  /**
-   * For each shard, the last position of each epoch that any node reported as acknowledged. They are kept here, because
-   * replicas forget them when their process ends.
-   */
-  #acknowledged: (readonly Position[])[];
+  #ledgers: readonly EntryLedger[];
   /** For each shard, where its newest leader's log ended in the last round. */
   #ends: readonly (number | null)[];
   #isMoving = false;
@@ -42,21 +50,35 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   readonly #goneAt = new Map<DiskId, readonly Position[]>();
   readonly #failovers = new FailoverLog();
 
+  readonly memory = {
+    dump: (): Remembered => ({
+      heard: [...this.#heard],
+      replaced: this.#replaced,
+      ledgers: this.#ledgers,
+      failovers: this.#failovers.view,
+    }),
+    load: (dumped: unknown): void => {
+      const { heard, replaced, ledgers, failovers } = dumped as Remembered;
+      for (const [disk, report] of heard) this.#heard.set(disk, report);
+      this.#replaced = replaced;
+      this.#ledgers = ledgers;
+      this.#failovers.view = failovers;
+    },
+  };
+
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
     this.#replaced = cluster.replaced;
     this.#shards = shardsOf(cluster.shards);
     this.#histories = this.#shards.map(() => []);
-    this.#acknowledged = this.#shards.map(() => []);
+    this.#ledgers = this.#shards.map(() => ({}));
     this.#ends = this.#shards.map(() => null);
   }
 
   note(answers: readonly ProbeAnswer<SingleLeaderStatus>[]): void {
     for (const { id, disk, replicas } of answers) {
       this.#heard.set(disk, { node: id, replicas });
-      for (const [shard, { acknowledged }] of replicas.entries()) {
-        this.#acknowledged[shard] = acknowledged.reduce(withSeen, this.#acknowledged[shard]!);
-      }
+      for (const [shard, status] of replicas.entries()) enterStatus(this.#ledgers[shard]!, status);
     }
     const leaders = this.#shards.map((shard) => newestLeader(ofShard(answers, shard)));
     this.#histories = this.#histories.map((history, shard) => {
@@ -76,6 +98,8 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
+    const ledger = this.#ledgers[Number(event.fields['shard'] ?? 0)];
+    if (ledger !== undefined) enterEvent(ledger, event);
   }
 
   isMoving(): boolean {
@@ -88,7 +112,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#failovers.forget();
     this.#replaced = [];
     this.#histories = this.#shards.map(() => []);
-    this.#acknowledged = this.#shards.map(() => []);
+    this.#ledgers = this.#shards.map(() => ({}));
     this.#ends = this.#shards.map(() => null);
   }
 
@@ -155,7 +179,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
         replicas: (now ?? replicas) as readonly SingleLeaderStatus[],
       };
     });
-    return lostOf(heard, { nodes, replaced: this.#replaced, acknowledged: this.#acknowledged });
+    return lostOf(heard, { nodes, replaced: this.#replaced, ledgers: this.#ledgers });
   }
 }
 
@@ -188,11 +212,14 @@ function optionsOf(
   return { ...given, ...Object.fromEntries(inForce) };
 }
 
-function factsOf(shards: readonly SeenShard[], { acknowledged, perhaps }: LostView): ClusterReport['facts'] {
+function factsOf(
+  shards: readonly SeenShard[],
+  { acknowledged, perhaps, complete }: LostView,
+): ClusterReport['facts'] {
   const epochs = shards.map(({ leader }) => (leader === null ? '-' : formatEpoch(leader.status.epoch)));
   return {
     epoch: epochs.join('/'),
-    ...((acknowledged ?? 0) === 0 ? {} : { lost: String(acknowledged) }),
+    ...((acknowledged ?? 0) === 0 ? {} : { lost: `${acknowledged}${complete ? '' : '+'}` }),
     ...((perhaps ?? 0) === 0 ? {} : { 'perhaps-lost': String(perhaps) }),
   };
 }

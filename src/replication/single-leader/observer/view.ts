@@ -2,15 +2,17 @@ import type { NodeId } from '../../node-id.ts';
 import type { EpochView } from '../../position-view.ts';
 
 /**
- * Writes since `up` or `reset` that no log contains any more. Each position counts once. A count is null instead of 0
+ * Writes since the first `up` or a `reset` that the cluster lacks. Each position counts once. A count is null instead of 0
  * while there are unseen disks, because these may have had more. `acknowledged` is also null instead of 0 while
  * `perhaps` counts writes.
  */
 export interface LostView {
   /** Lost writes whose clients were told `ok`. */
   readonly acknowledged: number | null;
-  /** Lost writes whose clients may have been told `ok`. The processes that knew it have ended. */
+  /** Lost writes whose clients may have been told `ok`. Their leader has ended, or they timed out first. */
   readonly perhaps: number | null;
+  /** True if `acknowledged` is exact. Otherwise it is a lower bound. */
+  readonly complete: boolean;
   /** Nodes that do not answer, and former disks, if they may have had acknowledged writes that no other log has. */
   readonly unseen: readonly string[];
   /** Disks that no node has any more, as long as they may have had a write that some node lacks. */
@@ -19,6 +21,8 @@ export interface LostView {
   readonly atRisk: readonly { readonly node: NodeId; readonly shard: number; readonly entries: number }[];
   /** Lost writes whose values no answering node has: runs of positions, each with a disk that had them. */
   readonly unreadable: readonly UnreadableView[];
+  /** Lost writes whose clients were told `unknown`. A client got `ok` later only if it repeated the write. */
+  readonly timedOut: readonly Pick<UnreadableView, 'shard' | 'first' | 'count'>[];
   /** The last position of each epoch that is known to have been acknowledged: `1@n1/12`, or `1=1@n2/4` in shard 1. */
   readonly upTo: readonly string[];
 }

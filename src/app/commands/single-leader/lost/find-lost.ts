@@ -10,7 +10,8 @@ import {
   type Position,
 } from '../../../../replication/position.ts';
 import { shardsOf } from '../../../../replication/shard.ts';
-import { joinCopies, readAcknowledged, type GivenUp } from '../discarded.ts';
+import { joinCopies, type GivenUp } from '../discarded.ts';
+import { markLaterWrites } from './later-writes.ts';
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';
 
@@ -75,25 +76,20 @@ function judgeShard(
     .toSorted((a, b) => comparePositions(a.at, b.at));
   const isListed = (at: Position): boolean => [entries, records].some((all) => all.has(formatPosition(at)));
   const unlisted = findUnlisted(snapshot, shard, (at) => found.isLost(at) && !isListed(at));
-  const gaps = readAcknowledged(snapshot, shard).flatMap((last) => {
-    for (let at = last; found.isLost(at); at = { ...at, index: at.index - 1 }) {
-      if (!isListed(at))
-        return [`no disk has the lost entry ${formatPosition(at)} any more: it was trimmed or wiped`];
-      if (entries.get(formatPosition(at))?.entry.body.kind === 'epochStart') break;
-    }
-    return [];
-  });
   return {
     writes: [
       ...gone.map(describeRecord),
-      ...[...entries].flatMap(([at, one]) => describeEntry(one, records.get(at))),
+      ...markLaterWrites(
+        [...entries].flatMap(([at, one]) => describeEntry(one, records.get(at))),
+        found.readLater,
+      ),
     ],
     unlisted,
-    unknown: [...found.unknown, ...gaps],
+    unknown: found.unknown,
   };
 }
 
-/** The positions of lost writes that only the supervisor remembers, from the last answer of a disk. */
+/** The positions of lost writes that only the supervisor remembers. */
 function findUnlisted(
   { lost }: SingleLeaderSnapshot,
   shard: number,
@@ -136,6 +132,7 @@ function describeEntry(
     time: new Date(entry.wall).toISOString(),
     acknowledged,
     state: copies.some(({ kept }) => kept) ? 'kept' : unkept,
+    since: null,
     nodes,
   }));
 }
@@ -148,6 +145,7 @@ function describeRecord(record: RecordedWrite): LostChange {
     time: null,
     acknowledged: true,
     state: 'gone',
+    since: null,
     nodes: [],
   };
 }

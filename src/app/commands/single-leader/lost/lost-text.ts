@@ -8,17 +8,21 @@ import { table, type TableCell } from '../../table.ts';
 export function formatLost(report: LostReport, limit: number | null, style: Style): string {
   const { writes, unlisted, unknown } = report;
   const shown = limit === null ? writes : writes.slice(-limit);
-  const head = ['POSITION', 'KEY', 'VALUE', 'CLIENT', 'TIME (UTC)', 'STATE'];
   return [
-    ...(shown.length === 0 ? [] : [table(head, shown.map(rowOf), style), '']),
+    ...(shown.length === 0 ? [] : [tabulateLost(shown, style), '']),
     ...(shown.length < writes.length ? [`--limit hides ${count(writes.length - shown.length, 'row')}`] : []),
     ...unlisted.map(
       (run) =>
-        `${count(run.count, 'write')} from ${placeOf(run.shard, run.first)} on: the keys and values are not known`,
+        `${count(run.count, 'write')} from ${placeOf(run.shard, run.first)} on: no disk has the keys and values any more`,
     ),
     formatVerdict(report, style),
     ...unknown.map((why) => style.caution(`the list may be incomplete: ${why}`)),
   ].join('\n');
+}
+
+export function tabulateLost(writes: readonly LostChange[], style: Style): string {
+  const head = ['POSITION', 'KEY', 'VALUE', 'CLIENT', 'TIME (UTC)', 'STATE'];
+  return table(head, writes.map(rowOf), style);
 }
 
 function formatVerdict({ count: known, perhaps, complete }: LostReport, style: Style): string {
@@ -27,7 +31,9 @@ function formatVerdict({ count: known, perhaps, complete }: LostReport, style: S
       ? ''
       : `; ${count(perhaps, known === 0 ? 'lost write' : 'other lost write')} may have been acknowledged`;
   if (known > 0)
-    return style.bad(`${count(known, 'acknowledged write')} ${known === 1 ? 'is' : 'are'} lost${more}`);
+    return style.bad(
+      `${complete ? '' : 'at least '}${count(known, 'acknowledged write')} ${known === 1 ? 'is' : 'are'} lost${more}`,
+    );
   return complete
     ? style.good('no acknowledged write is lost')
     : style.caution(`no acknowledged write is known to be lost${more}`);
@@ -44,11 +50,13 @@ function rowOf({
   client,
   time,
   state,
+  since,
   nodes,
   acknowledged,
 }: LostChange): readonly TableCell[] {
   const written = value === null ? '(deleted)' : quoted(value);
-  const where = `${state} ${prepositions[state]} ${nodes.join()}`.trim();
+  const fate = since === null || since === 'untouched' ? '' : `, ${since} since`;
+  const where = `${state} ${prepositions[state]} ${nodes.join()}${fate}`.trim();
   return [
     placeOf(shard, at),
     showName(key),

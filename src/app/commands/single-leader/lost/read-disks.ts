@@ -7,6 +7,7 @@ import {
   comparePositions,
   containsAt,
   zeroPosition,
+  type Epoch,
   type Position,
 } from '../../../../replication/position.ts';
 import type { ModeOptions } from '../../../../replication/protocol.ts';
@@ -14,6 +15,7 @@ import { copiesNeededBy } from '../../../../replication/single-leader/observer/l
 import { readMembership } from '../../../../replication/single-leader/membership.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
 import { askDiscarded, type EntryCopy } from '../discarded.ts';
+import type { ReadLater } from './later-writes.ts';
 
 /** The lost entries on the disks of one shard. */
 export interface DiskFindings {
@@ -21,6 +23,7 @@ export interface DiskFindings {
   /** The disks that could not be read. */
   readonly unread: readonly DiskId[];
   readonly unknown: readonly string[];
+  readonly readLater: ReadLater;
   isLost(at: Position): boolean;
 }
 
@@ -80,7 +83,20 @@ export async function readDisks(
       noteUnread(node, error);
     }
   }
-  return { copies: copies.flat().filter(({ at }) => isLost(at)), unread, unknown, isLost };
+  return {
+    copies: copies.flat().filter(({ at }) => isLost(at)),
+    unread,
+    unknown,
+    isLost,
+    readLater: (epoch) => furthest!.reader.log(cutAfterEpoch(standard, epoch))!,
+  };
+}
+
+function cutAfterEpoch(log: LogHistory, last: Epoch): LogHistory {
+  const epochs = log.epochs.filter(({ epoch }) => compareEpochs(epoch, last) <= 0);
+  const next = log.epochs[epochs.length];
+  if (next === undefined) return log;
+  return { epochs, last: { epoch: (epochs.at(-1) ?? zeroPosition).epoch, index: next.firstIndex - 1 } };
 }
 
 function copyTail({ tail, config }: DiskLog, disk: DiskId): readonly EntryCopy[] {

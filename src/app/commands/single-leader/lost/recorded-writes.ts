@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { paths } from '../../../../cluster/control/state-dir.ts';
+import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
 import type { Position } from '../../../../replication/position.ts';
 import { parseShards } from '../../../../replication/token.ts';
 import { historiesOf } from '../../histories.ts';
@@ -41,7 +41,7 @@ export async function findRecordedWrites(
       found.push({
         shard: Number(shard),
         at,
-        client: session ?? `${history}/${process}`,
+        client: session ?? (history === manualHistory ? history : `${history}/${process}`),
         operation: f,
         key,
         value: value === null || typeof value === 'string' ? value : JSON.stringify(value),

@@ -7,36 +7,48 @@ import { formatPlace } from '../../../../replication/token.ts';
 import type { CommandResult, Context } from '../../command.ts';
 import { withUser, type User } from '../../key-value.ts';
 import { quoted } from '../../quoted.ts';
+import { isRestorable, restoringUser } from './later-writes.ts';
 
 /** The effect of consecutive lost writes on one key. */
-interface NetChange {
-  readonly key: string;
-  readonly was: string | null;
-  readonly value: string | null;
-}
+type NetChange = LostChange & { readonly key: string };
 
-const anonymous = { as: null, guarantee: null, token: null, wait: 0, region: null, 'show-epoch': false };
+const restorer = {
+  as: restoringUser,
+  guarantee: null,
+  token: null,
+  wait: 0,
+  region: null,
+  'show-epoch': false,
+};
 
-/** Writes the kept writes back. Each key gets a compare-and-set, so that no newer write is overwritten. */
-export function restoreKept(context: Context, { writes }: LostReport): Promise<CommandResult> {
+/** Writes the kept writes back. Each key gets a compare-and-set, because a client may write it after the log was read. */
+export function restoreKept(context: Context, { writes, unlisted }: LostReport): Promise<CommandResult> {
   const kept = writes.filter(({ state }) => state === 'kept');
   const changes = sumUpChanges(kept);
-  return withUser(context, anonymous, async (user) => {
-    const conflicts: (NetChange & { readonly now: string | null })[] = [];
-    let restored = 0;
-    for (const [i, change] of changes.entries()) {
-      context.progress(`writing back key ${i + 1} of ${changes.length}`);
-      const { swapped, value: now } = await swapBack(user, change, context.timeoutMs);
-      if (swapped) restored += 1;
-      else if (now !== change.value) conflicts.push({ ...change, now });
+  const open = changes.filter(({ since }) => since !== 'restored');
+  return withUser(context, restorer, async (user) => {
+    const conflicts: Pick<NetChange, 'key' | 'was' | 'value'>[] = [];
+    let byValue = 0;
+    for (const [i, change] of open.entries()) {
+      context.progress(`writing back key ${i + 1} of ${open.length}`);
+      const { key, was, value, since } = change;
+      const isBack = isRestorable(change) && (await swapBack(user, change, context.timeoutMs)).swapped;
+      if (!isBack) conflicts.push({ key, was, value });
+      else if (since === null) byValue += 1;
     }
-    const [skipped, notKept] = [conflicts.length, writes.length - kept.length];
-    const unchanged = changes.length - restored - skipped;
+    const notKept = unlisted.reduce((sum, run) => sum + run.count, writes.length - kept.length);
+    const skipped = conflicts.length;
+    const [restored, unchanged] = [open.length - skipped, changes.length - open.length];
     const lines = [
-      `wrote back ${count(restored, 'key')}${unchanged === 0 ? '' : `; ${unchanged} already had the lost value`}`,
+      `wrote back ${count(restored, 'key')}${unchanged === 0 ? '' : `; an earlier run wrote back ${unchanged}`}`,
+      ...(byValue === 0
+        ? []
+        : [
+            `the log is trimmed, so for ${count(byValue, 'key')} replab could only check that the value was the same as before the lost write`,
+          ]),
       ...conflicts.map(
-        ({ key, value, now }) =>
-          `skipped ${quoted(key)}: a newer write made it ${showValue(now)}, the lost one ${showValue(value)}`,
+        ({ key, value }) =>
+          `skipped ${quoted(key)}, which has a newer write; the lost ${value === null ? 'write deleted it' : `value was ${quoted(value)}`}`,
       ),
       ...(notKept === 0
         ? []
@@ -50,6 +62,7 @@ export function restoreKept(context: Context, { writes }: LostReport): Promise<C
         schema: 'replab.lost-restore/1',
         cluster: user.cluster.name,
         restored,
+        byValue,
         unchanged,
         skipped,
         conflicts,
@@ -64,9 +77,11 @@ export function restoreKept(context: Context, { writes }: LostReport): Promise<C
 /** If a key has lost writes in several failovers, the newest run of them counts. */
 function sumUpChanges(writes: readonly LostChange[]): readonly NetChange[] {
   const changes = new Map<string, NetChange>();
-  for (const { key, was, value } of writes) {
-    const before = changes.get(key!);
-    changes.set(key!, { key: key!, was: before?.value === was ? before.was : was, value });
+  for (const write of writes) {
+    const key = write.key!;
+    const before = changes.get(key);
+    const continuesRun = before?.value === write.was && before.since === write.since;
+    changes.set(key, { ...write, key, was: continuesRun ? before.was : write.was });
   }
   return [...changes.values()];
 }
@@ -84,8 +99,4 @@ async function swapBack({ session, history }: User, { key, was, value }: NetChan
     }),
   );
   return resultAs('cas', answered);
-}
-
-function showValue(value: string | null): string {
-  return value === null ? 'absent' : quoted(value);
 }

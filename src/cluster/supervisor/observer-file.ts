@@ -1,0 +1,56 @@
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { paths } from '../control/state-dir.ts';
+import type { Observer } from '../../replication/observer.ts';
+import type { EventLog } from './event-log.ts';
+import type { RecordFile } from './record-file.ts';
+import type { Sampler } from './sampler.ts';
+
+interface Dependencies {
+  readonly dir: string;
+  readonly record: RecordFile;
+  readonly observer: Observer;
+  readonly sampler: Sampler;
+  readonly events: EventLog;
+}
+
+/** A supervisor that is killed loses the observations of about this time. */
+const saveEveryMs = 1000;
+
+/**
+ * Gives the observer the memory that it had under the previous supervisor, and saves it from now on. Without that,
+ * `down --keep` would hide every loss whose entries are on no disk any more.
+ */
+export function keepObserverMemory({ dir, record, observer, sampler, events }: Dependencies): void {
+  const { memory } = observer;
+  if (memory === undefined) return;
+  const path = paths.observed(dir);
+  const earlier = readSaved(path);
+  if (earlier !== null && earlier.life === record.now.life) memory.load(earlier.facts);
+  let [saved, dueMs] = ['', 0];
+  const save = (pauseMs: number): void => {
+    dueMs = performance.now() + pauseMs;
+    const text = JSON.stringify({ life: record.now.life, facts: memory.dump() });
+    if (text === saved || record.lost() !== null) return;
+    try {
+      writeFileSync(`${path}.new`, text, { mode: 0o600 });
+      renameSync(`${path}.new`, path);
+      saved = text;
+    } catch {
+      // A full disk must not end the cluster. A later round tries again.
+    }
+  };
+  sampler.onRound(() => {
+    if (performance.now() >= dueMs) save(saveEveryMs);
+  });
+  events.subscribe(({ name }) => {
+    if (name === 'down') save(Number.POSITIVE_INFINITY);
+  });
+}
+
+function readSaved(path: string): { readonly life: string; readonly facts: unknown } | null {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8')) as ReturnType<typeof readSaved>;
+  } catch {
+    return null;
+  }
+}
