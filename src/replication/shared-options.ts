@@ -13,6 +13,8 @@ export function durationFrom(lowMs: number): OptionSpec['check'] {
   const expected = `a duration from ${formatDuration(lowMs)} to ${formatDuration(hourMs)}`;
   return (text) => {
     const ms = parseDuration(text);
+    if (ms === null && /^[1-9]\d*$/.test(text))
+      return `${expected}, with a unit: ${text}${Number(text) < 100 ? 's' : 'ms'}`;
     return ms !== null && ms >= lowMs && ms <= hourMs ? null : expected;
   };
 }

@@ -18,6 +18,16 @@ const synonyms: Readonly<Record<string, string>> = {
   handover: 'switchover',
   stepdown: 'switchover',
   rollback: 'lost',
+  add: 'node add',
+  join: 'node add',
+  settings: 'set',
+  config: 'set',
+  election: 'help failovers',
+  fencing: 'help terms',
+  lease: 'help terms',
+  snapshot: 'help node',
+  'split-brain': 'lab run split-brain',
+  consensus: 'up --preset consensus',
   slow: 'link',
   delay: 'link',
   run: 'lab run',
@@ -55,29 +65,45 @@ export function meantOption(typed: string, options: readonly string[]): string |
   return options.find((option) => option.startsWith(`--${letter}`)) ?? null;
 }
 
+/** Guesses what an unknown option means if it is a setting of `set`, or the value of another option. */
+export function meantByValue(command: Command, typed: string, words: readonly string[]): string | null {
+  const [name = '', value = words[words.indexOf(typed) + 1]] = typed.replace(/^--/, '').split('=');
+  const isSetting =
+    command.name === 'set' && typed.startsWith('--') && value !== undefined && !value.includes('=');
+  return findOptionFor(command, name) ?? (isSetting ? `${name}=${value}` : null);
+}
+
+/** The option that has this word as a value, with the word: `--preset consensus`. */
+function findOptionFor({ options }: Command, word: string): string | null {
+  const named = Object.entries(options).find(
+    ([, { completes }]) => completes?.kind === 'words' && completes.fixed?.includes(word) === true,
+  );
+  return named === undefined ? null : `--${named[0]} ${word}`;
+}
+
 /** The sign that joins the words of one argument, by its placeholder. */
 const separators: Readonly<Record<string, string>> = { 'FROM:TO': ':', GROUPS: '/' };
 
 /**
  * Guesses what the user meant by too many arguments: an option without its name, or one argument typed as several.
  */
-export function meantByExtra({ args, options }: Command, given: readonly string[]): string | null {
+export function meantByExtra(command: Command, given: readonly string[]): string | null {
+  const { args, options } = command;
   const takes = Object.values(args).map(({ placeholder }) => placeholder);
   const last = takes.at(-1) ?? '';
   const [extra, ...more] = given.slice(takes.length) as [string, ...string[]];
   if (Object.hasOwn(separators, last)) return given.join(separators[last]);
   const isOne = more.length === 0;
   if (isOne && /^n\d+$/.test(extra)) {
-    const option = ['read', 'at', 'node'].find((name) => Object.hasOwn(options, name));
+    const option = ['read', 'at', 'node', 'to'].find((name) => Object.hasOwn(options, name));
     return option === undefined ? null : `--${option} ${extra}`;
   }
   if (isOne && Object.hasOwn(options, 'offset') && parseDuration(extra) !== null) return `--offset ${extra}`;
   if (last === 'VALUE') return quoteWord(given.slice(takes.length - 1).join(' '));
   if (!isOne || takes.length > 0) return null;
-  const named = Object.entries(options).find(
-    ([, { completes }]) => completes?.kind === 'words' && completes.fixed?.includes(extra) === true,
-  );
-  if (named !== undefined) return `--${named[0]} ${extra}`;
+  const named = findOptionFor(command, extra);
+  if (named !== null) return named;
+  if (command.name === 'failover' && /^(?:manual|naive|quorum)$/.test(extra)) return `set failover=${extra}`;
   if (/^\d+$/.test(extra)) return Object.hasOwn(options, 'nodes') ? `--nodes ${extra}` : null;
   return /^[a-z0-9][a-z0-9._-]*$/.test(extra) ? `-c ${extra}` : null;
 }

@@ -3,7 +3,7 @@ import type { AnyInput, Command } from '../commands/command.ts';
 import { UsageError } from '../commands/params.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
-import { didYouMean, meantByExtra, meantOption } from './meant.ts';
+import { didYouMean, meantByExtra, meantByValue, meantOption } from './meant.ts';
 import { globalsOfCommand, type GlobalName } from './global-options.ts';
 
 export interface ParsedCommand {
@@ -120,7 +120,7 @@ function describeMistake(
       return `${flag} needs a value: ${value}.`;
     }
     case 'commander.unknownOption':
-      return `There is no option ${named}.${didYouMean(meantOption(named, optionsOf(command)))}`;
+      return `There is no option ${named}.${didYouMean(meantOption(named, optionsOf(command)) ?? meantByValue(command, named, given))}`;
     default:
       return sentence(message);
   }

@@ -63,7 +63,7 @@ function jsonOf({ name, summary, options, presets, losses }: Mode) {
 
 function textOf({ name, summary, options, presets, losses }: Mode, style: Style): string {
   const settings = options.map((option) => {
-    const when = option.live ? 'for `up` and `set`' : 'only for `up`';
+    const when = option.live ? `later: \`set ${option.name}=VALUE\`` : 'only for `up`';
     return `  --${option.name} ${option.placeholder}\n      ${option.summary} (default ${option.fallback}; ${when})`;
   });
   const named = presets.map((one) => `  --preset ${one.name}\n      ${formatPreset(one)}: ${one.summary}`);
@@ -79,6 +79,9 @@ function formatLosses(losses: LossTable, style: Style): string {
     loses === null ? 'any' : `${loses.fromNodes} or more`,
     loses?.writes ?? { text: 'nothing', paint: 'good' as const },
   ]);
-  const notes = ['A cluster with fewer nodes loses nothing.', ...losses.notes];
+  const notes = [
+    'Clusters that are smaller than NODES refuse these settings, or stop rather than lose a write.',
+    ...losses.notes,
+  ];
   return [style.bold(losses.title), table(titles, cells, style), ...notes].join('\n');
 }

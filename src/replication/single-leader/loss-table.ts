@@ -6,11 +6,11 @@ import { readSettings } from './settings.ts';
 /** For each value of `sync`, the writes that are at risk if any are. */
 const risks = [
   ['none', 'writes that the new leader has not received'],
-  ['1', 'writes whose follower is absent too'],
-  ['2', 'writes whose two followers are absent too'],
-  ['NODE', 'recent writes, if NODE is absent too'],
-  ['majority', 'writes whose followers are all absent too'],
-  ['all', 'writes whose followers are all absent too'],
+  ['1', 'a write, if the one follower with it is absent'],
+  ['2', 'a write, if both followers with it are absent'],
+  ['NODE', 'recent writes, if NODE is absent'],
+  ['majority', 'a write, if all followers with it are absent'],
+  ['all', 'a write, if all followers with it are absent'],
 ] as const;
 
 export const failoverLosses: LossTable = {
@@ -24,6 +24,7 @@ export const failoverLosses: LossTable = {
       }),
     ),
   notes: [
+    'For example, quorum with --sync 1 loses nothing on 3 nodes: every majority has each write.',
     'A node is absent if it is down or cut off while the new leader is chosen.',
     'With --on-sync-lost degrade, every value of --sync counts as none.',
     'The table assumes that no promotion is forced and that disks keep their data.',

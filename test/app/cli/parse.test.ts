@@ -118,6 +118,10 @@ describe('mistakes', () => {
 
 test.for([
   ['isolate n1 --for 10', 'Did you mean 10s?'],
+  ['up --consensus', 'Did you mean --preset consensus?'],
+  ['set --failover quorum', 'Did you mean failover=quorum?'],
+  ['failover n2', 'Did you mean --to n2?'],
+  ['failover quorum', 'Did you mean set failover=quorum?'],
   ['up demo', 'Did you mean -c demo?'],
   ['status demo', 'Did you mean -c demo?'],
   ['status n1', 'you gave: n1.'],
