@@ -14,12 +14,15 @@ export function eventLine(event: ClusterEvent, style: Style, columns = Infinity)
  */
 export function eventsLine(events: readonly ClusterEvent[], style: Style, columns = Infinity): string {
   const [first, last] = [events[0]!, events.at(-1)!];
-  const names = [...new Set(events.flatMap(({ fields }) => Object.keys(fields)))];
+  const names = [
+    ...new Set(events.flatMap(({ fields }) => Object.keys(fields).filter((name) => fields[name] !== null))),
+  ];
   const words = first === last ? eventInWords(first) : null;
   const fields = words?.split(' ') ?? names.map((name) => `${name}=${valuesText(events, name)}`);
   const numbers = first === last ? `#${first.seq}` : `#${first.seq}-${last.seq}`;
-  const since = `+${(first.tMs / 1000).toFixed(2)}s`.padStart(9);
-  const when = `${numbers.padEnd(5)} ${since}`;
+  const since = `+${(first.tMs / 1000).toFixed(2)}s`;
+  // A range of numbers uses the blanks before the time, so that the columns stay in place.
+  const when = `${numbers} ${since.padStart(14 - numbers.length)}`;
   const node = `  ${(first.node ?? '-').padEnd(4)} `;
   const times = first === last ? [] : [`${events.length} times`];
   const said = [first.name, ...fields, ...times];

@@ -83,7 +83,7 @@ function about(scene: Scene, columns: number): Line {
   const facts = [
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
-    ...options.slice(0, 2),
+    ...(columns < 100 ? options.slice(0, 2) : options),
     `${Math.round(writes)} writes/s`,
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
     // The first line already names the nodes that are behind.

@@ -64,7 +64,7 @@ test('an event', () => {
     ...{ seq: 12 + i, tMs: 5432, node: 'n1', name: 'suspected' },
     fields: { node, epoch: '1@n1' },
   }));
-  expect(eventsLine(others, plain)).toBe('#12-13    +5.43s  n1   suspected  node=n2,n3  epoch=1@n1  2 times');
+  expect(eventsLine(others, plain)).toBe('#12-13   +5.43s  n1   suspected  node=n2,n3  epoch=1@n1  2 times');
   expect(eventLine(event, plain, 50)).toBe(
     '#12      +5.43s  n1   promoted epoch=1@n1\n                      why="by hand" forced=false',
   );

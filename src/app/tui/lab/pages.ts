@@ -1,5 +1,5 @@
 import { columnsOf, textOfCell } from '../../commands/replica-columns.ts';
-import { leads } from '../../commands/replica-state.ts';
+import { isReplaced, leads } from '../../commands/replica-state.ts';
 import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
 import { keptNames } from '../../lab/kept-by-fix.ts';
 import { type Section, blocksOf } from '../../lab/lab.ts';
@@ -145,7 +145,9 @@ function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
         ? ['bad', glyphs.down]
         : leads(node, snapshot)
           ? ['bold', glyphs.writer]
-          : glyphs.replica;
+          : isReplaced(node, snapshot)
+            ? ['bad', glyphs.writer]
+            : glyphs.replica;
   const facts = [
     state === 'running' ? (role ?? '?') : state,
     ...(role === null
