@@ -36,3 +36,21 @@ export function checkOptions(
 export function defaultOf({ fallback, fallbackFor }: OptionSpec, members: readonly NodeId[]): string {
   return fallbackFor?.(members) ?? fallback;
 }
+
+/** Adds one or two changes to `given`, so that it fits the options in force. Null: no such changes help. */
+export function completeOptions(
+  mode: Mode,
+  given: ModeOptions,
+  members: readonly NodeId[],
+  inForce: ModeOptions,
+): ModeOptions | null {
+  const singles = mode.options
+    .filter(({ name, live }) => live && !Object.hasOwn(given, name))
+    .flatMap(({ name, fallback, placeholder, check }) =>
+      [fallback, ...placeholder.split('|'), members.at(-1)!]
+        .filter((value) => check(value, members) === null)
+        .map((value) => ({ ...given, [name]: value })),
+    );
+  const pairs = singles.flatMap((first) => singles.map((second) => ({ ...first, ...second })));
+  return [...singles, ...pairs].find((one) => checkOptions(mode, one, members, inForce) === null) ?? null;
+}

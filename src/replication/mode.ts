@@ -74,6 +74,8 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   readonly fields: ModeFields;
   /** Why the options do not fit together, in a sentence; null if they do. Each of them is valid by itself. */
   findOptionsMistake(options: ModeOptions, members: readonly NodeId[]): string | null;
+  /** Sentences about options that are valid, but that do less than users expect with so many nodes. */
+  listWarnings?(options: Readonly<Record<string, string | null>>, nodes: number): readonly string[];
   create(boot: Boot): Replica<S>;
   /** The number of nodes that keep each key. */
   replicasOfKey(options: ModeOptions, members: readonly NodeId[]): number;

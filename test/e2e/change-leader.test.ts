@@ -50,7 +50,7 @@ test('automatic failovers are timed and counted, and reset and kept data work af
   await ok('expect', 'failovers.count - failovers.unnecessary = 1', '--within', '20s');
   await ok('wait', 'leader');
   expect(await ok('status')).toMatch(/\d automatic failovers, \d unnecessary/);
-  expect(await ok('events')).toMatch(/detection took \d.*choice took \d.*reconfiguration took \d/s);
+  expect(await ok('events')).toMatch(/detected +in \d.*chosen +in \d.*reconfigured +in \d/s);
 
   const { failovers } = await json<SingleLeaderSnapshot>('status');
   const { epoch } = await json<{ epoch: string }>('reset');

@@ -72,7 +72,11 @@ function lookFacts({ command, input, cluster }: CommandRunOptions): Facts {
   if (look === undefined) return {};
   const [name, ...rest] = look.split(' ');
   const words = ['replab', name, ...(cluster === null ? [] : ['-c', cluster]), ...rest];
-  return { command: command.name, look: words.join(' ') };
+  return {
+    command: command.name,
+    look: words.join(' '),
+    ...(command.goesOn !== undefined && { goesOn: command.goesOn }),
+  };
 }
 
 function timeoutError(name: string, timeoutMs: number): ReplabError {

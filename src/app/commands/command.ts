@@ -36,6 +36,8 @@ export interface Command {
    * interruption or a timeout. Commands that change nothing have none.
    */
   look?(input: AnyInput): string;
+  /** A sentence about what goes on after an interruption, if there is more to say than that it may take effect. */
+  readonly goesOn?: string;
   /** Throws ReplabError. */
   run(context: Context, input: AnyInput): Promise<CommandResult>;
 }

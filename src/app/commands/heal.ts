@@ -1,5 +1,6 @@
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { findLosses, waitUntilBack } from '../../cluster/client/mode-rules.ts';
+import { listRemedies, needsSetting } from '../../cluster/client/trouble.ts';
 import { fold } from '../../lib/fold.ts';
 import { defineCommand } from './command.ts';
 import { effectText } from './fault-text.ts';
@@ -29,6 +30,7 @@ export const healCommand = defineCommand({
       const before = await cluster.freshSnapshot();
       const answer = await cluster.request('heal', { ids: isAll ? null : args.faults });
       const losses = await findLosses(cluster, before);
+      const remedies = listRemedies(await cluster.recentSnapshot(), needsSetting);
       return {
         kind: 'document',
         json: { schema: 'replab.heal/1', cluster: cluster.name, ...answer, lost: losses.lost },
@@ -42,7 +44,7 @@ export const healCommand = defineCommand({
             style.dim(`event ${answer.event}`),
           ].join('\n');
         },
-        ...(answer.changed ? { next: [waitUntilBack(cluster), ...losses.next] } : {}),
+        ...(answer.changed ? { next: [...remedies, waitUntilBack(cluster), ...losses.next] } : {}),
       };
     }),
 });

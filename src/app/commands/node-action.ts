@@ -1,6 +1,7 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../cluster/client/mode-rules.ts';
 import { selectNodes, selectorForms } from '../../cluster/client/selectors.ts';
+import { listRemedies, needsSetting } from '../../cluster/client/trouble.ts';
 import type { NodeState } from '../../replication/observer.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { Methods, NodeAction } from '../../cluster/control/message.ts';
@@ -80,8 +81,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
         const isReplaced = answer.nodes.some(({ lostUnsynced }) => (lostUnsynced?.commits ?? 0) > 0);
         const mayLose = spec.returns === true || params.wipe === true || isReplaced;
         const losses = mayLose ? await findLosses(cluster, snapshot) : null;
-        const next =
-          spec.next?.(cluster, nodes, spec.mayStopWrites === true ? await remediesFor(cluster) : []) ?? [];
+        const next = new Set(spec.next?.(cluster, nodes, await findRemedies(spec, cluster)));
         return {
           kind: 'document',
           json: {
@@ -101,13 +101,11 @@ export function nodeActionCommand(spec: ActionCommand): Command {
   });
 }
 
-/** The commands that solve the worst problems of this cluster. */
-async function remediesFor({ name, freshSnapshot }: ClusterConnection): Promise<readonly string[]> {
-  const { health } = await freshSnapshot();
-  const lines = health.shards.flatMap(({ findings }) =>
-    findings.flatMap(({ level, next }) => (level === 'bad' && next !== null ? [next] : [])),
-  );
-  return lines.map((line) => `replab ${line.replace(' ', ` -c ${name} `)}`);
+/** The commands that solve the problems that the action may have left. */
+async function findRemedies(spec: ActionCommand, cluster: ClusterConnection): Promise<readonly string[]> {
+  if (spec.mayStopWrites === true)
+    return listRemedies(await cluster.freshSnapshot(), (one) => one.level === 'bad' || needsSetting(one));
+  return spec.returns === true ? listRemedies(await cluster.recentSnapshot(), needsSetting) : [];
 }
 
 /**

@@ -2,7 +2,7 @@ import { withCluster, type ClusterConnection } from '../../cluster/client/cluste
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
-import { defineCommand } from './command.ts';
+import { defineCommand, type DocumentResult } from './command.ts';
 import { settingsNote, settingWords } from './mode-options.ts';
 import { opening } from './opening.ts';
 import { completing, several } from './params.ts';
@@ -13,16 +13,22 @@ const presetPrefix = 'preset=';
 
 export const setCommand = defineCommand({
   name: 'set',
-  summary: 'change settings of a running cluster',
+  summary: 'list or change the settings of a running cluster',
   notes: [
     'A change is an entry in the replication log. It applies to every replica from this position on, also after a change of the leader. In a cluster with several shards, each log gets the entry. A leaderless cluster has no log, and its settings cannot change.',
     ...modePresetNotes,
     ...settingsNote((option) => option.live),
   ],
-  args: { settings: completing(settingWords, several('NAME=VALUE', 'one or more settings', false)) },
+  args: {
+    settings: completing(
+      settingWords,
+      several('NAME=VALUE', 'the settings to change; without any, the command lists all', false),
+    ),
+  },
   options: { preset: presetOption },
   look: () => 'events',
   examples: [
+    { run: 'replab set', does: 'list the settings in force' },
     { run: 'replab set sync=all', does: 'acknowledge a write when every follower has it' },
     {
       run: 'replab set sync=1 write-timeout=1s',
@@ -31,12 +37,8 @@ export const setCommand = defineCommand({
     { run: 'replab set --preset consensus', does: 'change all settings of the preset in one step' },
   ],
   async run(context, { args, options }) {
-    if (args.settings.length === 0 && options.preset === null)
-      throw new ReplabError('usage', {
-        command: 'set',
-        message: 'Name a setting as NAME=VALUE, or a --preset.',
-      });
-    return await withCluster(opening(context), async (cluster) => {
+    return await withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
+      if (args.settings.length === 0 && options.preset === null) return await listSettings(cluster);
       const mode = findMode(cluster.spec.mode)!;
       refusePair(args.settings, mode.options);
       // Every other option of `up` has the form NAME=VALUE here, so the preset may have it too.
@@ -47,21 +49,34 @@ export const setCommand = defineCommand({
         ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, mode, 'set'),
         ...Object.fromEntries(single.map((word) => parseSetting(word, mode.options, cluster))),
       };
-      const answer = await cluster.request('set', { settings });
+      const { before, ...answer } = await cluster.request('set', { settings });
+      const json = { schema: 'replab.set/1', cluster: cluster.name, ...answer };
       return {
         kind: 'document',
-        json: { schema: 'replab.set/1', cluster: cluster.name, ...answer },
-        text: (style) => {
-          const rows = Object.entries(answer.settings).map(([name, value]) => [
-            name,
-            name in settings ? { text: value, paint: 'bold' as const } : value,
-          ]);
-          return `${table(['SETTING', 'VALUE'], rows, style)}\n${style.dim(`valid from ${answer.positions.join(', ')} · event ${answer.event}`)}`;
-        },
+        json,
+        text: (style) =>
+          [
+            ...Object.entries(settings).map(([name, value]) =>
+              before[name] === value
+                ? `${name}: ${value} (unchanged)`
+                : `${name}: ${before[name]} -> ${style.bold(value)}`,
+            ),
+            ...(mode.listWarnings?.(settings, cluster.spec.nodes.length) ?? []).map((line) =>
+              style.caution(line),
+            ),
+            style.dim(`valid from ${answer.positions.join(', ')} · event ${answer.event}`),
+          ].join('\n'),
       };
     });
   },
 });
+
+async function listSettings(cluster: ClusterConnection): Promise<DocumentResult> {
+  const { options: settings } = await cluster.freshSnapshot();
+  const rows = Object.entries(settings).map(([name, value]) => [name, value ?? '?']);
+  const json = { schema: 'replab.settings/1', cluster: cluster.name, settings };
+  return { kind: 'document', json, text: (style) => table(['SETTING', 'VALUE'], rows, style) };
+}
 
 /** Refuses `set sync 1` and `set x 1`, and suggests `sync=1` and `put x 1`. */
 function refusePair([name = '', value, ...more]: readonly string[], known: readonly OptionSpec[]): void {

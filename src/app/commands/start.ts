@@ -15,5 +15,5 @@ export const startCommand = nodeActionCommand({
   already: 'was already running',
   returns: true,
   randomOf: ['killed', 'stopped'],
-  next: (cluster) => [waitUntilBack(cluster)],
+  next: (cluster, _nodes, remedies) => [...remedies, waitUntilBack(cluster)],
 });

@@ -1,7 +1,7 @@
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { defineCommand } from './command.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
-import { troubleIn } from '../../cluster/client/trouble.ts';
+import { listRemedies, needsSetting } from '../../cluster/client/trouble.ts';
 import { opening } from './opening.ts';
 import { statusText } from './status-text.ts';
 
@@ -25,16 +25,17 @@ export const statusCommand = defineCommand({
     withCluster(opening(context), async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const { losses } = clientRules(snapshot.mode);
-      const { notes, shards } = snapshot.health;
+      const { notes } = snapshot.health;
       const listing = notes.length === 0 || losses === null ? [] : [losses.list(cluster.name)];
-      const remedies = shards
-        .flatMap(({ findings }) => findings.filter(({ level, node }) => level === 'bad' || node !== null))
-        .flatMap((finding) => troubleIn(finding, snapshot)?.remedy ?? []);
+      const remedies = listRemedies(
+        snapshot,
+        (one) => one.level === 'bad' || one.node !== null || needsSetting(one),
+      );
       return {
         kind: 'document',
         json: snapshot,
         text: (style, columns) => statusText(snapshot, style, columns),
-        next: [...new Set(remedies), ...listing],
+        next: [...remedies, ...listing],
       };
     }),
 });

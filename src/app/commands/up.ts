@@ -235,7 +235,9 @@ function jsonOf({ dir, kept, reaped, spec, event }: Launched, snapshot: Snapshot
 }
 
 function upText({ kept, reaped }: Launched, snapshot: Snapshot, style: Style): string {
+  const warnings = findMode(snapshot.mode)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
   const notes = [
+    ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
     ...(reaped > 0
       ? [style.caution(`replab ended ${count(reaped, 'process')} that an old supervisor had left.`)]

@@ -89,10 +89,15 @@ export const waitCommand = defineCommand({
           event: snapshot.events,
         },
         text: (style) =>
-          `${args.condition === 'suspects' ? suspectsText(snapshot) : args.condition}${passedOver(args.condition, nodes, snapshot)} ${style.dim(`after ${formatDuration(waitedMs)}`)}`,
+          `${describeResult(args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
       };
     }),
 });
+
+function describeResult(name: ConditionName, snapshot: Snapshot): string {
+  const condition: ConditionRow = conditions[name];
+  return name === 'suspects' ? suspectsText(snapshot) : (condition.describe?.(snapshot) ?? name);
+}
 
 function suspectsText({ nodes }: Snapshot): string {
   const clauses = nodes.flatMap(({ id, suspects }) =>
@@ -105,7 +110,9 @@ function suspectsText({ nodes }: Snapshot): string {
 function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes }: Snapshot): string {
   if (named.length > 0 || (condition !== 'caught-up' && condition !== 'converged')) return '';
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped');
-  return down.length === 0 ? '' : `, except ${down.map(({ id, state }) => `${id} (${state})`).join(', ')}`;
+  return down.length === 0
+    ? ''
+    : ` (${someOf(down.map(({ id }) => id))} ${down.length === 1 ? 'is' : 'are'} down)`;
 }
 
 /** The suggestions in the error after a timeout. */

@@ -31,6 +31,7 @@ export async function awaitWriter<T>(
       if (!(error instanceof ReplabError) || succession?.errors.includes(error.code) !== true) throw error;
       if (performance.now() + pauseMs + shortestAttemptMs > end) throw error;
       if (!succession.isPossible(await cluster.recentSnapshot())) throw error;
+      cluster.progress?.(succession.progress);
     }
     await wait(pauseMs);
   }

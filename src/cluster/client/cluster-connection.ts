@@ -29,6 +29,8 @@ export interface ClusterConnection {
   freshSnapshot(): Promise<Snapshot>;
   /** Returns the snapshot of the newest probe round at once. It is up to 100 ms old. */
   recentSnapshot(): Promise<Snapshot>;
+  /** Tells the user why an operation waits. */
+  readonly progress?: ((line: string) => void) | undefined;
   close(): void;
 }
 
@@ -37,6 +39,7 @@ export interface OpenOptions {
   readonly name: string | null;
   readonly signal?: AbortSignal;
   readonly root?: string;
+  readonly progress?: (line: string) => void;
   /** A supervisor that is silent for this time is `unresponsive`. The time is at most five seconds. */
   readonly withinMs?: number;
 }
@@ -48,6 +51,7 @@ export interface OpenOptions {
 export async function openCluster({
   name,
   signal,
+  progress,
   root = stateRoot(),
   withinMs = helloMs,
 }: OpenOptions): Promise<ClusterConnection> {
@@ -61,6 +65,7 @@ export async function openCluster({
     name: spec.name,
     spec,
     dir,
+    progress,
     life() {
       const now = readRecord(dir);
       return now.type === 'record' ? now.record.life : life;

@@ -13,6 +13,8 @@ export interface ConditionRow {
   readonly summary: string;
   /** `nodes`: the nodes that the user named; empty if the user named none. */
   create(nodes: readonly NodeId[]): Condition;
+  /** The result for people, once the condition holds. The default is its name. */
+  describe?(snapshot: Snapshot): string;
   /** If more time does not help: the command line that makes it true, or null if there is none. */
   remedy?(asked: WaitTarget): string | null;
 }

@@ -8,11 +8,11 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import { errorsWithoutWriter } from '../control/single-leader/errors.ts';
 import { isDown } from './cluster-view.ts';
 import { suspectsIn } from '../../replication/leaderless/suspicion.ts';
-import { findElectionTrouble, findVoterTrouble } from './single-leader/election-trouble.ts';
+import { findElectionTrouble, findVoterTrouble, offerFailover } from './single-leader/election-trouble.ts';
 import { diskTrouble, troubleOf, type Trouble } from './trouble.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
-const ofWriter: readonly ErrorCode[] = [...errorsWithoutWriter, 'selector-empty'];
+const ofWriter: readonly ErrorCode[] = [...errorsWithoutWriter, 'selector-empty', 'still-joining'];
 /** Errors that say that too few replicas of a key were reached. */
 const ofReplicas: readonly ErrorCode[] = ['unavailable', 'versions-missing'];
 /** Errors about one node, `facts.node`. */
@@ -179,10 +179,12 @@ function lastWriterOf({ health, nodes }: Snapshot): string | null {
 }
 
 /** The node that can be promoted without a loss, according to the supervisor. */
-function candidateFacts({ health }: Snapshot): Facts {
-  const next = health.shards[0]?.findings.find((one) => one.next?.startsWith('promote ') === true)?.next;
-  const candidate = next?.split(' ')[1];
-  return candidate === undefined ? {} : { candidate };
+function candidateFacts(snapshot: Snapshot): Facts {
+  const next = snapshot.health.shards[0]?.findings.find(
+    (one) => one.next?.startsWith('promote ') === true,
+  )?.next;
+  const [, candidate, ...flags] = next?.split(' ') ?? [];
+  return candidate === undefined ? {} : { candidate, ...offerFailover(snapshot, candidate, flags) };
 }
 
 /** The reason why other nodes do not answer `node`, and the node that has replaced it as the writer, if one has. */

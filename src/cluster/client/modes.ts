@@ -53,7 +53,11 @@ export interface WriterRules {
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
   /** Clients get `errors` while another node takes over. They wait for it if that is possible without an operator. */
-  readonly succession: { readonly errors: readonly ErrorCode[]; isPossible(snapshot: Snapshot): boolean };
+  readonly succession: {
+    readonly errors: readonly ErrorCode[];
+    readonly progress: string;
+    isPossible(snapshot: Snapshot): boolean;
+  };
   /** A warning if the writer has newer data than the answer to a read; else null. */
   ahead(answered: Answered, snapshot: Snapshot): string | null;
 }

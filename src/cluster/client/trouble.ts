@@ -26,6 +26,20 @@ export function troubleIn({ text, next }: HealthFinding, { cluster }: Snapshot):
     : { because: text, remedy: `replab ${next.replace(/^\S+/, `$& -c ${cluster}`)}` };
 }
 
+/** The commands that end the chosen findings of all shards, each once. */
+export function listRemedies(
+  snapshot: Snapshot,
+  isChosen: (finding: HealthFinding) => boolean,
+): readonly string[] {
+  const chosen = snapshot.health.shards.flatMap(({ findings }) => findings.filter(isChosen));
+  return [...new Set(chosen.flatMap((finding) => troubleIn(finding, snapshot)?.remedy ?? []))];
+}
+
+/** True if only a change of settings ends the finding. Neither waiting nor starting nodes does. */
+export function needsSetting({ next }: HealthFinding): boolean {
+  return next?.startsWith('set ') === true;
+}
+
 function processTrouble({ id, state, endedBy }: NodeView, { cluster }: Snapshot): Trouble | null {
   const line = (command: string): string => `replab ${command} -c ${cluster} ${id}`;
   switch (state) {

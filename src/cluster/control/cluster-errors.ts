@@ -47,6 +47,15 @@ export const clusterErrors = {
     (f) =>
       `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)} --mode ${f.mode} --nodes ${f.nodes} --${f.name} ${f.value}\`.`,
   ),
+  'settings-conflict': row(
+    refused,
+    'These settings do not fit together.',
+    (f) => detail(f, 'One of them needs another value of a second one.'),
+    (f) =>
+      f.fitting
+        ? `Change them in one step: \`replab set${c(f)} ${f.fitting}\`.`
+        : 'Leave one of them out. See `replab set --help`.',
+  ),
   'bad-fault': row(
     usage,
     notValidFault,
@@ -235,7 +244,10 @@ export const clusterErrors = {
     timeout,
     (f) => `${f.what} took longer than ${f.within}.`,
     (f) => (f.look ? whetherDone(f) : whyLate(f)),
-    (f) => endCause(f, f.look ? lookForIt(f) : 'Give it more time: `--timeout 60s`.'),
+    (f) => {
+      if (f.alternative) return `${endCause(f, '')} ${f.alternative}`.trim();
+      return endCause(f, f.look ? lookForIt(f) : 'Give it more time: `--timeout 60s`.');
+    },
     false,
   ),
 

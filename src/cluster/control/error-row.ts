@@ -91,7 +91,8 @@ export function seeEvents(facts: Facts): string {
 }
 
 /** Says whether an interrupted command may have had an effect. */
-export function whetherDone({ command, look }: Facts): string {
+export function whetherDone({ command, look, goesOn }: Facts): string {
+  if (typeof goesOn === 'string') return goesOn;
   const maybe = 'may have taken effect, or may still do so.';
   if (typeof look === 'string') return `\`${command}\` ${maybe}`;
   return command === undefined

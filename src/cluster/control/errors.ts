@@ -48,6 +48,8 @@ const sometimes: readonly (string | symbol)[] = [
   'remedy',
   'fix',
   'candidate',
+  'alternative',
+  'goesOn',
   'meant',
   'look',
   'holders',

@@ -197,6 +197,7 @@ export interface Methods {
     params: { readonly settings: Readonly<Record<string, string>> };
     result: Changed & {
       readonly settings: Readonly<Record<string, string>>;
+      readonly before: Readonly<Record<string, string>>;
       /** The position of the change in the log of the first shard (`at`), and of every shard (`positions`). */
       readonly at: string;
       readonly positions: readonly string[];

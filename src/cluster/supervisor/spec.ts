@@ -2,7 +2,12 @@ import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
 import { engines } from '../engines/engines.ts';
-import { checkOptions, defaultOf, type OptionsMistake } from '../../replication/check-options.ts';
+import {
+  checkOptions,
+  completeOptions,
+  defaultOf,
+  type OptionsMistake,
+} from '../../replication/check-options.ts';
 import type { Mode } from '../../replication/mode.ts';
 import { findMode } from '../../replication/modes.ts';
 import { isNodeId } from '../../replication/node-id.ts';
@@ -44,7 +49,14 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
  */
 export function refuseSettings(spec: ClusterSpec, settings: ModeOptions, inForce: ModeOptions): void {
   const mode = findMode(spec.mode)!;
-  throwMistake(checkOptions(mode, settings, spec.nodes, { ...spec.options, ...inForce }), mode, spec);
+  const current = { ...spec.options, ...inForce };
+  const mistake = checkOptions(mode, settings, spec.nodes, current);
+  if (mistake?.kind === 'together') {
+    const completed = Object.entries(completeOptions(mode, settings, spec.nodes, current) ?? {});
+    const fitting = completed.map((pair) => pair.join('=')).join(' ');
+    throw new ReplabError('settings-conflict', { cluster: spec.name, detail: mistake.detail, fitting });
+  }
+  throwMistake(mistake, mode, spec);
 }
 
 function throwMistake(mistake: OptionsMistake | null, { options }: Mode, running?: ClusterSpec): void {

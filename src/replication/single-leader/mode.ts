@@ -41,6 +41,10 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
     const settings = parseSettings(options, members);
     return typeof settings === 'string' ? settings : null;
   },
+  listWarnings: ({ failover }, nodes) =>
+    failover === 'quorum' && nodes === 2
+      ? ['With 2 nodes, a majority is both: if either fails, writes stop. Use 3 nodes.']
+      : [],
   replicasOfKey: (_, members) => members.length,
   hasSiblings: () => false,
   observe: (cluster) => new SingleLeaderObserver(cluster),

@@ -26,3 +26,22 @@ test('an operation whose outcome is unknown is never repeated', async () => {
   expect(await attemptWith('quorum', ['no-leader', 'stepped-down'])).toBe('stepped-down');
   expect(errorsDuringElection.filter((code) => !new ReplabError(code).definite)).toEqual([]);
 });
+
+test('a client says that it waits for an election, and does not wait for one that lacks voters', async () => {
+  const listProgress = async (member: string): Promise<readonly string[]> => {
+    const lines: string[] = [];
+    const nodes = sample().nodes.map((node, i) => ({ ...node, member: i === 0 ? 'full' : member }));
+    const snapshot = { ...sample(), nodes, votesNeeded: 2, options: { failover: 'quorum' } };
+    const cluster = {
+      ...clusterAt({}, null),
+      recentSnapshot: () => Promise.resolve(snapshot),
+      progress: (line: string) => void lines.push(line),
+    };
+    await awaitWriter(cluster, Infinity, ({ isFirst }) =>
+      isFirst ? Promise.reject(new ReplabError('no-leader')) : Promise.resolve(),
+    ).catch(() => lines.push('refused'));
+    return lines;
+  };
+  expect(await listProgress('full')).toEqual(['found no leader; waiting for an election']);
+  expect(await listProgress('non-voting')).toEqual(['refused']);
+});

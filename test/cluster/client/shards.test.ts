@@ -78,8 +78,8 @@ describe('wait', () => {
     expect(judge('leader', sharded())).toBeNull();
     expect(judge('leader', headless)).toBe('there is no leader (shard 1)');
     expect(judge('leader', sharded(), ['n2'])).toBeNull();
-    expect(judge('leader', sharded(), ['n3'])).toBe('n1 and n2 leads');
-    expect(judge('leader', ofShard(sharded(), 1), ['n1'])).toBe('n2 leads');
+    expect(judge('leader', sharded(), ['n3'])).toBe('n1 and n2 leads, and not n3');
+    expect(judge('leader', ofShard(sharded(), 1), ['n1'])).toBe('n2 leads, and not n1');
     expect(
       judge('no-leader', sharded({ n2: { role: 'follower' } }, { n1: { role: 'follower' } })),
     ).toBeNull();

@@ -72,7 +72,7 @@ describe('caught-up', () => {
 describe('leader, no-leader, running', () => {
   test('leader', () => {
     expect(conditions.leader.create([])(sample())).toBeNull();
-    expect(conditions.leader.create(['n2'])(sample())).toBe('n1 leads');
+    expect(conditions.leader.create(['n2'])(sample())).toBe('n1 leads, and not n2');
     expect(conditions.leader.create([])(headless)).toBe('there is no leader');
   });
 

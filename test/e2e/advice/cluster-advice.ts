@@ -46,6 +46,11 @@ async function ageStore(user: User): Promise<void> {
 export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof typeof fileErrors, Advice>> = {
   usage: [{ line: 'kill', then: ['kill n2'] }],
   'bad-setting': [{ line: 'set sync=foo', then: ['set sync=1'] }],
+  'settings-conflict': [
+    { line: 'set on-sync-lost=handover' },
+    { before: ['set catch=older fencing=off'], line: 'set fencing=on' },
+    { before: ['set failover=quorum'], line: 'set catch=shoot' },
+  ],
   'setting-fixed': [
     {
       restarts: true,

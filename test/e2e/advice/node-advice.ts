@@ -54,6 +54,13 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
     before: ['put x 1', 'kill n1,n2', 'kill n3 --wipe', 'start n3'],
     line,
   })),
+  'still-joining': [
+    {
+      restarts: true,
+      before: ['down', 'up --nodes 2', 'put x 1', 'isolate n1', 'node add --background'],
+      line: 'switchover n3',
+    },
+  ],
   'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
@@ -104,7 +111,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   overflow: [{ before: ['put x 9223372036854775807'], line: 'incr x' }],
   contended: { forPeople: 'an operation of a load, which counts it' },
   'too-large': { forPeople: 'what to leave out' },
-  unsupported: [{ line: 'set on-sync-lost=handover', then: ['set on-sync-lost=handover sync=n2'] }],
+  unsupported: [{ line: 'put x 1 --w 2', then: ['put x 1'] }],
   overloaded: { forPeople: 'which of their clients can wait' },
   'cross-shard': { forPeople: 'whether the keys belong together' },
   'not-replicated': [

@@ -17,12 +17,12 @@ describe('automatic failover', () => {
   test.for([
     ['wait for the election timeout', 'wait leader', [dead('n1'), voter('n2'), voter('n3')]],
     ['n3 tries to take over', 'wait leader', [dead('n1'), voter('n2'), voter('n3', { candidate: true })]],
-    ['needs 2 votes, and only 1', 'start n1', [dead('n1'), wiped('n2'), voter('n3')]],
-    ['gone for good', 'promote n3 --force', [wiped('n1'), wiped('n2'), voter('n3')]],
+    ['needs 2 votes, but n1 is down', 'start n1', [dead('n1'), wiped('n2'), voter('n3')]],
+    ['n1 and n2 have new disks', 'promote n3 --force', [wiped('n1'), wiped('n2'), voter('n3')]],
     [
       'n1 has no lease',
       'start n2,n3',
-      [voter('n1', { role: 'leader', lease: false }), dead('n2'), dead('n3')],
+      [voter('n1', { role: 'leader', established: true, lease: false }), dead('n2'), dead('n3')],
     ],
   ] as const)('the finding "%s" advises %s', ([text, next, nodes]) => {
     const [finding] = lookAtNodes(nodes).shards[0]!.findings;
@@ -46,6 +46,22 @@ describe('automatic failover', () => {
       count: 1,
       list: [{ from: 'n1', to: 'n2', detectionMs: 600, choiceMs: 20, reconfigurationMs: 3, unnecessary }],
     });
+  });
+
+  test.for([
+    ['n1', 0],
+    ['n2', 1],
+  ] as const)('the majority returns and elects %s: %i failovers, none unnecessary', ([winner, count]) => {
+    const observer = createObserver();
+    const story = [
+      ['n1', 'started'],
+      ['n1', 'stepped-down'],
+      ['n2', 'started'],
+      [winner, 'failover-chosen'],
+    ] as const;
+    for (const [i, [node, name]] of story.entries())
+      observer.noteEvent({ tMs: i * 1000, node, name, fields: { disk: node, from: '1@n1', ms: 20 } });
+    expect(observer.report([], 0).cluster['failovers']).toMatchObject({ count, unnecessary: 0 });
   });
 });
 

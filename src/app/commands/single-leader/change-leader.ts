@@ -1,9 +1,10 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
+import { findMissingMajority } from '../../../cluster/client/single-leader/election-trouble.ts';
 import { listLost } from '../../../cluster/client/single-leader/losses.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
-import { shardCount } from '../../../model/shard-view.ts';
+import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { opening } from '../opening.ts';
 import { checkedShard } from '../shards.ts';
@@ -26,6 +27,16 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       answer,
       snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
     );
+    const missing = asked.force
+      ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
+      : null;
+    const warnings =
+      missing === null
+        ? []
+        : [
+            `${answer.node} will step down again: quorum failover needs a majority of the nodes, even after --force`,
+            'bring the other nodes back, and then repeat this command',
+          ];
     return {
       kind: 'document',
       json: {
@@ -40,11 +51,12 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         return [
           `${answer.node} ${changed ? 'leads' : 'already led'}${where} epoch ${answer.epoch}`,
           ...(from === null ? [] : [`${from} handed over, and writes waited ${heldMs} ms`]),
-          ...[...risks, ...losses.lines].map((line) => style.caution(line)),
+          ...[...warnings, ...risks, ...losses.lines].map((line) => style.caution(line)),
           style.dim(`event ${answer.event}`),
         ].join('\n');
       },
       next: [
+        ...(missing === null ? [] : [missing.remedy]),
         `replab status -c ${cluster.name}`,
         `replab events -c ${cluster.name}`,
         ...(risks.length > 0 ? [listLost(cluster.name)] : losses.next),

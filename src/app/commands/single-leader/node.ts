@@ -57,6 +57,7 @@ export const nodeCommand = defineCommand({
     background: flag('add: return as soon as the node runs'),
   },
   look: () => 'status',
+  goesOn: 'A new node that has started goes on joining. A removal may have taken effect.',
   waitMs: () => longestCopyMs,
   examples: [
     { run: 'replab node add', does: 'add a follower, and wait until it has caught up' },

@@ -14,7 +14,11 @@ export const singleLeaderClient: ClientRules = {
     find: findWriter,
     missing: (facts) => new ReplabError('no-leader', facts),
     refusals: ['no-leader', 'fenced', 'stale-leader'],
-    succession: { errors: errorsDuringElection, isPossible: canElect },
+    succession: {
+      errors: errorsDuringElection,
+      progress: 'found no leader; waiting for an election',
+      isPossible: canElect,
+    },
     ahead: writerAhead,
   },
   losses: { since: lossesSince, list: listLost },

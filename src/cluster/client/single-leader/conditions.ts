@@ -1,3 +1,4 @@
+import { someOf } from '../../../lib/text.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
@@ -19,11 +20,18 @@ export const leaderConditions = {
     summary:
       'every node has all entries that the leader had when the wait began; nodes that are down do not count',
     create: (nodes) => inEveryShard(() => caughtUp(nodes)),
+    describe: () => 'caught up',
   },
   leader: {
     summary:
       'every shard has a leader, with its majority if it needs one; or the node that you name leads a shard',
     create: leader,
+    describe: (snapshot) =>
+      someOf(
+        withLeaders(snapshot, 'leader').leaders.flatMap(({ id, epoch, newest }) =>
+          newest ? [`${id} leads epoch ${epoch.text}`] : [],
+        ),
+      ),
     remedy: ({ cluster, node, shard }) =>
       node === null
         ? null
@@ -60,6 +68,7 @@ function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
   const joins = describeJoin({ member: node.member!, copy: node.copy }, node.behind);
   if (joins !== null) return joins;
   if (node.rewinding === true) return 'waits for the leader, to compare logs';
+  if (node.lag.forked && node.rival !== null) return 'still leads an old epoch, because fencing is off';
   if (node.lag.forked) return 'has entries that the leader lacks';
   return node.applied.index >= mark.index
     ? null
@@ -71,7 +80,8 @@ function leader(nodes: readonly NodeId[]): Condition {
     const leading = snapshot.leaders.filter(({ newest }) => newest);
     if (leading.length === 0) return 'there is no leader';
     const meant = leading.find(({ id }) => nodes.length === 0 || nodes.includes(id));
-    if (meant === undefined) return `${leading.map(({ id }) => id).join(' and ')} leads`;
+    if (meant === undefined)
+      return `${leading.map(({ id }) => id).join(' and ')} leads, and not ${nodes.join(' or ')}`;
     const why = whyNotServing(snapshot.nodes.find(({ id }) => id === meant.id)!.replicas[meant.shard]!);
     return why === null ? null : `${meant.id} ${why}`;
   });

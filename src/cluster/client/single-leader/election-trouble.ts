@@ -2,6 +2,7 @@ import { connectivityOf } from '../../../faults/connectivity.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findElectionFinding } from '../../../replication/single-leader/observer/leadership-findings.ts';
+import type { Facts } from '../../control/message.ts';
 import { isDown } from '../cluster-view.ts';
 import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../trouble.ts';
 import { withLeaders } from './snapshot.ts';
@@ -31,10 +32,13 @@ function findCuts(snapshot: Snapshot): Trouble | null {
 }
 
 /** Why a promotion lacks votes, or a node to promote. `node` is the candidate, if there was one. */
-export function findVoterTrouble(snapshot: Snapshot, node: string | null): Trouble | null {
-  const isRunning = findElectionFinding(snapshot.health.shards[0]?.findings ?? [])?.kind === 'election-runs';
-  const election = isRunning ? findCuts(snapshot) : findElectionTrouble(snapshot);
-  if (election !== null) return election;
+export function findVoterTrouble(
+  snapshot: Snapshot,
+  node: string | null,
+): (Trouble & { readonly countsVotes?: boolean }) | null {
+  const kind = findElectionFinding(snapshot.health.shards[0]?.findings ?? [])?.kind;
+  const election = kind === 'election-runs' ? findCuts(snapshot) : findElectionTrouble(snapshot);
+  if (election !== null) return { ...election, countsVotes: kind === 'too-few-voters' };
   const others = snapshot.nodes.filter(({ id }) => id !== node);
   const down = others.filter(isDown).map(({ id }) => id);
   if (down.length > 1)
@@ -47,5 +51,29 @@ export function findVoterTrouble(snapshot: Snapshot, node: string | null): Troub
   return {
     because: 'A new disk votes once it has caught up',
     remedy: `replab wait -c ${snapshot.cluster} caught-up`,
+  };
+}
+
+/** The reason why `node` reaches too few nodes to stay the leader under quorum failover; null if it reaches enough. */
+export function findMissingMajority(snapshot: Snapshot, node: string): Trouble | null {
+  const wires = connectivityOf(snapshot);
+  const { nodes, votesNeeded } = withLeaders(snapshot, 'elections');
+  const absent = nodes.filter(
+    ({ id, state }) =>
+      id !== node && (state !== 'running' || wires.cutBy(id, node).length + wires.cutBy(node, id).length > 0),
+  );
+  return nodes.length - absent.length >= votesNeeded ? null : findVoterTrouble(snapshot, node);
+}
+
+/** The advice for users who may expect a follower to take over. `flags` name the shard. */
+export function offerFailover(snapshot: Snapshot, candidate: string, flags: readonly string[]): Facts {
+  const { cluster, options, nodes } = withLeaders(snapshot, 'failover');
+  const mayLead = nodes.some(
+    ({ id, member, keptOut }) => id === candidate && member === 'full' && keptOut !== true,
+  );
+  if (options['failover'] !== 'manual' || !mayLead) return {};
+  const line = ['replab failover -c', cluster, ...flags].join(' ');
+  return {
+    alternative: `Failover is manual, so no follower takes over until you run \`${line}\`, which loses writes that only the old leader has.`,
   };
 }

@@ -15,6 +15,7 @@ function leaveOutAt({ writer, reads }: Facts): string {
 function findLeader(facts: Facts): string {
   const { candidate, writer } = facts;
   if (typeof writer === 'string' || typeof candidate !== 'string') return endCause(facts, seeStatus(facts));
+  if (facts.alternative) return `${endCause(facts, '')} ${facts.alternative}`.trim();
   const promote = `\`replab promote${c(facts)} ${candidate}${inShard(facts)}\``;
   if (remedy(facts) === null) return `Make ${candidate} the leader: ${promote}.`;
   return `${endCause(facts, '')} Or make ${candidate} the leader, which loses writes that only the old leader has: ${promote}.`;
@@ -54,15 +55,27 @@ export const leaderErrors = {
       return `Promote ${f.ahead}: ${lead(f.ahead)}. Or let ${f.node} catch up first: ${steps.join(', then ')}. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`;
     },
   ),
+  'still-joining': row(
+    refused,
+    (f) => `Node ${f.node} cannot lead before it has caught up.`,
+    (f) => `It ${f.phase}. ${because(f, '')}`.trim(),
+    (f) => {
+      if (!f.writer) return findLeader(f);
+      const steps = [remedy(f), `\`replab wait${c(f)} caught-up ${f.node}\``];
+      return `Let it catch up: ${steps.filter((step) => step !== null).join(', then ')}.`;
+    },
+  ),
   'no-majority': row(
     refused,
     (f) => `Node ${f.node} cannot get the votes of a majority.`,
     (f) => {
+      // The cause may already count the votes.
+      if (f.countsVotes === true) return because(f, '');
       const votes =
         f.voters === ''
           ? 'its disk may not vote before it has caught up'
           : `only ${f.voters} can vote for it`;
-      return `With quorum failover a leader needs ${f.needed} votes, and ${votes}. ${because(f, '')}`.trim();
+      return `${f.node} needs ${f.needed} votes, but ${votes}. ${because(f, '')}`.trim();
     },
     (f) => {
       const force = `\`replab promote${c(f)} ${f.node}${inShard(f)} --force\``;
@@ -175,7 +188,7 @@ export const leaderErrors = {
   'stepped-down': row(
     unknown,
     'The leader stepped down before the write was acknowledged.',
-    'Another leader took over; it may or may not have the write.',
+    'It learned of a newer leader, or no majority answered it. The next leader may or may not have the write.',
     lookFirst,
   ),
   'not-sent': row(

@@ -120,6 +120,7 @@ async function set(
   return {
     changed: caused.length > 0,
     event: caused[0] ?? events.last,
+    before,
     settings: { ...before, ...settings },
     at: positions[0]!,
     positions,

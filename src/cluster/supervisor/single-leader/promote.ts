@@ -2,6 +2,8 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import type { MethodCall } from '../../control/server.ts';
+import { forcibleErrors } from '../../control/single-leader/errors.ts';
+import { describeJoin, viewJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
 import {
   failoverSteps,
@@ -16,7 +18,12 @@ import type {
   StepResult,
 } from '../../../replication/single-leader/operator/promotion-plan.ts';
 import { promotionSteps } from '../../../replication/single-leader/operator/promotion-steps.ts';
-import { nextEpochNumber, type AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
+import {
+  newestLeader,
+  nextEpochNumber,
+  successorOf,
+  type AnsweredNode,
+} from '../../../replication/single-leader/operator/promotion.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../operator.ts';
@@ -77,7 +84,8 @@ export async function promoteNode(
     return { changed, event: event ?? events.last, ...led, ...before, killed, heldMs };
   }
   const state = nodes.find((one) => one.id === id)?.state ?? null;
-  const error = errorOf(promoted, { cluster, node: id, state, ...shardField(dependencies, shard) });
+  const facts = { cluster, node: id, state, ...shardField(dependencies, shard) };
+  const error = await blameJoin(dependencies, shard, errorOf(promoted, facts));
   if (event !== null)
     events.append(id, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
   throw error;
@@ -144,6 +152,24 @@ async function carryOut(
     if (value.do === 'command' && value.command.kind === 'hold-writes') heldAtMs ??= performance.now();
     result = await take(value);
   }
+}
+
+/** A node that still joins may have no data at all, so its error must not offer `--force`. */
+async function blameJoin(
+  { sampler }: OperatorDependencies,
+  shard: number,
+  error: ReplabError,
+): Promise<ReplabError> {
+  if (!forcibleErrors.includes(error.code)) return error;
+  const answered = logsOf((await sampler.fresh()).reports, shard);
+  const own = answered.find(({ id }) => id === error.facts['node']);
+  if (own === undefined) return error;
+  const best = newestLeader(answered) ?? successorOf(answered)!;
+  const join = viewJoin(own.status, best.status);
+  // If no other node has as much, force may be the only way to a leader.
+  const isLastResort = best === own && error.code === 'no-majority';
+  if (isLastResort || (join.copy === null && join.member !== 'joining')) return error;
+  return new ReplabError('still-joining', { ...error.facts, phase: describeJoin(join, null) });
 }
 
 type Failed = Exclude<Promoted, { readonly type: 'promoted' | 'led-already' }>;

@@ -14,6 +14,8 @@ export class FailoverLog {
   readonly #processes = new Map<NodeId, { readonly disk: string; readonly sinceMs: number }>();
   /** The last detection of each replica. */
   readonly #detectionMs = new Map<string, number>();
+  /** When each replica stepped down, unless it has led again since. */
+  readonly #steppedDownMs = new Map<string, number>();
 
   note(event: SeenEvent): void {
     const { node, name, fields, tMs } = event;
@@ -21,6 +23,8 @@ export class FailoverLog {
     const [shard, ms] = [Number(fields['shard'] ?? 0), Number(fields['ms'])];
     if (name === 'started') this.#processes.set(node, { disk: String(fields['disk']), sinceMs: tMs });
     else if (endsProcess(event)) this.#processes.delete(node);
+    else if (name === 'stepped-down') this.#steppedDownMs.set(`${node} ${shard}`, tMs);
+    else if (name === 'promoted') this.#steppedDownMs.delete(`${node} ${shard}`);
     else if (name === 'failover-detected') this.#detectionMs.set(`${node} ${shard}`, ms);
     else if (name === 'failover-chosen') this.#add(node, shard, event);
     else if (name === 'failover-reconfigured') {
@@ -38,11 +42,17 @@ export class FailoverLog {
   #add(to: NodeId, shard: number, { fields, tMs }: SeenEvent): void {
     const { disk } = parseEpoch(String(fields['from']))!;
     const from = nodeOfDisk(disk);
+    // A leader that is elected again has not been replaced.
+    if (from === to) return;
     const detectionMs = this.#detectionMs.get(`${to} ${shard}`) ?? null;
     const choiceMs = Number(fields['ms']);
     const old = this.#processes.get(from);
     // A process that started during the silence has replaced one that really died.
     const wasAlive = old?.disk === diskName(disk) && old.sinceMs <= tMs - choiceMs - (detectionMs ?? 0);
+    // The leader gave up while other nodes were down, so their return needed an election.
+    const vacantMs = this.#steppedDownMs.get(`${from} ${shard}`) ?? Infinity;
+    const isUnnecessary =
+      wasAlive && [...this.#processes.values()].every(({ sinceMs }) => sinceMs <= vacantMs);
     const failover: FailoverView = {
       shard,
       from,
@@ -52,12 +62,12 @@ export class FailoverLog {
       detectionMs,
       choiceMs,
       reconfigurationMs: null,
-      unnecessary: wasAlive,
+      unnecessary: isUnnecessary,
     };
     const { count, unnecessary, list } = this.view;
     this.view = {
       count: count + 1,
-      unnecessary: unnecessary + Number(wasAlive),
+      unnecessary: unnecessary + Number(isUnnecessary),
       list: [...list, failover].slice(-mostListed),
     };
   }

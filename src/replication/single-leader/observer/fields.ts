@@ -5,7 +5,7 @@ import type { Cell, ModeFields, ShownReplica, ReplicaField, ScreenColumn } from 
 import { failoverKinds, isAutomatic } from '../failover-options.ts';
 import { formatCopied, memberStates } from './join-view.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';
-import type { FailoversView, LagView } from './view.ts';
+import type { LagView } from './view.ts';
 import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
 
 const [text, number, flag] = [scalar('string'), scalar('number'), scalar('boolean')];
@@ -18,7 +18,7 @@ const receivedMeans = 'the last entry in the log of the node; in brackets if the
 export const singleLeaderFields: ModeFields = {
   briefOptions: briefSettings,
   describeEvent: describeLeaderEvent,
-  recount: ({ failovers }: { readonly failovers: FailoversView }) => recountFailovers(failovers),
+  recount: recountFailovers,
   cluster: {
     failovers: objectShape({
       count: number,
@@ -149,7 +149,7 @@ function indexColumn(name: PlaceName): ScreenColumn {
  * the furthest log.
  */
 function briefBehind({ lag, role, behind, copy }: LogReplicaReport): Cell {
-  if (copy?.phase === 'copying') return { text: formatCopied(copy), paint: 'caution' };
+  if (copy?.phase === 'copying') return { text: `has ${formatCopied(copy)}`, paint: 'caution' };
   if (lag.forked === true) return { text: 'forked', paint: 'bad' };
   if (role === 'leader' && lag.entries === 0) return { text: '-', paint: 'dim' };
   if (lag.entries === null) {
@@ -160,9 +160,12 @@ function briefBehind({ lag, role, behind, copy }: LogReplicaReport): Cell {
   return (lag.appliedMs ?? 0) > 0 ? { text: 'apply', paint: 'caution' } : '0';
 }
 
-function behindFor({ lag: { entries, appliedMs, receivedMs } }: LogReplicaReport): Cell {
+function behindFor({ copy, lag: { entries, appliedMs, receivedMs } }: LogReplicaReport): Cell {
   const ms = (entries === 0 ? appliedMs : receivedMs) ?? 0;
-  return ms === 0 ? { text: '-', paint: 'dim' } : { text: shortDuration(ms), paint: 'caution' };
+  // A node that copies lacks entries that are older than the node itself.
+  return ms === 0 || copy?.phase === 'copying'
+    ? { text: '-', paint: 'dim' }
+    : { text: shortDuration(ms), paint: 'caution' };
 }
 
 function behindCell({ lag, role, copy }: LogReplicaReport): Cell {

@@ -1,10 +1,11 @@
 import { count, someOf } from '../../../lib/text.ts';
+import { diskOf } from '../../node-id.ts';
 import type { HealthFinding, SeenNode } from '../../observer.ts';
 import { compareEpochs, formatEpoch } from '../../position.ts';
 import { findElectorate } from '../operator/electorate.ts';
 import { isAutomatic } from '../failover-options.ts';
 import { lagOf } from './lag.ts';
-import { aheadOf, furthestOf, successorOf, type AnsweredNode } from '../operator/promotion.ts';
+import { aheadOf, furthestOf, newestLeader, successorOf, type AnsweredNode } from '../operator/promotion.ts';
 
 interface SeenLeadership {
   readonly shard: number;
@@ -22,7 +23,7 @@ export function judgeLeadership(seen: SeenLeadership): readonly HealthFinding[] 
     const why = whyNotServing(leader.status);
     const idle =
       why === null ? [] : [badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null)];
-    return [...findRivals(leader, answered), ...idle];
+    return [...findRivals(leader, answered), ...idle, ...warnOfCatch(seen, leader)];
   }
   const heir = successorOf(answered);
   const text = heir === null ? null : aheadText(heir, silent);
@@ -35,8 +36,41 @@ export function whyNotServing(leader: {
   readonly lease: boolean | null;
   readonly established: boolean | null;
 }): string | null {
-  if (leader.lease === false) return 'has no lease and acknowledges no writes: no majority answers it';
-  return leader.established === false ? 'waits for a majority to confirm its epoch and its members' : null;
+  // A new leader has no lease either, and that is no cause for alarm.
+  if (leader.established === false) return 'waits for a majority to confirm its epoch and its members';
+  return leader.lease === false ? 'has no lease and acknowledges no writes: no majority answers it' : null;
+}
+
+/** The nodes that are down, and that start again as leaders that shut other leaders down. */
+function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[] {
+  const down = listDown(nodes);
+  return silent.filter(
+    ({ id, status }) => down.includes(id) && status.role === 'leader' && status.settings['catch'] === 'shoot',
+  );
+}
+
+function findShootout(seen: SeenLeadership): HealthFinding | null {
+  const shooters = findShooters(seen);
+  if (shooters.length < 2) return null;
+  const { id } = newestLeader(shooters)!;
+  const reason = `${joinNames(shooters)} shut each other down when they meet, so start only ${id}`;
+  return electionFinding('leaders-shot', reason, `start ${id}`);
+}
+
+function warnOfCatch(seen: SeenLeadership, leader: AnsweredNode): readonly HealthFinding[] {
+  const shooters = findShooters(seen);
+  if (shooters.length === 0 || leader.status.settings['fencing'] !== 'off') return [];
+  const text = `without fencing, the safety catch shuts ${leader.id} down when you start ${joinNames(shooters)}`;
+  return [{ level: 'caution', node: null, text, next: fencingLine(leader), kind: 'needs-fencing' }];
+}
+
+function fencingLine({ status }: AnsweredNode): string {
+  return status.settings['catch'] === 'off' ? 'set fencing=on' : 'set fencing=on catch=off';
+}
+
+function joinNames(nodes: readonly { readonly id: string }[]): string {
+  const ids = nodes.map(({ id }) => id);
+  return ids.length === 2 ? ids.join(' and ') : someOf(ids);
 }
 
 function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): HealthFinding {
@@ -45,7 +79,10 @@ function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): Healt
     ({ status }) => status.settingsAt > 0 && status.stopped === null && (needed > 0 || !status.keptOut),
   );
   if (!isAutomatic(heir?.status.settings['failover']) || able.length === 0)
-    return badFinding('no leader: writes are refused', heir === null ? null : promoteLine(seen, heir));
+    return (
+      findShootout(seen) ??
+      badFinding('no leader: writes are refused', heir === null ? null : promoteLine(seen, heir))
+    );
   const standing = able.filter(({ status }) => status.candidate).map(({ id }) => id);
   const doing =
     standing.length === 0
@@ -64,17 +101,31 @@ function findLostMajority(seen: SeenLeadership): HealthFinding | null {
   const left = nodes.filter(({ disk }) => voters.includes(disk));
   const needs = `an election needs ${count(needed, 'vote')}`;
   const back = bringBack(nodes);
-  if (left.length >= needed)
-    return electionFinding('too-few-voters', `${needs}, and only ${present.length} can be cast`, back);
+  if (left.length >= needed) {
+    const absent = left.filter(({ id }) => !present.some((one) => one.id === id));
+    const state = listDown(absent).length === absent.length ? 'down' : 'not available';
+    return electionFinding(
+      'too-few-voters',
+      `${needs}, but ${joinNames(absent)} ${absent.length === 1 ? 'is' : 'are'} ${state}`,
+      back,
+    );
+  }
+  const barred = nodes.filter((node) => !left.includes(node));
+  const areNew = barred.every(({ id, disk }) => disk !== diskOf(id));
+  const cause = areNew ? ` ${barred.length === 1 ? 'has a new disk' : 'have new disks'} and` : '';
   return electionFinding(
     'too-few-voters',
-    `${needs}, and too many voting disks are gone for good`,
+    `${needs}, but ${joinNames(barred)}${cause} cannot vote`,
     back ?? `${promoteLine(seen, successorOf(answered)!)} --force`,
   );
 }
 
+function listDown(nodes: readonly SeenNode[]): readonly string[] {
+  return nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
+}
+
 function bringBack(nodes: readonly SeenNode[]): string | null {
-  const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
+  const down = listDown(nodes);
   const paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
   if (down.length > 0) return `start ${down.join()}`;
   return paused.length > 0 ? `resume ${paused.join()}` : null;
@@ -91,8 +142,8 @@ function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): re
   ];
   if ([leader, ...old].some(({ status }) => status.settings['fencing'] !== 'off'))
     return [badFinding(`${names} ${old.length === 1 ? 'has' : 'have'} not heard of ${newest}`, null)];
-  const next = leader.status.settings['catch'] === 'off' ? 'set fencing=on' : 'set fencing=on catch=off';
-  return [badFinding(`${names} and ${newest}, a split brain with fencing off`, next)];
+  const text = `${names} and ${newest}, a split brain with fencing off`;
+  return [{ ...badFinding(text, fencingLine(leader)), kind: 'needs-fencing' }];
 }
 
 /**
@@ -118,7 +169,7 @@ function badFinding(text: string, next: string | null): HealthFinding {
   return { level: 'bad', node: null, text, next };
 }
 
-const electionKinds = ['election-runs', 'too-few-voters'] as const;
+const electionKinds = ['election-runs', 'too-few-voters', 'leaders-shot'] as const;
 const noLeader = 'no leader: ';
 
 type ElectionFinding = HealthFinding & { readonly kind: (typeof electionKinds)[number] };

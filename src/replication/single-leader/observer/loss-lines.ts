@@ -8,6 +8,7 @@ export interface LossFacts {
   readonly nodes: readonly { readonly id: NodeId; readonly disk: DiskId; readonly state: NodeState }[];
   readonly leaders: readonly LeaderView[];
   readonly lost: LostView;
+  readonly options?: Readonly<Record<string, string | null>>;
 }
 
 /** `258 acknowledged writes are lost, and 3 that may have been acknowledged`; null if no loss is known. */
@@ -68,10 +69,13 @@ function goneText({ nodes, lost: { unseen } }: LossFacts): readonly string[] {
 }
 
 /** One line for each node that will have to discard entries. */
-function atRiskText({ leaders, lost: { atRisk } }: LossFacts): readonly string[] {
+function atRiskText({ leaders, options, lost: { atRisk } }: LossFacts): readonly string[] {
   return atRisk.map(({ node, shard, entries }) => {
     const leader = leaders.find((one) => one.newest && one.shard === shard)?.id ?? 'the leader';
     const it = entries === 1 ? 'it' : 'them';
-    return `${node} has ${count(entries, 'entry')} that ${leader} lacks, and will discard ${it} when it follows ${leader}`;
+    const has = `${node} has ${count(entries, 'entry')} that ${leader} lacks`;
+    if (options?.['rejoin'] === 'refuse') return `${has}, and will not follow ${leader} (rejoin is refuse)`;
+    const fate = options?.['rejoin'] === 'keep' ? `keep ${it} aside` : `discard ${it}`;
+    return `${has}, and will ${fate} when it follows ${leader}`;
   });
 }

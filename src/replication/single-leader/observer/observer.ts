@@ -140,12 +140,13 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     if (lost.former.length > 0 && isClean(lost)) this.#retireDisks(nodes, shards);
     const votesNeeded = Math.max(...shards.map(({ answered }) => findElectorate(answered).needed));
     const failovers = this.#failovers.view;
+    const options = optionsOf(this.#cluster.options, shards);
     const reports = shards.map(reportShard);
     return {
       cluster: { leaders, lost, failovers, votesNeeded },
       facts: { ...factsOf(shards, lost), ...(failovers.count > 0 && { failovers: String(failovers.count) }) },
-      notes: lossLines({ nodes, leaders, lost }),
-      options: optionsOf(this.#cluster.options, shards),
+      notes: lossLines({ nodes, leaders, lost, options }),
+      options,
       summary: summaryOf(shards, reports),
       shards: reports,
     };

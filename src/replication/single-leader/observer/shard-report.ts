@@ -146,13 +146,15 @@ function findingsOf(
     next: string | null = null,
   ) => void found.push({ level, node, text, next });
   const { answered, leader } = seen;
+  // An old leader catches up only when the split brain ends.
+  const fence = found.find(({ kind, level }) => kind === 'needs-fencing' && level === 'bad')?.next ?? null;
   if (contents === 'diverged') add('bad', null, 'diverged');
   for (const { id, status } of answered) {
     const trouble =
       describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
     if (status.keptOut)
       add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
-    else if (trouble !== null) add('caution', id, trouble);
+    else if (trouble !== null) add('caution', id, trouble, fence);
   }
   if (leader !== null) add('good', null, leadsText(leader));
   return found;

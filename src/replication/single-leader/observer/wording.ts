@@ -30,12 +30,11 @@ function findChanged(options: readonly OptionSpec[], texts: Texts): readonly str
 
 const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
   config: describeConfig,
-  'failover-detected': ({ leader, ms }) =>
-    `detection took ${tookText(ms)}: no heartbeat from ${leader ?? 'any leader'}`,
+  'failover-detected': ({ leader, ms }) => `in ${tookText(ms)}: no heartbeat from ${leader ?? 'any leader'}`,
   'failover-chosen': ({ epoch, votes, ms }) =>
-    `choice took ${tookText(ms)}: it leads ${epoch} ${votes === null ? 'without a vote' : `with ${count(Number(votes), 'vote')}`}`,
+    `in ${tookText(ms)}: it leads ${epoch} ${votes === null ? 'without a vote' : `with ${count(Number(votes), 'vote')}`}`,
   'failover-reconfigured': ({ followers, ms }) =>
-    `reconfiguration took ${tookText(ms)}: ${followers || 'no node'} ${String(followers).includes(',') ? 'follow' : 'follows'} it`,
+    `in ${tookText(ms)}: ${followers || 'no node'} ${String(followers).includes(',') ? 'follow' : 'follows'} it`,
 };
 
 export function describeLeaderEvent({ name, fields }: SeenEvent): string | null {
@@ -43,8 +42,23 @@ export function describeLeaderEvent({ name, fields }: SeenEvent): string | null 
   return text === null || fields['shard'] === undefined ? text : `${text} shard=${fields['shard']}`;
 }
 
+/** The failovers so far, and the reason if a missing leader causes none. */
+export function recountFailovers({
+  failovers,
+  leaders,
+  options,
+}: {
+  readonly failovers: FailoversView;
+  readonly leaders: readonly unknown[];
+  readonly options: ClusterReport['options'];
+}): readonly string[] {
+  const waitsForUser = leaders.length === 0 && options['failover'] === 'manual';
+  const manual = 'failover is manual: no follower takes over until you run `failover` or `promote`';
+  return [...describeFailovers(failovers), ...(waitsForUser ? [manual] : [])];
+}
+
 /** The number of failovers, and the phases of the last one. */
-export function recountFailovers({ count: all, unnecessary, list }: FailoversView): readonly string[] {
+function describeFailovers({ count: all, unnecessary, list }: FailoversView): readonly string[] {
   const last = list.at(-1);
   if (last === undefined) return [];
   const needless = unnecessary === 0 ? '' : `, ${unnecessary} unnecessary (the old leader was still alive)`;
