@@ -104,6 +104,7 @@ export function meantByExtra(command: Command, given: readonly string[]): string
   const named = findOptionFor(command, extra);
   if (named !== null) return named;
   if (command.name === 'failover' && /^(?:manual|naive|quorum)$/.test(extra)) return `set failover=${extra}`;
+  if (command.name === 'lost' && /^l\d+$/.test(extra)) return `check ${extra}`;
   if (/^\d+$/.test(extra)) return Object.hasOwn(options, 'nodes') ? `--nodes ${extra}` : null;
   return /^[a-z0-9][a-z0-9._-]*$/.test(extra) ? `-c ${extra}` : null;
 }

@@ -122,6 +122,7 @@ test.for([
   ['set --failover quorum', 'Did you mean failover=quorum?'],
   ['failover n2', 'Did you mean --to n2?'],
   ['failover quorum', 'Did you mean set failover=quorum?'],
+  ['lost l1', 'Did you mean check l1?'],
   ['up demo', 'Did you mean -c demo?'],
   ['status demo', 'Did you mean -c demo?'],
   ['status n1', 'you gave: n1.'],
