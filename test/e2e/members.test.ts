@@ -19,7 +19,7 @@ const quorum = ['--failover', 'quorum', '--election-timeout', '1m'];
 /** Begins to remove n3 while n2 cannot confirm it, and returns when the leader has the change in its log. */
 async function beginStuckRemoval(own: Shell) {
   await own.ok('wait', 'caught-up', 'n2', 'n3');
-  await own.ok('link', 'n2:n1', '--loss', '100%');
+  await own.ok('link', 'n2:n1', '--delay', '30s');
   const removing = own.start(['node', 'rm', 'n3']);
   await until('the removal to be in the log', async () =>
     (await own.ok('events', '--json')).includes('"change":"removed"'),
