@@ -10,17 +10,24 @@ import { readDiskConfig } from './disk-configs.ts';
  * The promotion that a cluster without a leader needs, judged by its disks. Null if its settings promise that it finds
  * a leader by itself: help would then hide a failover that does not work.
  */
-export function findNeededPromotion(world: World): 'plain' | 'forced' | null {
+export function findNeededPromotion(world: World<AnsweredNode['status']>): 'plain' | 'forced' | null {
   const disks = [...world.nodes.values()]
     .toSorted((a, b) => comparePositions(b.store.log.last(), a.store.log.last()))
-    .map(({ disk, store }) => {
+    .map(({ disk, store, status }) => {
       const entry = store.log.newest('config');
-      return { disk, hasBegun: entry !== null, config: readDiskConfig(world.options, entry) };
+      return {
+        disk,
+        isKeptOut: status?.keptOut === true,
+        hasBegun: entry !== null,
+        config: readDiskConfig(world.options, entry),
+      };
     });
   const furthest = disks[0]!;
   const { failover } = furthest.config.settings;
   if (!furthest.hasBegun || failover === 'manual') return 'plain';
-  const best = disks.find(({ disk, hasBegun, config }) => hasBegun && config.counts(disk))?.config;
+  // The setting rejoin=refuse leaves it to a person whether the writes of such a node come back.
+  const candidates = disks.filter(({ isKeptOut }) => failover === 'quorum' || !isKeptOut);
+  const best = candidates.find(({ disk, hasBegun, config }) => hasBegun && config.counts(disk))?.config;
   if (best?.settings.failover !== failover) return failover === 'quorum' ? 'forced' : 'plain';
   const voters = disks.filter(({ disk }) => best.counts(disk));
   return failover === 'quorum' && voters.length < best.majority ? 'forced' : null;
