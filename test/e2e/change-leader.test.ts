@@ -93,7 +93,7 @@ test('a client waits for an election that needs no vote of a dead joining node',
   await ok('put', 'large', '0'.repeat(100_000));
   await ok('node', 'add', '--bandwidth', '1KB/s', '--background');
   await ok('kill', 'n4,@leader');
-  await ok('put', 'x', '1');
+  expect(await ok('put', 'x', '1')).toMatch(/^ok /);
 });
 
 test('a replaced leader steps down although its disk is full', async () => {
@@ -101,6 +101,7 @@ test('a replaced leader steps down although its disk is full', async () => {
   await ok('disk', 'n1', 'full');
   await ok('failover');
   await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '20s');
+  expect(await ok('events')).not.toContain('recovered');
 });
 
 test('a replaced leader cannot remove the nodes that have the newer writes', async () => {

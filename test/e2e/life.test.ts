@@ -153,7 +153,7 @@ test('without a leader the settings shown are those in force; with nobody to tel
   expect(await ok('status')).toContain(' · sync none · ');
   await ok('expect', 'options.sync = "none"');
   await ok('kill', 'n2');
-  expect(await json('status')).toMatchObject({ options: { sync: null, 'election-timeout': '1500ms' } });
+  expect(await json('status')).toMatchObject({ options: { sync: null, 'election-timeout': null } });
   expect(await ok('status')).toContain(' · sync ? · ');
   expect(await say(['expect', 'options.sync = "none"'])).toMatchObject({ exit: 2 });
 });
