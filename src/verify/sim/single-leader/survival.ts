@@ -35,6 +35,8 @@ interface Begun {
 export class SurvivalRule {
   readonly #ghost: Ghost;
   readonly #promotions = new Map<string, Promotion>();
+  /** The epochs that nodes began without an operator. */
+  readonly #automatic = new Set<string>();
   /** In the order in which they began. */
   readonly #begun: Begun[] = [];
   /** All acknowledged writes, by position. */
@@ -53,7 +55,7 @@ export class SurvivalRule {
     this.acknowledged.set(formatPosition(entry.at), entry);
     const later = this.#begun.filter(({ epoch }) => compareEpochs(epoch, entry.at.epoch) > 0);
     const taker = later.find(({ epoch }) => !this.#beganWith(epoch, entry));
-    if (taker === undefined) return;
+    if (taker === undefined || this.#isOfRival(entry, taker.epoch)) return;
     // A leader of a higher epoch began with the write, so it is in the log again.
     if (later.some(({ epoch }) => compareEpochs(epoch, taker.epoch) > 0 && this.#beganWith(epoch, entry)))
       return;
@@ -74,6 +76,15 @@ export class SurvivalRule {
     this.#promotions.set(formatEpoch(promotion.epoch), promotion);
   }
 
+  /**
+   * True for a write of a node that took over by itself, if the leader of `epoch` never followed that node. A node that
+   * is cut off can do so in the middle of a promotion. The failover setting answers for these writes (`promise-rules.ts`).
+   */
+  #isOfRival({ at }: Entry, epoch: Epoch): boolean {
+    if (!this.#automatic.has(formatEpoch(at.epoch))) return false;
+    return this.#ghost.branch(epoch)!.every((entry) => compareEpochs(entry.at.epoch, at.epoch) !== 0);
+  }
+
   #beganWith(epoch: Epoch, { at, chain }: Entry): boolean {
     return this.#ghost.branch(epoch)?.[at.index - 1]?.chain === chain;
   }
@@ -83,6 +94,7 @@ export class SurvivalRule {
     if (entry.body.kind !== 'epochStart' || epoch.disk !== mirror.disk) return;
     const name = formatEpoch(epoch);
     const known = this.#promotions.get(name) ?? null;
+    if (known === null && this.#ghost.known(entry.at)!.heldBy.size === 1) this.#automatic.add(name);
     this.#promotions.delete(name);
     const promotion = known?.forced === false ? known : null;
     const parties = (promotion?.answering ?? []).map((node) => this.#ghost.of(node));
@@ -112,7 +124,7 @@ export class SurvivalRule {
       .toSorted((a, b) => compareEpochs(b.last.epoch, a.last.epoch));
     return [...this.acknowledged.values()].filter((entry) => {
       // Delayed votes can reach a candidate after a later leader has begun. Its lower epoch replaces nothing.
-      if (compareEpochs(entry.at.epoch, epoch) > 0) return false;
+      if (compareEpochs(entry.at.epoch, epoch) > 0 || this.#isOfRival(entry, epoch)) return false;
       // The first holder decides. For one with a lower last epoch, even more leaders must have begun with the entry.
       const holder = furthestFirst.find((disk) => disk.holds(entry));
       return holder !== undefined && !this.#ghost.someLacks(entry, holder.last.epoch, { except: epoch });
