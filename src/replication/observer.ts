@@ -114,7 +114,7 @@ export interface HealthFinding {
   /** The command that solves the problem, without `replab`: `promote n2`. */
   readonly next: string | null;
   /** For findings that the mode's clients act on, so that they need not read the text. */
-  readonly kind?: string;
+  readonly kind?: string | null;
 }
 
 /** The facts about a replica that all modes have. A mode adds its own, with the names of `ModeFields.replica`. */

@@ -85,7 +85,8 @@ function judgeShard(
   const level = worstOf(findings.map((one) => one.level));
   const summary = level === 'good' ? report.summary : summarize(findings, level);
   const { summary: _, findings: __, missing: ___, replicas: ____, ...told } = report;
-  return { ...told, shard, level, summary, findings };
+  // A snapshot has every field, so that an expression can ask for it.
+  return { ...told, shard, level, summary, findings: findings.map((one) => ({ kind: null, ...one })) };
 }
 
 /** Good findings come first. If the level is `bad`, they are left out. */

@@ -48,7 +48,7 @@ describe('documents beside the snapshot', () => {
     ['$count(r1.valeu) = 0', /no field "valeu" here; the fields are schema, value, found/],
     [
       'r2.value = "2"',
-      /no field "r2" here; the fields are .*divergence, health, failovers, leaders, lost, nodes, r1, ls/,
+      /no field "r2" here; the fields are .*divergence, health, failovers, votesNeeded, leaders, lost, nodes, r1, ls/,
     ],
     ['r1.value = 2', /compares a string with a number/],
     ['r1.outcome = "refusd"', /"refusd" is not one of the possible values: ok, violated/],

@@ -123,7 +123,7 @@ describe('findings', () => {
   test('name their node, the worst first, with the command that ends them', () => {
     const faults = [fault('isolate n3'), fault('disk n1 full', 'f2')];
     const [shard] = healthOf(withN3(upTo(8)), { faults }).shards;
-    expect(shard!.findings).toEqual([
+    expect(shard!.findings).toMatchObject([
       {
         level: 'bad',
         node: null,
