@@ -247,7 +247,12 @@ export class SingleLeaderOperator extends Operator {
     if (command.kind !== 'promote') return;
     const { epoch } = command;
     this.#world.note(`promote ${nodes.join()} as ${formatEpoch(epoch)}${force ? ', by force' : ''}`);
-    const answering = findParties(looked).map(({ id }) => id);
+    // A full disk cannot promise. While the votes are on their way, it may get room again and take more entries.
+    const isBound = ({ id, status }: AnsweredNode): boolean =>
+      status.settings['failover'] !== 'quorum' || this.#world.nodes.get(id)?.conditions.diskFull !== true;
+    const answering = findParties(looked)
+      .filter(isBound)
+      .map(({ id }) => id);
     this.#judge.promoting({ epoch, node: nodes[0]!, answering, forced: force });
   }
 
