@@ -154,7 +154,11 @@ export class Peers {
   /** The follower that replaces `lost`: of those that are not suspected, the one that durably has the most entries. */
   findReplacement(lost: NodeId | null): NodeId | null {
     let replacement: Stream | null = null;
-    for (const { stream, suspected } of this.#peers.values()) {
+    const isOnlySlow =
+      lost === this.#core.self || (lost !== null && this.#peers.get(lost)?.suspected === false);
+    for (const { stream, suspected, rttMs } of this.#peers.values()) {
+      // A follower that is too slow as well would be replaced in its turn, and no write would ever be acknowledged.
+      if (isOnlySlow && rttMs >= this.#core.settings.syncTimeoutMs) continue;
       if (stream === null || suspected || stream.id === lost || !this.#core.counts(stream.disk)) continue;
       if (replacement === null || stream.durable.index > replacement.durable.index) replacement = stream;
     }

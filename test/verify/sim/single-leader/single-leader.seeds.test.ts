@@ -1,3 +1,5 @@
+import { expect, test } from 'vitest';
+import { runSeed } from '../../../../src/verify/sim/run.ts';
 import type { TraceName } from '../../../../src/replication/protocol.ts';
 import { operatorActions } from '../../../../src/verify/sim/single-leader/operator.ts';
 import { seeds, testSeeds } from '../seeds.ts';
@@ -35,7 +37,11 @@ const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
 /** None of the first 300 seeds gets there, but one of the next 1,700 does: CI runs those too. */
 const rareMarks: readonly TraceName[] = seeds >= 1700 ? ['writes-resumed'] : [];
 
-/** Without trimming no log needs a snapshot, and nothing diverges. */
+/** No log diverges. */
 const never: readonly TraceName[] = ['stopped'];
 
 testSeeds('single-leader', { marks: [...marks, ...rareMarks], never, actions: operatorActions });
+
+test.for([7696, 8055])('seed %i: two distant followers do not replace each other for ever', (seed) => {
+  expect(runSeed({ mode: 'single-leader', seed }, seed).failure).toBeNull();
+});
