@@ -176,7 +176,10 @@ export const leaderErrors = {
     (f) => `${f.node ?? 'This node'} has no data yet.`,
     (f) =>
       `Its disk is new, and it serves no reads until it has a complete copy from the leader${f.because ? `; ${f.because}` : ''}.`,
-    (f) => endCause(f, `Wait for the copy: \`replab wait${c(f)} caught-up\`.`),
+    (f) => {
+      const steps = [remedy(f), `\`replab wait${c(f)} caught-up\``].filter((step) => step !== null);
+      return `Let it finish the copy: ${steps.join(', then ')}.`;
+    },
   ),
   rewinding: row(
     refused,
