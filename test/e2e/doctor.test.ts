@@ -12,7 +12,7 @@ import {
 } from '../../src/cluster/control/process-identity.ts';
 import { exitCodes } from '../../src/cluster/control/exit-codes.ts';
 import { errorTable } from '../../src/cluster/control/error-table.ts';
-import { tempDir } from '../support/until.ts';
+import { tempDir, until } from '../support/until.ts';
 import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
 import { cluster, shell, type Shell } from './replab.ts';
 
@@ -102,6 +102,8 @@ describe('doctor', () => {
     const record = recordIn(own.env, 'c1');
     killIdentity(record.supervisor, 'SIGKILL');
     await waitGone(identitiesIn(record), 5000);
+    // A process counts as gone when its main thread has ended, but its sockets close only with its last thread.
+    await until('the socket to close', async () => (await examine(own)).left.length > 1);
     const { exit, left } = await examine(own, '--expect-clean');
     expect(exit).toBe(6);
     expect(left.map(({ check }) => check)).toEqual(['clusters', 'sockets']);
