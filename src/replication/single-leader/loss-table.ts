@@ -28,6 +28,7 @@ export const failoverLosses: LossTable = {
     'A node is absent if it is down or cut off while the new leader is chosen.',
     'With --on-sync-lost degrade, every value of --sync counts as none.',
     'The table assumes that no promotion is forced and that disks keep their data.',
+    'It also assumes unchanged settings and, without quorum, that no node is added or removed.',
   ],
 };
 
