@@ -25,8 +25,6 @@ export interface Heartbeat {
   readonly sentAt: number;
   /** Whether fencing is on in the sender's log. */
   readonly fences: boolean;
-  /** A node that returns has the settings of its own old log, but the leader's setting decides. */
-  readonly rejoin: FailoverSettings['rejoin'];
 }
 
 /** Names a heartbeat that a follower has heard. */
@@ -61,6 +59,12 @@ export interface Subscribe {
   readonly baseIndex: number;
 }
 
+/** Part of each answer that can take writes out of the subscriber's log. */
+interface RejoinTerms {
+  /** The leader's setting. The subscriber's own log, and any earlier message, may have an older one. */
+  readonly rejoin: FailoverSettings['rejoin'];
+}
+
 export type Reject = {
   readonly class: 'reject';
   /** The highest epoch that the sender has promised. */
@@ -71,9 +75,9 @@ export type Reject = {
   (
     | { readonly reason: 'stale-epoch'; readonly voted: Epoch }
     /** The subscriber's log differs from the leader's after `fork`, so the subscriber must rewind to there. */
-    | { readonly reason: 'fork'; readonly fork: Position }
+    | ({ readonly reason: 'fork'; readonly fork: Position } & RejoinTerms)
     /** The subscriber must copy this snapshot first, and then subscribe again. */
-    | { readonly reason: 'needs-snapshot'; readonly offer: SnapshotOffer }
+    | ({ readonly reason: 'needs-snapshot'; readonly offer: SnapshotOffer } & RejoinTerms)
     /** The logs have different chains at the same position. No rule can join them, so the follower stops. */
     | { readonly reason: 'diverged'; readonly at: Position }
   );

@@ -68,7 +68,6 @@ export class Follower {
 
   onHeartbeat(input: MessageInput, message: Heartbeat): void {
     if (!this.#watch.hear(input, message)) return;
-    this.rejoin.setting = message.rejoin;
     if (this.#stream === null && this.stopped === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
     this.#updateCommitted(message.committed);
@@ -121,6 +120,7 @@ export class Follower {
   /** A reject counts only for the current stream, because a late one must not cut a log that has changed since. */
   onReject(message: Reject): void {
     if (message.stream === null || message.stream !== this.#stream || this.stopped !== null) return;
+    if ('rejoin' in message) this.rejoin.setting = message.rejoin;
     switch (message.reason) {
       case 'stale-epoch':
         return;

@@ -80,7 +80,6 @@ export class Peers {
         seq,
         sentAt: now,
         fences,
-        rejoin: settings.rejoin,
       });
       peer.unansweredSinceMs ??= now;
     }

@@ -7,7 +7,7 @@ import type { FailoverSettings } from '../failover-options.ts';
 
 /** Decides what happens to the entries of a follower that its leader lacks. */
 export class Rejoin {
-  /** The leader's setting, from its newest heartbeat. */
+  /** The leader's setting, from its newest answer to a subscription. */
   setting: FailoverSettings['rejoin'] = 'discard';
   /** The follower goes on subscribing meanwhile, so it joins as soon as the setting allows that. */
   isKeptOut = false;

@@ -68,6 +68,7 @@ export class SnapshotSender {
       epoch,
       stream: this.stream,
       offer,
+      rejoin: this.#core.settings.rejoin,
     });
   }
 

@@ -89,7 +89,7 @@ export class Subscriptions {
     if (why !== null) {
       this.#takeSnapshot(peer, input, message, why);
     } else if (fork.index < message.last.index) {
-      this.#core.send(input.from, { ...answer, reason: 'fork', fork });
+      this.#core.send(input.from, { ...answer, reason: 'fork', fork, rejoin: this.#core.settings.rejoin });
     } else if (log.chainAt(fork) !== message.chain) {
       this.#core.send(input.from, { ...answer, reason: 'diverged', at: fork });
     } else {
