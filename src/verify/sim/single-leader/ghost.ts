@@ -28,6 +28,8 @@ export class Ghost {
   readonly #branches = new Map<string, readonly Entry[]>();
   /** Called for each entry when it becomes durable on a disk. */
   readonly onEntry: ((entry: Entry, mirror: Mirror) => void)[] = [];
+  /** Called for each entry when it leaves the end of a log, the newest first. */
+  readonly onCut: ((entry: Entry) => void)[] = [];
 
   constructor(nodes: Iterable<SimNode>) {
     for (const node of nodes) this.add(node);
@@ -149,6 +151,7 @@ export class Ghost {
       if (at.index <= log.last().index && log.chainAt(at) === chain) return;
       if (at.index < log.base().index && containsAt(log.epochs(), log.last(), at) === 'yes') return;
       const entry = mirror.removeLast();
+      for (const listener of this.onCut) listener(entry);
       const wasTrimmed = at.index <= mirror.baseIndex;
       this.known(at)!.wasUnlisted ||= wasTrimmed;
       discarded ??= new Set(local.discarded().map(keyOf));

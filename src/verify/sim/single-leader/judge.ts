@@ -14,6 +14,7 @@ import { checkMemberChanges } from './member-rules.ts';
 import { PromiseRules } from './promise-rules.ts';
 import { DegradedRule } from './degraded-rule.ts';
 import { Ghost, keyOf } from './ghost.ts';
+import { RejoinRule } from './rejoin-rule.ts';
 import { ReplyRules } from './reply-rules.ts';
 import { StatusRules } from './status-rules.ts';
 import { StreamRules } from './stream-rules.ts';
@@ -31,6 +32,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
   readonly #survival: SurvivalRule;
   readonly #streams = new StreamRules();
   readonly #degraded = new DegradedRule();
+  readonly #rejoin = new RejoinRule();
   readonly #reader: TurnReader;
   readonly #assumptions = new Assumptions();
   readonly #elections = new ElectionRules();
@@ -64,6 +66,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     checkMemberChanges(this.ghost, judged);
     this.#promises.check(judged);
     this.#backing.check(judged);
+    this.#rejoin.check(judged);
     this.#streams.check(turn);
     if (this.#steps % fullCheckSteps === 0)
       for (const mirror of this.ghost.present()) this.#status.checkFully(mirror);

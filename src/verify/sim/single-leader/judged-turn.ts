@@ -18,6 +18,8 @@ export interface JudgedTurn extends Turn<SingleLeaderStatus> {
   readonly led: readonly Epoch[];
   /** The epoch starts and config entries that the node wrote as a leader. */
   readonly written: readonly WrittenEntry[];
+  /** The entries that a rewind or a snapshot took out of the log, the newest first. */
+  readonly cut: readonly Entry[];
   readonly served: readonly ServedRequest[];
 }
 
@@ -54,6 +56,7 @@ export class TurnReader {
   readonly #origins = new Map<string, WrittenEntry['origin']>();
   readonly #open = new Map<Mirror, Map<RequestId, OpenRequest>>();
   #added: Entry[] = [];
+  #cut: Entry[] = [];
 
   constructor(ghost: Ghost, configs: DiskConfigs) {
     this.#ghost = ghost;
@@ -61,6 +64,7 @@ export class TurnReader {
     ghost.onEntry.push((entry) => {
       if (entry.body.kind !== 'rows') this.#added.push(entry);
     });
+    ghost.onCut.push((entry) => this.#cut.push(entry));
   }
 
   read(turn: Turn<SingleLeaderStatus>, nowMs: number): JudgedTurn {
@@ -68,6 +72,7 @@ export class TurnReader {
     const mirror = this.#ghost.of(node.id);
     const configs = [this.#configs.at(mirror.entries)];
     this.#added = [];
+    this.#cut = [];
     this.#ghost.sync(node.id);
     this.#noteOrders(turn);
     for (const { at } of this.#added) configs.push(this.#configs.at(mirror.entries, at.index));
@@ -89,6 +94,7 @@ export class TurnReader {
       configs,
       led,
       written,
+      cut: this.#cut,
       served,
     };
   }

@@ -69,6 +69,17 @@ export const follower: readonly Planted[] = [
     caughtBy: [whole],
   },
   {
+    bug: 'a node that returns follows the rejoin setting of its own old log',
+    edits: [
+      [
+        following,
+        'this.rejoin.setting = message.rejoin;',
+        'this.rejoin.setting = this.#core.settings.rejoin;',
+      ],
+    ],
+    caughtBy: ['a node removes writes only as the rejoin setting of its leader allows'],
+  },
+  {
     bug: 'a rewind takes back one entry too few',
     edits: [
       [
