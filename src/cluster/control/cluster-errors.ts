@@ -8,6 +8,7 @@ import {
   remedy,
   row,
   seeStatus,
+  suggestTimeout,
   whetherDone,
   whyLate,
   type ErrorRow,
@@ -246,7 +247,7 @@ export const clusterErrors = {
     (f) => (f.look ? whetherDone(f) : whyLate(f)),
     (f) => {
       if (f.alternative) return `${endCause(f, '')} ${f.alternative}`.trim();
-      return endCause(f, f.look ? lookForIt(f) : 'Give it more time: `--timeout 60s`.');
+      return endCause(f, f.look ? lookForIt(f) : `Give it more time: ${suggestTimeout(f)}.`);
     },
     false,
   ),

@@ -1,3 +1,4 @@
+import { exactDuration, parseDuration } from '../../lib/duration.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
 import type { Facts } from './message.ts';
@@ -135,4 +136,11 @@ export function riskOfLoss({ holders, copies }: Facts): string {
   if (copies === undefined)
     return 'In a cluster with a leader, the write is lost if a replica without it becomes the leader. ';
   return 'If a replica without it becomes the leader, the write is lost. ';
+}
+
+/** An option that allows at least a minute, and more than the time that has just run out. */
+export function suggestTimeout(f: Facts): string {
+  const parts = String(f.within).split(' ');
+  const waitedMs = parts.reduce((sum, part) => sum + (parseDuration(part) ?? 0), 0);
+  return `\`--timeout ${waitedMs > 30_000 ? exactDuration(2 * waitedMs) : '60s'}\``;
 }

@@ -1,4 +1,4 @@
-import { c, detail, endCause, row, type ErrorRow } from './error-row.ts';
+import { c, detail, endCause, row, suggestTimeout, type ErrorRow } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, refused } = exitCodes;
@@ -28,7 +28,7 @@ export const sessionErrors = {
     refused,
     (f) => `Another command with \`--as ${f.as}\` is still running.`,
     (f) => `A session does one thing at a time; this command waited ${f.within} for its turn.`,
-    'Wait longer: `--timeout 60s`.',
+    (f) => `Wait longer: ${suggestTimeout(f)}.`,
   ),
   'not-seen-yet': row(
     refused,

@@ -20,6 +20,14 @@ function definiteOf(exit: number): Set<boolean> {
 }
 
 describe('the error table', () => {
+  test.for([
+    ['10s', '60s'],
+    ['1m', '2m'],
+    ['1m 38s', '196s'],
+  ] as const)('after a timeout of %s, the advice is %s', ([within, longer]) => {
+    expect(describeError(new ReplabError('timeout', { within })).fix).toContain(`--timeout ${longer}`);
+  });
+
   test.for(rows)(
     '%s says what, why and how to fix it, and exits as the table of exit codes has it',
     ([code, row]) => {

@@ -47,6 +47,8 @@ export async function awaitQuorumEverywhere(
       what,
       within: formatDuration(confirmMs),
       awaited,
+      // The limit is fixed, so a longer --timeout would not help.
+      alternative: `The change is complete after \`replab wait -c ${spec.name} caught-up\`.`,
     });
   }
 }
