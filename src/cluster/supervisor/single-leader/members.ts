@@ -37,11 +37,11 @@ export function createMemberOperator(
   promote: ClusterOperator['promote'],
 ): MemberOperator {
   const { spec } = dependencies;
-  const newestEpochs = trackNewestEpochs(dependencies);
   return {
     findSource: async () => (await findLeaders(dependencies))[0]!.leader.id,
     async release(node, removal) {
       const shards = await findLeaders(dependencies);
+      const newestEpochs = readNewestEpochs(dependencies);
       for (const [shard, seen] of shards.entries()) {
         const obstacle = findObstacle(node, seen) ?? findNewerData(node, seen, newestEpochs.get(shard));
         if (obstacle === null) continue;
@@ -72,13 +72,13 @@ export function createMemberOperator(
 }
 
 /** For each shard, the highest epoch that a node has led. The nodes that answer may not have heard of it. */
-function trackNewestEpochs({ events }: OperatorDependencies): ReadonlyMap<number, Epoch> {
+function readNewestEpochs({ events }: OperatorDependencies): ReadonlyMap<number, Epoch> {
   const newest = new Map<number, Epoch>();
-  events.subscribe(({ name, fields }) => {
-    if (name !== 'promoted') return;
+  for (const { name, fields } of events.after(0)) {
+    if (name !== 'promoted') continue;
     const [shard, epoch] = [Number(fields['shard'] ?? 0), parseEpoch(String(fields['epoch']))!];
     if (compareEpochs(epoch, newest.get(shard) ?? zeroEpoch) > 0) newest.set(shard, epoch);
-  });
+  }
   return newest;
 }
 
