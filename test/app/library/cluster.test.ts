@@ -46,6 +46,21 @@ describe('Cluster', () => {
     expect(await client.get('n')).toMatchObject({ value: '2', role: 'leader' });
   });
 
+  test('a switchover loses nothing, and lost names the write that a failover leaves behind', async () => {
+    const cluster = await up({ nodes: 3 });
+    const client = cluster.client();
+    onTestFinished(() => client.close());
+    await client.put('x', 'safe');
+    await cluster.switchover('n3');
+    await cluster.run(['wait', 'caught-up']);
+    expect(await cluster.lost()).toMatchObject({ count: 0, complete: true });
+    await cluster.run(['partition', 'n3/n1,n2']);
+    expect(await client.put('x', 'stranded')).toMatchObject({ node: 'n3' });
+    await cluster.failover({ to: 'n2', killOld: true });
+    expect(await client.get('x')).toMatchObject({ value: 'safe', node: 'n2' });
+    expect(await cluster.lost()).toMatchObject({ count: 1, writes: [{ key: 'x', value: 'stranded' }] });
+  });
+
   test('without a leader: a put replaces what its client has read, and levels say how many replicas count', async () => {
     const cluster = await up({ mode: 'leaderless', nodes: 3 });
     const [ann, bob, anyone] = [{ as: 'ann' }, { as: 'bob' }, {}].map((options) => {

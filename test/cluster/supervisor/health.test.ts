@@ -123,16 +123,17 @@ describe('findings', () => {
   test('name their node, the worst first, with the command that ends them', () => {
     const faults = [fault('isolate n3'), fault('disk n1 full', 'f2')];
     const [shard] = healthOf(withN3(upTo(8)), { faults }).shards;
-    expect(shard!.findings).toMatchObject([
+    expect(shard!.findings).toEqual([
       {
         level: 'bad',
+        kind: null,
         node: null,
         text: 'writes are refused: f2 (disk n1 full) is in force',
         next: 'heal f2',
       },
-      { level: 'caution', node: null, text: 'cut into {n1 n2}, {n3}', next: 'heal' },
-      { level: 'caution', node: 'n3', text: 'n3 is 1 entry behind', next: null },
-      { level: 'good', node: null, text: 'n1 leads epoch 1@n1', next: null },
+      { level: 'caution', kind: null, node: null, text: 'cut into {n1 n2}, {n3}', next: 'heal' },
+      { level: 'caution', kind: null, node: 'n3', text: 'n3 is 1 entry behind', next: null },
+      { level: 'good', kind: null, node: null, text: 'n1 leads epoch 1@n1', next: null },
     ]);
   });
 
