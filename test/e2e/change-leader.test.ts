@@ -39,6 +39,17 @@ test('a change that would lack votes, entries or a handover is refused before an
   await refuse('switchover n2', 'no-leader');
 });
 
+test('a switchover waits for a node that has just started, although the leader still suspects it', async () => {
+  const { ok, json } = await cluster('--nodes', '2', '--election-timeout', '300ms');
+  // The delay keeps the suspicion alive for a moment after the start.
+  await ok('link', 'n2:n1', '--delay', '300ms');
+  await ok('kill', 'n2');
+  await ok('put', 'x', '1');
+  await ok('expect', '"n2" in nodes[0].suspects', '--within', '20s');
+  await ok('start', 'n2');
+  expect(await json('switchover', 'n2')).toMatchObject({ node: 'n2', from: 'n1' });
+});
+
 test('automatic failovers are timed and counted, and reset and kept data work after them', async () => {
   const { ok, json } = await cluster('--nodes', '3', '--failover', 'quorum', '--election-timeout', '600ms');
   await ok('pause', 'n1');

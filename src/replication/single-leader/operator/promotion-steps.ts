@@ -188,9 +188,11 @@ function* catchUp(
     [current, node] = [leaderNow, nodeNow];
     gap = gapOf(current, node);
     const missing = countMissing(gap);
+    // Suspicion alone proves nothing: the leader needs a moment to reach a node that has just started.
+    const isCutOff =
+      current.status.suspects.includes(plan.node) && plan.reaches?.(leader.id, plan.node) === false;
     if (missing < least.missing) least = { missing, atMs: seen.nowMs };
-    else if (seen.nowMs - least.atMs > stalledMs || current.status.suspects.includes(plan.node))
-      return { type: 'not-reached', ...gap };
+    else if (seen.nowMs - least.atMs > stalledMs || isCutOff) return { type: 'not-reached', ...gap };
   }
   return 'near';
 }
