@@ -88,6 +88,16 @@ describe('node add and node rm', { timeout: 90_000 }, () => {
     await own.ok('put', 'x', '1');
   });
 
+  test('a node that has just started counts, although the leader still suspects it', async () => {
+    const own = await cluster('--sync', '1', '--election-timeout', '300ms');
+    // The delay keeps the suspicion alive for a moment after the start.
+    await own.ok('link', 'n3:n1', '--delay', '300ms');
+    await own.ok('kill', 'n3');
+    await own.ok('expect', '"n3" in nodes[0].suspects', '--within', '20s');
+    await own.ok('start', 'n3');
+    expect(await own.json('node', 'rm', 'n2')).toMatchObject({ nodes: ['n1', 'n3'] });
+  });
+
   test('the removal of a replaced leader names the writes that go with it', async () => {
     const own = await cluster('--nodes', '2');
     await own.ok('isolate', 'n1');

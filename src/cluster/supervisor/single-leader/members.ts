@@ -27,6 +27,8 @@ import { shardField } from './running-node.ts';
 
 /** The remaining nodes have this long to confirm a removal, plus some round trips between regions. */
 const confirmMs = 10_000;
+/** A leader has this long to reach a node that has just started, or whose links have just healed. */
+const reconnectMs = 3000;
 const lookEveryMs = 10;
 /** An old leader lives on for this time and sends its clients to the new one. A write that meets its end is unknown. */
 const redirectMs = 500;
@@ -40,7 +42,7 @@ export function createMemberOperator(
   return {
     findSource: async () => (await findLeaders(dependencies))[0]!.leader.id,
     async release(node, removal) {
-      const shards = await findLeaders(dependencies);
+      const shards = await awaitReconnection(dependencies, removal);
       const newestEpochs = readNewestEpochs(dependencies);
       for (const [shard, seen] of shards.entries()) {
         const obstacle = findObstacle(node, seen) ?? findNewerData(node, seen, newestEpochs.get(shard));
@@ -80,6 +82,27 @@ function readNewestEpochs({ events }: OperatorDependencies): ReadonlyMap<number,
     if (compareEpochs(epoch, newest.get(shard) ?? zeroEpoch) > 0) newest.set(shard, epoch);
   }
   return newest;
+}
+
+/** A removal counts only on nodes that the leader does not suspect, so a suspicion that is about to end must not decide. */
+async function awaitReconnection(
+  dependencies: OperatorDependencies,
+  removal: Removal,
+): Promise<readonly LedShard[]> {
+  const endMs = performance.now() + reconnectMs;
+  let shards = await findLeaders(dependencies);
+  if (shards.some(suspectsReachableNode))
+    removal.item({ progress: 'waiting until the leader hears all nodes that run' });
+  while (shards.some(suspectsReachableNode) && performance.now() < endMs) {
+    removal.refuseIfEnded();
+    await wait(lookEveryMs);
+    shards = await findLeaders(dependencies);
+  }
+  return shards;
+}
+
+function suspectsReachableNode({ leader, answered }: LedShard): boolean {
+  return answered.some(({ id }) => leader.status.suspects.includes(id));
 }
 
 async function findLeaders(dependencies: OperatorDependencies): Promise<readonly LedShard[]> {
