@@ -110,12 +110,14 @@ describe('linearizability', () => {
 
   test('is violated by a read that skips the barrier; a replaced leader refuses all others', async () => {
     const { type, say, check, findLeader } = await up('--preset consensus');
-    await type('put x 1', 'isolate n1');
-    await findLeader('n1');
+    await type('put x 1');
+    const old = await findLeader();
+    await type(`isolate ${old}`);
+    await findLeader(old);
     await type('put x 2');
-    expect(await say('get x --at n1')).toMatchObject({ exit: 8 });
-    expect(await say('put x 3 --at n1')).toMatchObject({ exit: 8 });
-    expect(await say('get x --read n1')).toMatchObject({ exit: 0, stdout: '1\n' });
+    expect(await say(`get x --at ${old}`)).toMatchObject({ exit: 8 });
+    expect(await say(`put x 3 --at ${old}`)).toMatchObject({ exit: 8 });
+    expect(await say(`get x --read ${old}`)).toMatchObject({ exit: 0, stdout: '1\n' });
     expect(await check('manual --as linearizable', 'linearizable')).toMatchObject({ exit: 1 });
   });
 });
