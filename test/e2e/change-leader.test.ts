@@ -123,3 +123,15 @@ test('a replaced leader cannot remove the nodes that have the newer writes', asy
     document: { error: { code: 'too-few-left' } },
   });
 });
+
+test('a repeated change to quorum failover also waits for the member that lacks it', async () => {
+  const { ok, json } = await cluster('--nodes', '3', '--election-timeout', '30s');
+  await ok('wait', 'caught-up');
+  await ok('link', 'n1:n3', '--delay', '1s');
+  const first = ok('set', 'failover=quorum');
+  await ok('expect', 'options.failover = "quorum"', '--within', '20s');
+  const { at } = await json<{ at: string }>('set', 'failover=quorum');
+  const { nodes } = await json<SingleLeaderSnapshot>('status');
+  await first;
+  expect(nodes[2]).toMatchObject({ received: { text: at } });
+});

@@ -28,16 +28,25 @@ export function refuseAbsentMembers(dependencies: OperatorDependencies, { id, st
     throw new ReplabError('member-absent', { cluster: dependencies.spec.name, awaited: absent.id });
 }
 
+/** `leader` and `answered` are from before the change. */
 export async function awaitQuorumEverywhere(
   { sampler, spec }: OperatorDependencies,
   leader: ShardLeader,
+  answered: readonly AnsweredNode[],
 ): Promise<void> {
   const endMs = performance.now() + confirmMs;
-  const open = new Set<NodeId>(fullMembersOf(leader.status.membership));
+  // An earlier command may have timed out. Its repetition waits for the members that are known to lack the change.
+  const isRepeated = usesQuorum(leader);
+  const lacking = answered
+    .filter((node) => node.status.settingsAt > 0 && !usesQuorum(node))
+    .map(({ id }) => id);
+  const open = new Set<NodeId>(
+    fullMembersOf(leader.status.membership).filter((id) => !isRepeated || lacking.includes(id)),
+  );
   for (; ; await wait(lookEveryMs)) {
-    for (const { id, status } of logsOf((await sampler.fresh()).reports, leader.shard))
-      if (status.settingsAt > leader.status.settingsAt && status.settings['failover'] === 'quorum')
-        open.delete(id);
+    for (const node of logsOf((await sampler.fresh()).reports, leader.shard))
+      if (usesQuorum(node) && (isRepeated || node.status.settingsAt > leader.status.settingsAt))
+        open.delete(node.id);
     const [awaited] = open;
     if (awaited === undefined) return;
     if (performance.now() < endMs) continue;
@@ -51,4 +60,8 @@ export async function awaitQuorumEverywhere(
       alternative: `The change is complete after \`replab wait -c ${spec.name} caught-up\`.`,
     });
   }
+}
+
+function usesQuorum({ status }: AnsweredNode): boolean {
+  return status.settings['failover'] === 'quorum';
 }

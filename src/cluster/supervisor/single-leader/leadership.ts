@@ -114,7 +114,9 @@ async function set(
     }),
   );
   await toldRivals;
-  for (const leader of toQuorum) await awaitQuorumEverywhere(dependencies, leader);
+  if (settings['failover'] === 'quorum')
+    for (const leader of leaders)
+      await awaitQuorumEverywhere(dependencies, leader, logsOf(reports, leader.shard));
   // If a leader dies next, the observer judges its writes by the settings of its last answer.
   await sampler.fresh();
   return {
