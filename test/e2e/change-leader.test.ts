@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
 import { cluster } from './replab.ts';
@@ -116,12 +118,15 @@ test('a replaced leader steps down although its disk is full', async () => {
 });
 
 test('a replaced leader cannot remove the nodes that have the newer writes', async () => {
-  const { ok, say } = await cluster('--sync', 'majority');
+  const { ok, say, env } = await cluster('--sync', 'majority');
   for (const line of ['isolate n1', 'failover', 'kill n2,n3']) await ok(...line.split(' '));
   expect(await say(['node', 'rm', 'n2'])).toMatchObject({
     exit: 8,
-    document: { error: { code: 'too-few-left' } },
+    document: {
+      error: { code: 'too-few-left', why: expect.stringContaining('has not heard of the epoch 2@') },
+    },
   });
+  expect(existsSync(join(env['XDG_STATE_HOME']!, 'replab', 'c1', 'nodes', 'n2'))).toBe(true);
 });
 
 test('a repeated change to quorum failover also waits for the member that lacks it', async () => {

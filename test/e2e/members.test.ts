@@ -106,15 +106,6 @@ describe('node add and node rm', { timeout: 90_000 }, () => {
     expect(await own.ok('node', 'rm', 'n1')).toContain('1 acknowledged write');
   });
 
-  test('a leader that has not noticed its replacement cannot remove its dead successor', async () => {
-    const own = await cluster('--nodes', '2');
-    await own.ok('isolate', 'n1');
-    await own.ok('promote', 'n2', '--force');
-    await own.ok('kill', 'n2');
-    expect((await own.say(['node', 'rm', 'n2'])).stderr).toContain('has not heard of the epoch 2@n2');
-    expect(existsSync(join(dirOf(own), 'nodes', 'n2'))).toBe(true);
-  });
-
   test('a removal that is interrupted is taken back', async () => {
     const own = await cluster('--sync', '1', ...quorum);
     const { child, ended } = await beginStuckRemoval(own);
