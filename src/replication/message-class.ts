@@ -36,6 +36,10 @@ export const messageClasses = {
   vote: { number: 15, lane: 'ctl', payload: false, keep: 'latest' },
   snapshot: { number: 16, lane: 'bulk', payload: true, keep: 'each' },
   'snapshot-ack': { number: 17, lane: 'ctl', payload: false, keep: 'latest' },
+  hint: { number: 18, lane: 'log', payload: true, keep: 'each' },
+  handoff: { number: 19, lane: 'bulk', payload: true, keep: 'each' },
+  repair: { number: 20, lane: 'bulk', payload: false, keep: 'each' },
+  repaired: { number: 21, lane: 'bulk', payload: true, keep: 'each' },
 } as const satisfies Record<string, ClassRow>;
 
 export type MessageClass = keyof typeof messageClasses;

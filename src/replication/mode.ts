@@ -1,4 +1,5 @@
 import type { Accepted } from './accepted.ts';
+import type { NodeRegions } from './layout.ts';
 import type { NodeId } from './node-id.ts';
 import type { ModeFields, ObservedCluster, Observer } from './observer.ts';
 import type { Boot, ModeOptions, Replica, ReplicaStatus } from './protocol.ts';
@@ -73,7 +74,7 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   readonly readRoles: Readonly<Record<string, string>>;
   readonly fields: ModeFields;
   /** Why the options do not fit together, in a sentence; null if they do. Each of them is valid by itself. */
-  findOptionsMistake(options: ModeOptions, members: readonly NodeId[]): string | null;
+  findOptionsMistake(options: ModeOptions, members: readonly NodeId[], regions?: NodeRegions): string | null;
   /** Sentences about options that are valid, but that do less than users expect with so many nodes. */
   listWarnings?(options: Readonly<Record<string, string | null>>, nodes: number): readonly string[];
   create(boot: Boot): Replica<S>;

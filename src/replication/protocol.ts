@@ -1,5 +1,6 @@
 import type { Rng } from '../lib/rng.ts';
 import type { Entry } from './entry.ts';
+import type { Layout } from './layout.ts';
 import type { MessageClass, Lane } from './message-class.ts';
 import type { DiskId, NodeId } from './node-id.ts';
 import type { Epoch, Position } from './position.ts';
@@ -62,6 +63,18 @@ export type OperatorCommand =
     }
   /** For every replica: the cluster should have these nodes from now on. It replaces `Boot.members`. */
   | { readonly kind: 'members'; readonly nodes: readonly NodeId[] }
+  /** For every replica of a mode without a log. It replaces `Boot.options` and `Boot.layout`. */
+  | { readonly kind: 'configure'; readonly options: ModeOptions; readonly layout: Layout }
+  /**
+   * Begin to copy what these nodes have and this one lacks; the status shows the progress under `id`. `collect`: then
+   * remove the tombstones that are no longer needed.
+   */
+  | {
+      readonly kind: 'repair';
+      readonly id: string;
+      readonly from: readonly NodeId[];
+      readonly collect: boolean;
+    }
   /** For a leader: change these settings. They become a log entry, so that every replica learns them. */
   | { readonly kind: 'set'; readonly settings: Readonly<Record<string, string>> }
   /**
@@ -139,6 +152,11 @@ export type TraceName =
   | 'sync-restored'
   | 'designated'
   | 'config'
+  | 'hints-delivered'
+  | 'hints-expired'
+  | 'repaired'
+  | 'tombstones-collected'
+  | 'partitions-dropped'
   | 'stopped'
   | 'recovered'
   /** From the host: it dropped messages to a peer, because the queue was full. */
@@ -151,6 +169,8 @@ export interface Boot {
   /** All configured members in the order of their numbers, including this one. */
   readonly members: readonly NodeId[];
   readonly options: ModeOptions;
+  /** Without it, all members keep keys, and have no regions. */
+  readonly layout?: Layout;
   readonly store: Store;
   readonly rng: Rng;
 }

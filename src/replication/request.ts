@@ -13,11 +13,13 @@ export type ReadOp =
   | { readonly kind: 'scan'; readonly after: string | null; readonly limit: number }
   /** The versions of a key at each of its replicas. */
   | { readonly kind: 'versions'; readonly key: string }
+  /** The oldest hints that the node holds for others. */
+  | { readonly kind: 'hints'; readonly limit: number }
   /** Like `scan`, but with everything that the mode stores for each key, so that nodes can be compared. */
   | { readonly kind: 'scan-versions'; readonly after: string | null; readonly limit: number };
 
 /** Reads that the state of a log can answer. */
-export type StateReadOp = Exclude<ReadOp, { readonly kind: 'versions' | 'scan-versions' }>;
+export type StateReadOp = Exclude<ReadOp, { readonly kind: 'versions' | 'scan-versions' | 'hints' }>;
 
 export type WriteOp =
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
@@ -60,7 +62,7 @@ export interface Request {
   /** How long a read waits until the log contains them; without it, the read does not wait. */
   readonly waitMs?: number;
   /**
-   * How many replicas must take part: `one`, `quorum`, `all` or a number. Without it, the setting of the mode counts.
+   * How many replicas must take part: a word such as `quorum`, or a number. Without it, the setting of the mode counts.
    */
   readonly level?: string;
   /** The node answers a read from its own state, whatever the cluster's read level is. */
@@ -78,6 +80,22 @@ export interface Request {
 export interface Version {
   readonly at: Position;
   readonly value: string | null;
+}
+
+/** Writes of one key that a node keeps for a replica that has missed them. */
+export interface HeldHint {
+  readonly home: NodeId;
+  readonly key: string;
+  /** Empty for a deletion. */
+  readonly values: readonly string[];
+  /** The time since the newest of the writes. */
+  readonly ageMs: number;
+}
+
+/** A node that took part in an operation in place of a replica of the key. */
+export interface StandIn {
+  readonly node: NodeId;
+  readonly home: NodeId;
 }
 
 export type Result =
@@ -104,7 +122,10 @@ export type Result =
       readonly kind: 'version-page';
       readonly rows: readonly (readonly [key: string, text: string])[];
       readonly more: boolean;
+      /** On the first page: for each partition in which tombstones were collected, their joined clocks as JSON. */
+      readonly floors?: Readonly<Record<number, string>>;
     }
+  | { readonly kind: 'hints'; readonly hints: readonly HeldHint[] }
   | { readonly kind: 'page'; readonly pairs: readonly (readonly [string, string])[]; readonly more: boolean };
 
 /** A definite outcome: the operation did not happen and will not happen. */
@@ -154,6 +175,10 @@ export type Outcome =
       readonly at: Position;
       readonly copies: number;
       readonly result: Result;
+      /** The replicas that `copies` counts, in modes that choose them for each key. */
+      readonly holders?: readonly NodeId[];
+      /** `copies` does not count them. */
+      readonly standIns?: readonly StandIn[];
       /** Names the versions that the answer shows; see `Request.context`. */
       readonly context?: string;
     }
@@ -162,6 +187,8 @@ export type Outcome =
       readonly code: RefusedCode;
       readonly writer?: NodeId | null;
       readonly detail?: string;
+      /** For `unavailable`: the replicas that the node suspects, if that is the reason. */
+      readonly suspects?: readonly NodeId[];
       /** For `write-lost`. `forkedAt` is the last position of this log that the lost branch may contain as well. */
       readonly lost?: { readonly token: Position; readonly forkedAt: Position };
     }
@@ -172,6 +199,7 @@ export type Outcome =
       readonly copies?: number;
       /** The nodes that are known to have the write. */
       readonly holders?: readonly NodeId[];
+      readonly standIns?: readonly StandIn[];
       /** As in `ok`: what the write left on the node that made it, and the context that names these versions. */
       readonly result?: Result;
       readonly context?: string;
@@ -179,7 +207,7 @@ export type Outcome =
 
 /** False for reads of versions, which only modes without a log keep for each key. */
 export function readsState(op: ReadOp): op is StateReadOp {
-  return op.kind !== 'versions' && op.kind !== 'scan-versions';
+  return op.kind !== 'versions' && op.kind !== 'scan-versions' && op.kind !== 'hints';
 }
 
 export function isWrite(op: Op): op is WriteOp {

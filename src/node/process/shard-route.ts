@@ -12,6 +12,7 @@ export function routeOf(op: Op, shards: number, named = 0): ShardRoute {
       return 'every';
     case 'scan':
     case 'scan-versions':
+    case 'hints':
     case 'copies':
       return named;
     case 'mget':

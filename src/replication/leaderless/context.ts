@@ -1,5 +1,5 @@
 import { formatHash, hash48 } from '../../lib/hash.ts';
-import { diskName, parseDisk } from '../node-id.ts';
+import { formatActor, parseActor } from './actor.ts';
 import { includesClock, joinClocks, type VersionVector } from './siblings.ts';
 
 /** The knowledge of a client about one key. */
@@ -36,15 +36,17 @@ export function parseContext(key: string, text: string): KeyContext | null {
 }
 
 function formatClock(clock: VersionVector): string {
-  return clock.length === 0 ? '-' : clock.map(([disk, counter]) => `${diskName(disk)}:${counter}`).join(',');
+  return clock.length === 0
+    ? '-'
+    : clock.map(([actor, counter]) => `${formatActor(actor)}:${counter}`).join(',');
 }
 
 function parseClock(text: string): VersionVector | null {
   if (text === '-') return [];
   const clock = text.split(',').map((dot) => {
     const match = /^([^:]+):([1-9]\d{0,14})$/.exec(dot);
-    const disk = match === null ? null : parseDisk(match[1]!);
-    return disk === null ? null : ([disk, Number(match![2])] as const);
+    const actor = match === null ? null : parseActor(match[1]!);
+    return actor === null ? null : ([actor, Number(match![2])] as const);
   });
   const known = clock.filter((dot) => dot !== null);
   return known.length === clock.length ? known.toSorted(([a], [b]) => a - b) : null;

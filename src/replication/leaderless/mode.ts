@@ -2,7 +2,8 @@ import type { Mode } from '../mode.ts';
 import { leaderlessFields } from './fields.ts';
 import { LeaderlessObserver } from './observer.ts';
 import { LeaderlessReplica } from './replica.ts';
-import { leaderlessOptions, leaderlessSettings, findOptionsMistake } from './settings.ts';
+import { leaderlessOptions } from './options.ts';
+import { leaderlessSettings, findOptionsMistake } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
 
 const noOrder = 'no node orders the writes of a key: two clients could both change the same old value';

@@ -8,6 +8,7 @@ import { Forwards } from './forwards.ts';
 import { Keys } from './keys.ts';
 import type { Asker, LeaderlessMessage, MessageOf } from './message.ts';
 import { Reads, type Prepared } from './reads.ts';
+import { noRepairCounts } from './repair-counts.ts';
 import type { LeaderlessStatus } from './status.ts';
 import { taskOf, type Task } from './task.ts';
 import { Writes } from './writes.ts';
@@ -71,6 +72,12 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
       repairs: this.#keys.repairs,
       heard: this.#detector.heard,
       shared: this.#keys.shared,
+      layout: 1,
+      tombstones: 0,
+      leftover: 0,
+      hints: { held: {}, created: 0, delivered: 0, expired: 0, moved: 0 },
+      round: null,
+      antiEntropy: { ...noRepairCounts, rounds: 0 },
     };
   }
 

@@ -1,109 +1,133 @@
 import { parseDuration } from '../../lib/duration.ts';
-import type { OptionSpec } from '../mode.ts';
+import type { NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
-import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { majorityOf } from '../quorum.ts';
+import { isRegional, levelOf } from './levels.ts';
+import { leaderlessOptions, parseRegionCounts } from './options.ts';
 import type { VersionRule } from './siblings.ts';
 
 export type ReadRepair = 'off' | 'async' | 'sync';
 
 export interface LeaderlessSettings {
-  /** The number of replicas of each key. */
+  /** The number of replicas of each key, in all regions together. */
   readonly n: number;
-  /** The number of replicas that must have a write before it is acknowledged. */
+  /** Null: regions do not decide where keys are. */
+  readonly perRegion: Readonly<Record<string, number>> | null;
+  readonly writeLevel: string;
+  readonly readLevel: string;
+  /** The fewest replicas that fulfil `writeLevel`. */
   readonly w: number;
-  /** The number of replicas that must answer a read. */
+  /** The fewest replicas that fulfil `readLevel`. */
   readonly r: number;
   readonly versions: VersionRule;
   readonly readRepair: ReadRepair;
+  /** Null: off. */
+  readonly antiEntropyMs: number | null;
+  readonly sloppy: boolean;
+  readonly sloppyReads: boolean;
+  readonly hintTtlMs: number;
+  /** A number is the age in ms at which tombstones go without a check. */
+  readonly tombstones: 'safe' | 'keep' | number;
+  readonly coordinator: 'home' | 'any';
   readonly writeTimeoutMs: number;
   readonly electionTimeoutMs: number;
-}
-
-const countPattern = /^[1-9]\d{0,3}$/;
-
-/** `one`, `quorum`, `all` or a number, as a number of `n` replicas; null if the text is none of these. */
-export function levelOf(text: string, n: number): number | null {
-  if (text === 'one') return 1;
-  if (text === 'quorum') return majorityOf(n);
-  if (text === 'all') return n;
-  return countPattern.test(text) ? Number(text) : null;
-}
-
-function levelOption(name: string, summary: string): OptionSpec {
-  return {
-    name,
-    placeholder: 'one|quorum|all|K',
-    summary,
-    fallback: 'quorum',
-    live: false,
-    check: (text) => (levelOf(text, 1) === null ? 'one, quorum, all or a number of replicas' : null),
-  };
-}
-
-export const leaderlessOptions: readonly OptionSpec[] = [
-  {
-    name: 'n',
-    placeholder: 'K',
-    summary: 'the number of replicas of each key, at most the number of nodes',
-    fallback: '3',
-    fallbackFor: (members) => String(Math.min(3, members.length)),
-    live: false,
-    check: (text) => (countPattern.test(text) ? null : 'a number of nodes'),
-  },
-  levelOption('w', 'how many replicas must have a write before it is acknowledged'),
-  levelOption('r', 'how many replicas must answer a read'),
-  {
-    name: 'versions',
-    placeholder: 'dotted|lww',
-    summary: 'after concurrent writes of a key: keep all their values, or only the newest one',
-    fallback: 'dotted',
-    live: false,
-    check: oneWordOf('dotted', 'lww'),
-  },
-  {
-    name: 'read-repair',
-    placeholder: 'off|async|sync',
-    summary: 'whether reads update old replicas: no, after the answer, or before it',
-    fallback: 'async',
-    live: false,
-    check: oneWordOf('off', 'async', 'sync'),
-  },
-  {
-    name: 'write-timeout',
-    placeholder: 'DURATION',
-    summary: 'how long a write waits for replicas; after that, its outcome is unknown',
-    fallback: '5s',
-    live: false,
-    check: durationFrom(1),
-  },
-  electionTimeout,
-];
-
-/** Why these options are not valid together, as a sentence; null if they are. Each of them is valid by itself. */
-export function findOptionsMistake(options: ModeOptions, members: readonly NodeId[]): string | null {
-  const { n, w, r } = leaderlessSettings(options, members);
-  if (n > members.length) return `A key cannot have ${n} replicas on ${nodesText(members.length)}.`;
-  if (w > n) return `A write cannot wait for ${w} replicas (--w), because each key has ${n} (--n).`;
-  if (r > n) return `A read cannot ask ${r} replicas (--r), because each key has ${n} (--n).`;
-  return null;
 }
 
 /** Missing options have their defaults. Three replicas are the default only where there are three nodes. */
 export function leaderlessSettings(options: ModeOptions, members: readonly NodeId[]): LeaderlessSettings {
   const text = (name: string): string =>
     options[name] ?? leaderlessOptions.find((option) => option.name === name)!.fallback;
-  const n = options['n'] === undefined ? Math.min(3, members.length) : Number(options['n']);
+  const perRegion = parseRegionCounts(text('n'));
+  const counts =
+    perRegion === null ? [Number(options['n'] ?? Math.min(3, members.length))] : Object.values(perRegion);
   return {
-    n,
-    w: levelOf(text('w'), n)!,
-    r: levelOf(text('r'), n)!,
+    n: sum(counts),
+    perRegion,
+    writeLevel: text('w'),
+    readLevel: text('r'),
+    w: countFewest(text('w'), counts),
+    r: countFewest(text('r'), counts),
     versions: text('versions') as VersionRule,
     readRepair: text('read-repair') as ReadRepair,
+    antiEntropyMs: parseDuration(text('anti-entropy')),
+    sloppy: text('sloppy') === 'on',
+    sloppyReads: text('sloppy-reads') === 'on',
+    hintTtlMs: parseDuration(text('hint-ttl'))!,
+    tombstones: parseDuration(text('tombstones')) ?? (text('tombstones') as 'safe' | 'keep'),
+    coordinator: text('coordinator') as 'home' | 'any',
     writeTimeoutMs: parseDuration(text('write-timeout'))!,
     electionTimeoutMs: parseDuration(text('election-timeout'))!,
   };
+}
+
+/** True if each strict read meets a home of each strict write, in whichever regions their clients are. */
+export function quorumsOverlap({ n, w, r, writeLevel, readLevel }: LeaderlessSettings): boolean {
+  const levels = [writeLevel, readLevel];
+  return w + r > n || (levels.every(isRegional) && levels.includes('each-quorum'));
+}
+
+/**
+ * Why these options are not valid together, as a sentence; null if they are. Each of them is valid by itself. Without
+ * `regions`, the rules about regions are left out.
+ */
+export function findOptionsMistake(
+  options: ModeOptions,
+  members: readonly NodeId[],
+  regions?: NodeRegions,
+): string | null {
+  const settings = leaderlessSettings(options, members);
+  const { n, w, r } = settings;
+  const misplaced = regions === undefined ? null : findRegionMistake(settings, members, regions);
+  if (misplaced !== null) return misplaced;
+  if (n > members.length) return `A key cannot have ${n} replicas on ${nodesText(members.length)}.`;
+  if (w > n) return `A write cannot wait for ${w} replicas (--w), because each key has ${n} (--n).`;
+  if (r > n) return `A read cannot ask ${r} replicas (--r), because each key has ${n} (--n).`;
+  if (settings.coordinator === 'any' && settings.versions !== 'lww')
+    return 'A node without the key can coordinate a write (--coordinator any) only with --versions lww.';
+  return null;
+}
+
+function findRegionMistake(
+  settings: LeaderlessSettings,
+  members: readonly NodeId[],
+  regions: NodeRegions,
+): string | null {
+  for (const [region, count] of Object.entries(settings.perRegion ?? {})) {
+    const there = members.filter((node) => regions[node] === region).length;
+    if (there === 0) return `No node is in the region ${region} (--n). --regions puts nodes into regions.`;
+    if (there < count)
+      return `A key cannot have ${count} replicas in ${region}, which has ${nodesText(there)}.`;
+  }
+  const unplaced = [settings.writeLevel, settings.readLevel]
+    .map((level) => whyNotRegional(level, settings, members, regions))
+    .find((why) => why !== null);
+  return unplaced === undefined ? null : `The level ${unplaced}.`;
+}
+
+/** With one `n` for several regions, a key may have no replica in a region. Null: the level has a meaning here. */
+export function whyNotRegional(
+  level: string,
+  { perRegion }: LeaderlessSettings,
+  members: readonly NodeId[],
+  regions: NodeRegions,
+): string | null {
+  if (!isRegional(level) || perRegion !== null) return null;
+  const byRegion = Map.groupBy(members, (node) => regions[node]);
+  if (byRegion.size <= 1) return null;
+  const counts = [...byRegion].flatMap(([region, nodes]) =>
+    region === undefined ? [] : [`${region}:${Math.min(3, nodes.length)}`],
+  );
+  return `${level} needs a cluster with a number of replicas for each region, such as --n ${counts.join()}`;
+}
+
+function countFewest(level: string, counts: readonly number[]): number {
+  if (level === 'local-quorum') return Math.min(...counts.map(majorityOf));
+  return level === 'each-quorum' ? sum(counts.map(majorityOf)) : levelOf(level, sum(counts))!;
+}
+
+function sum(counts: readonly number[]): number {
+  return counts.reduce((a, b) => a + b, 0);
 }
 
 function nodesText(count: number): string {

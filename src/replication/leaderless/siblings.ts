@@ -1,17 +1,17 @@
-import type { DiskId } from '../node-id.ts';
 import { zeroPosition, type Position } from '../position.ts';
+import { diskOfActor, termOfActor, type ActorId } from './actor.ts';
 
 /**
- * Identifies a write by its disk and by the number of writes that this disk had made in the key's partition. It is
+ * Identifies a write by its actor and by the number of writes that this actor had made in the key's partition. It is
  * never used again.
  */
 export interface Dot {
-  readonly disk: DiskId;
+  readonly actor: ActorId;
   readonly counter: number;
 }
 
-/** The highest counter of each disk, ascending by disk. It covers a dot if its counter for that disk is not lower. */
-export type VersionVector = readonly (readonly [disk: DiskId, counter: number])[];
+/** The highest counter of each actor, ascending by actor. It covers a dot if its counter for that actor is not lower. */
+export type VersionVector = readonly (readonly [actor: ActorId, counter: number])[];
 
 /** One version of a key. */
 export interface Sibling extends Dot {
@@ -22,6 +22,10 @@ export interface Sibling extends Dot {
   /** The idempotency key of the write, if its client gave one. */
   readonly client?: string;
   readonly seq?: number;
+  /** With `vectors`: the context of the write, joined with its dot. */
+  readonly vector?: VersionVector;
+  /** With `single`: the highest version number that the client had read. The number of a version is its counter. */
+  readonly read?: number;
 }
 
 /**
@@ -31,48 +35,69 @@ export interface Sibling extends Dot {
 export interface KeyVersions {
   readonly clock: VersionVector;
   readonly siblings: readonly Sibling[];
+  /**
+   * The floor of the key's partition, if tombstones were collected there. Each version that it covers is among the
+   * siblings, or was replaced. It goes with the versions in messages, but a stored row does not have it.
+   */
+  readonly floor?: VersionVector;
 }
 
-/** `dotted` keeps all versions that were written without knowledge of each other, `lww` only the newest one. */
-export type VersionRule = 'dotted' | 'lww';
+/**
+ * `dotted` keeps all versions that were written without knowledge of each other, `lww` only the newest one. `vectors`
+ * and `single` try to keep all, but take some concurrent writes for overwritten.
+ */
+export type VersionRule = 'dotted' | 'vectors' | 'single' | 'lww';
 
 export const noVersions: KeyVersions = { clock: [], siblings: [] };
 
-export function covers(clock: VersionVector, { disk, counter }: Dot): boolean {
-  return clock.some(([one, highest]) => one === disk && highest >= counter);
+export function covers(clock: VersionVector, { actor, counter }: Dot): boolean {
+  return clock.some(([one, highest]) => one === actor && highest >= counter);
 }
 
 export function joinClocks(a: VersionVector, b: VersionVector): VersionVector {
+  if (b.length === 0) return a;
   const joined = new Map(a);
-  for (const [disk, counter] of b) joined.set(disk, Math.max(counter, joined.get(disk) ?? 0));
+  for (const [actor, counter] of b) joined.set(actor, Math.max(counter, joined.get(actor) ?? 0));
   return [...joined].toSorted(([one], [other]) => one - other);
 }
 
 /** True if `clock` covers everything that `other` covers. */
 export function includesClock(clock: VersionVector, other: VersionVector): boolean {
-  return other.every(([disk, counter]) => covers(clock, { disk, counter }));
+  return other.every(([actor, counter]) => covers(clock, { actor, counter }));
+}
+
+export function highestCounter(clock: VersionVector): number {
+  return Math.max(0, ...clock.map(([, counter]) => counter));
+}
+
+/** Covers the siblings, and all versions that are known to be replaced. */
+export function knownClock({ clock, floor = [] }: KeyVersions): VersionVector {
+  return joinClocks(clock, floor);
+}
+
+export function withFloor({ clock, siblings }: KeyVersions, floor: VersionVector = []): KeyVersions {
+  return floor.length === 0 ? { clock, siblings } : { clock, siblings, floor };
 }
 
 /**
- * Joins the versions that two nodes have of a key. A version stays if both have it, or if the clock of the node without
- * it does not cover it, because that node has not seen it yet. With `lww`, clocks decide nothing, and the newest
- * version stays.
+ * Joins the versions that two nodes have of a key. A version stays if both have it, or if the node without it has not
+ * seen it yet. With `dotted`, the clock of that node says so. The other rules compare the versions with each other.
  */
 export function joinVersions(a: KeyVersions, b: KeyVersions, rule: VersionRule): KeyVersions {
-  const onlyB = b.siblings.filter((version) => !has(a, version));
+  const hasSeen = ({ clock, floor = [] }: KeyVersions, version: Dot): boolean =>
+    covers(floor, version) || (rule === 'dotted' && covers(clock, version));
+  const siblings = survivorsOf(rule, [
+    ...a.siblings.filter((version) => has(b, version) || !hasSeen(b, version)),
+    ...b.siblings.filter((version) => !has(a, version) && !hasSeen(a, version)),
+  ]);
   const clock = joinClocks(a.clock, b.clock);
-  if (rule === 'lww') return { clock, siblings: newestOf([...a.siblings, ...onlyB]) };
-  const siblings = [
-    ...a.siblings.filter((version) => has(b, version) || !covers(b.clock, version)),
-    ...onlyB.filter((version) => !covers(a.clock, version)),
-  ];
-  return { clock, siblings: siblings.toSorted(compareAge) };
+  return withFloor({ clock, siblings }, joinClocks(a.floor ?? [], b.floor ?? []));
 }
 
 /**
- * The key after a write. The write replaces the versions that its context covers, and no others: a version that its
- * client has not read stays beside it. With `lww` the context does not count, and an older version never replaces a
- * newer one.
+ * The key after a write. With `dotted`, the write replaces the versions that its context covers, and no others: a
+ * version that its client has not read stays beside it. With `lww` the context does not count, and an older version
+ * never replaces a newer one.
  */
 export function writeVersion(
   old: KeyVersions,
@@ -80,15 +105,40 @@ export function writeVersion(
   context: VersionVector,
   rule: VersionRule,
 ): KeyVersions {
-  const dot = [[version.disk, version.counter]] as const;
-  if (rule === 'lww') {
-    return { clock: joinClocks(old.clock, dot), siblings: newestOf([...old.siblings, version]) };
-  }
-  const kept = old.siblings.filter((one) => !covers(context, one));
-  return {
-    clock: joinClocks(joinClocks(old.clock, context), dot),
-    siblings: [...kept, version].toSorted(compareAge),
-  };
+  const dot = [[version.actor, version.counter]] as const;
+  const vector = rule === 'lww' ? dot : joinClocks(context, dot);
+  const kept = rule === 'dotted' ? old.siblings.filter((one) => !covers(context, one)) : old.siblings;
+  let made = version;
+  if (rule === 'vectors') made = { ...version, vector };
+  if (rule === 'single') made = { ...version, read: Math.min(highestCounter(context), version.counter - 1) };
+  const siblings = survivorsOf(rule, [...kept, made]);
+  return withFloor({ clock: joinClocks(old.clock, vector), siblings }, old.floor);
+}
+
+/** For each rule, whether version `a` replaces another version `b`. Each relation is transitive. */
+const replaces: Readonly<Record<Exclude<VersionRule, 'dotted'>, (a: Sibling, b: Sibling) => boolean>> = {
+  lww: (a, b) => compareAge(a, b) > 0,
+  // Only contexts that were typed by hand can make two vectors equal.
+  vectors: (a, b) => includesClock(a.vector!, b.vector!) && !includesClock(b.vector!, a.vector!),
+  // One number names one version, so all nodes must choose the same one if two writes got the same number.
+  single: (a, b) =>
+    a.counter === b.counter ? (a.read! - b.read! || compareAge(a, b)) > 0 : a.read! >= b.counter,
+};
+
+function survivorsOf(rule: VersionRule, all: readonly Sibling[]): readonly Sibling[] {
+  const left = rule === 'dotted' ? all : all.filter((b) => !all.some((a) => replaces[rule](a, b)));
+  return left.toSorted(compareAge);
+}
+
+/** True if the key needs no row, because it has no version, and the floor says all that its clock would. */
+export function isCollected({ clock, siblings }: KeyVersions, floor: VersionVector = []): boolean {
+  return siblings.length === 0 && includesClock(floor, clock);
+}
+
+/** True if a node with `own` would store nothing new after a join with `other`. */
+export function containsVersions(own: KeyVersions, other: KeyVersions, rule: VersionRule): boolean {
+  const joined = joinVersions(own, other, rule);
+  return sameVersions(joined, own) || (own.clock.length === 0 && isCollected(joined, own.floor));
 }
 
 /** True if both have the same clock and the same versions. */
@@ -112,8 +162,8 @@ export function oneValueOf(versions: KeyVersions): string | null {
   return valuesOf(versions).at(-1) ?? null;
 }
 
-export function positionOfDot({ disk, counter }: Dot): Position {
-  return { epoch: { number: 0, disk }, index: counter };
+export function positionOfDot({ actor, counter }: Dot): Position {
+  return { epoch: { number: termOfActor(actor), disk: diskOfActor(actor) }, index: counter };
 }
 
 /** The position of the newest version; `zeroPosition` if there is none. */
@@ -122,12 +172,8 @@ export function newestPosition({ siblings }: KeyVersions): Position {
   return newest === undefined ? zeroPosition : positionOfDot(newest);
 }
 
-function has({ siblings }: KeyVersions, { disk, counter }: Dot): boolean {
-  return siblings.some((one) => one.disk === disk && one.counter === counter);
-}
-
-function newestOf(versions: readonly Sibling[]): readonly Sibling[] {
-  return versions.toSorted(compareAge).slice(-1);
+function has({ siblings }: KeyVersions, { actor, counter }: Dot): boolean {
+  return siblings.some((one) => one.actor === actor && one.counter === counter);
 }
 
 /**
@@ -135,5 +181,5 @@ function newestOf(versions: readonly Sibling[]): readonly Sibling[] {
  * nodes must agree on the order.
  */
 function compareAge(a: Sibling, b: Sibling): number {
-  return a.wall - b.wall || a.disk - b.disk || a.counter - b.counter;
+  return a.wall - b.wall || a.actor - b.actor || a.counter - b.counter;
 }

@@ -1,6 +1,29 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ReplicaStatus } from '../protocol.ts';
+import type { RepairCounts } from './repair-counts.ts';
+
+/** The counts begin when the replica starts. `created` is the sum of all others. */
+export interface HintCounts {
+  /** For each home, the number of keys that wait for it. Homes without hints are left out. */
+  readonly held: Readonly<Record<NodeId, number>>;
+  /** Includes the hints that the replica found on its disk. */
+  readonly created: number;
+  readonly delivered: number;
+  readonly expired: number;
+  /** Hints for a node that is no longer a home of their key. Hints for the present homes have replaced them. */
+  readonly moved: number;
+}
+
+/** The newest round of anti-entropy that the operator has ordered. */
+export interface RepairRound {
+  readonly id: string;
+  readonly running: boolean;
+  /** This node has all that these peers had of the common partitions when the round began. */
+  readonly complete: readonly NodeId[];
+  readonly failed: readonly { readonly node: NodeId; readonly why: string }[];
+  readonly counts: RepairCounts;
+}
 
 export interface LeaderlessStatus extends ReplicaStatus {
   /** The number of versions that the node has made since its replica started. */
@@ -14,4 +37,14 @@ export interface LeaderlessStatus extends ReplicaStatus {
    * their digests for each other are equal.
    */
   readonly shared: Readonly<Record<NodeId, Hash48>>;
+  /** The number of the layout that the replica uses. */
+  readonly layout: number;
+  /** The number of deleted keys that still have a row. */
+  readonly tombstones: number;
+  /** The number of partitions whose data the node has yet to drop, because it is no longer their home. */
+  readonly leftover: number;
+  readonly hints: HintCounts;
+  readonly round: RepairRound | null;
+  /** The sums of all rounds since the replica started. */
+  readonly antiEntropy: RepairCounts & { readonly rounds: number };
 }

@@ -4,7 +4,7 @@ import { planWrite } from '../write-plan.ts';
 import { parseContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { Asker } from './message.ts';
-import { levelOf } from './settings.ts';
+import { levelOf } from './levels.ts';
 import type { VersionVector } from './siblings.ts';
 
 /** Operations on the replicas of one key. */

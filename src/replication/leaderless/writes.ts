@@ -164,7 +164,7 @@ export class Writes {
     const named = joinClocks(old.clock, context).find(([one]) => one === disk)?.[1] ?? 0;
     const known = Math.min(named, maxSkip);
     const version: Sibling = {
-      disk,
+      actor: disk,
       counter: store.versions.nextCounter(partitionOf(key), known),
       wall: settings.versions === 'lww' ? timeAfter(old, wall) : wall,
       value,

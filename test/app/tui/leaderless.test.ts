@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { compareVersions } from '../../../src/cluster/client/leaderless/compare-versions.ts';
+import { noRepairCounts } from '../../../src/replication/leaderless/repair-counts.ts';
 import { buildSnapshot } from '../../../src/cluster/supervisor/snapshot.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';
@@ -27,7 +28,7 @@ function lacking(): Snapshot {
 
 function written(old: KeyVersions, counter: number, value: string | null): KeyVersions {
   const context = value === null ? old.clock : [];
-  return writeVersion(old, { disk: diskOf('n1'), counter, wall: counter, value }, context, 'dotted');
+  return writeVersion(old, { actor: diskOf('n1'), counter, wall: counter, value }, context, 'dotted');
 }
 
 const milk = written(noVersions, 1, 'milk');

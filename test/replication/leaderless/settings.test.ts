@@ -1,9 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  leaderlessOptions,
-  leaderlessSettings,
-  findOptionsMistake,
-} from '../../../src/replication/leaderless/settings.ts';
+import { leaderlessOptions } from '../../../src/replication/leaderless/options.ts';
+import { leaderlessSettings, findOptionsMistake } from '../../../src/replication/leaderless/settings.ts';
 
 test.for([
   [['n1'], { n: 1, w: 1, r: 1 }],

@@ -12,25 +12,27 @@ import {
 } from '../../../src/replication/leaderless/siblings.ts';
 import { fc } from '../../support/property.ts';
 
-const versionOf = (disk: number, counter: number, wall = counter): Sibling => ({
-  disk,
+const versionOf = (actor: number, counter: number, wall = counter): Sibling => ({
+  actor,
   counter,
   wall,
-  value: `${disk}.${counter}`,
+  value: `${actor}.${counter}`,
 });
 
 /** Any replica of a key that three disks write: a clock, and some of the versions that it covers. */
 const replica = fc
-  .tuple(...[1, 2, 3].map((disk) => fc.tuple(fc.constant(disk), fc.integer({ min: 0, max: 4 }), fc.nat(15))))
+  .tuple(
+    ...[1, 2, 3].map((actor) => fc.tuple(fc.constant(actor), fc.integer({ min: 0, max: 4 }), fc.nat(15))),
+  )
   .map((disks): KeyVersions => ({
-    clock: disks.flatMap(([disk, counter]) => (counter === 0 ? [] : [[disk, counter] as const])),
+    clock: disks.flatMap(([actor, counter]) => (counter === 0 ? [] : [[actor, counter] as const])),
     siblings: disks
-      .flatMap(([disk, highest, alive]) =>
+      .flatMap(([actor, highest, alive]) =>
         [1, 2, 3, 4]
           .filter((counter) => counter <= highest && (alive & (1 << (counter - 1))) > 0)
-          .map((counter) => versionOf(disk, counter, (counter * 7 + disk) % 3)),
+          .map((counter) => versionOf(actor, counter, (counter * 7 + actor) % 3)),
       )
-      .toSorted((a, b) => a.wall - b.wall || a.disk - b.disk || a.counter - b.counter),
+      .toSorted((a, b) => a.wall - b.wall || a.actor - b.actor || a.counter - b.counter),
   }));
 
 test.for<VersionRule>(['dotted', 'lww'])(

@@ -62,7 +62,7 @@ class Replicas {
     const found = joinClocks(seen?.clock ?? [], old.clock);
     const replacesAll = bug === (value === null ? 'deletions' : 'puts');
     const known = replacesAll ? found : (context ?? (seen === null ? [] : found));
-    const version = { disk: home! + 1, counter: (this.#made += 1), wall: this.#made, value };
+    const version = { actor: home! + 1, counter: (this.#made += 1), wall: this.#made, value };
     const written = writeVersion(old, version, known, 'dotted');
     this.#homes[home!] = written;
     for (const i of others) {

@@ -23,6 +23,8 @@ export function replyOf(result: Result): RespValue {
       return pageReply(result.more, result.pairs);
     case 'version-page':
       return pageReply(result.more, result.rows);
+    case 'hints':
+      return respBulk(JSON.stringify(result.hints));
     case 'replicas':
       return array(
         result.replicas.map(({ node, versions }) => array([respBulk(node), versionsReply(versions)])),

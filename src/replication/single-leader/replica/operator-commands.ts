@@ -43,6 +43,9 @@ export function runOperatorCommand(
       parts.core.wantMembers(command.nodes);
       parts.roles.leader?.changeMembers();
       return okAt(parts.core.store.log.last());
+    case 'configure':
+    case 'repair':
+      return unsupported('in this mode, replicas get settings and data from the log');
     default:
       return unreachable(command);
   }

@@ -1,6 +1,6 @@
 import { parseContext } from '../../../replication/leaderless/context.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
-import { levelOf } from '../../../replication/leaderless/settings.ts';
+import { levelOf } from '../../../replication/leaderless/levels.ts';
 import {
   covers,
   includesClock,
@@ -93,7 +93,7 @@ export class AnswerRules {
     if (at === undefined || (result?.kind === 'count' && result.count === 0)) return;
     const { known } = this.#facts;
     const key = keyOfOp(request.op)!;
-    const dot = { disk: at.epoch.disk, counter: at.index };
+    const dot = { actor: at.epoch.disk, counter: at.index };
     if (known.find(key, dot) !== null) return;
     const clock = context === undefined ? [] : wholeClock(key, context);
     known.meet(key, { ...dot, ...writtenBy(request), wall: 0 }, clock);
@@ -123,7 +123,7 @@ export class AnswerRules {
       must(outcome.type !== 'ok' || isHeld, enoughHomes, () => ({ key, outcome: JSON.stringify(outcome) }));
       return;
     }
-    const dot = { disk: at.epoch.disk, counter: at.index };
+    const dot = { actor: at.epoch.disk, counter: at.index };
     const version = writtenBy(request);
     this.#learnVersion(request, outcome);
     const made = known.find(key, dot)!;
@@ -172,7 +172,7 @@ export class AnswerRules {
     if (result?.kind === 'replicas') {
       for (const { node, versions } of result.replicas) {
         for (const { at, value } of versions ?? []) {
-          const dot = { disk: at.epoch.disk, counter: at.index };
+          const dot = { actor: at.epoch.disk, counter: at.index };
           const isThere = disks.holdersOf(key, [[dot.disk, dot.counter]]).includes(node);
           const version = known.find(key, dot);
           must(

@@ -95,16 +95,16 @@ export class DiskRules {
 
 /** True if the same disk has made two versions of one write. */
 function hasTwice(siblings: readonly Sibling[]): boolean {
-  const names = siblings.flatMap(({ disk, client, seq }) =>
-    client === undefined || seq === undefined ? [] : [`${disk} ${client} ${seq}`],
+  const names = siblings.flatMap(({ actor, client, seq }) =>
+    client === undefined || seq === undefined ? [] : [`${actor} ${client} ${seq}`],
   );
   return new Set(names).size < names.length;
 }
 
-function has({ siblings }: KeyVersions, { disk, counter }: Dot): boolean {
-  return siblings.some((one) => one.disk === disk && one.counter === counter);
+function has({ siblings }: KeyVersions, { actor, counter }: Dot): boolean {
+  return siblings.some((one) => one.actor === actor && one.counter === counter);
 }
 
 function isNewer(a: Sibling, b: Sibling): boolean {
-  return (a.wall - b.wall || a.disk - b.disk || a.counter - b.counter) > 0;
+  return (a.wall - b.wall || a.actor - b.actor || a.counter - b.counter) > 0;
 }

@@ -28,8 +28,8 @@ export class KnownVersions {
   }
 
   /** Null: the version is not known. */
-  find(key: string, { disk, counter }: Dot): KnownVersion | null {
-    const found = this.#byDot.get(nameOf(key, disk, counter));
+  find(key: string, { actor, counter }: Dot): KnownVersion | null {
+    const found = this.#byDot.get(nameOf(key, actor, counter));
     return found?.key === key ? found : null;
   }
 
@@ -38,7 +38,7 @@ export class KnownVersions {
    * first.
    */
   meet(key: string, version: Sibling, clock: VersionVector): void {
-    const name = nameOf(key, version.disk, version.counter);
+    const name = nameOf(key, version.actor, version.counter);
     const known = this.#byDot.get(name);
     if (known !== undefined) {
       must(known.key === key && isSameWrite(known, version), 'no two writes have the same dot', () => ({
@@ -60,9 +60,9 @@ export class KnownVersions {
   /** The versions of a key that `clock` covers and `old` does not. */
   *between(key: string, old: VersionVector, clock: VersionVector): Iterable<KnownVersion> {
     const before = new Map(old);
-    for (const [disk, counter] of clock) {
-      for (let one = counter; one > (before.get(disk) ?? 0); one -= 1) {
-        const known = this.find(key, { disk, counter: one });
+    for (const [actor, counter] of clock) {
+      for (let one = counter; one > (before.get(actor) ?? 0); one -= 1) {
+        const known = this.find(key, { actor, counter: one });
         if (known !== null) yield known;
       }
     }
@@ -81,8 +81,8 @@ export class KnownVersions {
 }
 
 /** Disks count their writes by partition, so two keys of a partition cannot share a dot either. */
-function nameOf(key: string, disk: number, counter: number): string {
-  return `${partitionOf(key)} ${disk} ${counter}`;
+function nameOf(key: string, actor: number, counter: number): string {
+  return `${partitionOf(key)} ${actor} ${counter}`;
 }
 
 function isSameWrite(a: Sibling, b: Sibling): boolean {
@@ -90,6 +90,6 @@ function isSameWrite(a: Sibling, b: Sibling): boolean {
 }
 
 /** The clock as it was before this version was made. */
-function without(clock: VersionVector, { disk, counter }: Dot): VersionVector {
-  return clock.map(([one, highest]) => [one, one === disk ? Math.min(highest, counter - 1) : highest]);
+function without(clock: VersionVector, { actor, counter }: Dot): VersionVector {
+  return clock.map(([one, highest]) => [one, one === actor ? Math.min(highest, counter - 1) : highest]);
 }

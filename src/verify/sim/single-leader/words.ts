@@ -25,6 +25,7 @@ class SingleLeaderWords extends SimWords {
     if (command.kind === 'promise') return `promise ${formatEpoch(command.epoch)}`;
     if (command.kind === 'hold-writes') return `hold writes for ${command.forMs} ms`;
     if (command.kind === 'members') return `the nodes are ${command.nodes.join(', ')}`;
+    if (command.kind !== 'set') return command.kind;
     return `set ${Object.entries(command.settings)
       .map(([name, value]) => `${name}=${value}`)
       .join(' ')}`;

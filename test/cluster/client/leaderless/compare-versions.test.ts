@@ -14,7 +14,7 @@ import { formatPosition } from '../../../../src/replication/position.ts';
 
 /** A write that n1 made. */
 function written(old: KeyVersions, counter: number, value: string | null, context: VersionVector = []) {
-  return writeVersion(old, { disk: diskOf('n1'), counter, wall: counter, value }, context, 'dotted');
+  return writeVersion(old, { actor: diskOf('n1'), counter, wall: counter, value }, context, 'dotted');
 }
 
 const milk = written(noVersions, 1, 'milk');

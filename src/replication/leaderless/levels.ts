@@ -1,0 +1,54 @@
+import { nodeList, type NodeId } from '../node-id.ts';
+import { majorityOf } from '../quorum.ts';
+
+/** The condition that an operation waits for: in each group, `need` of its homes. */
+export type Quorum = readonly { readonly among: readonly NodeId[]; readonly need: number }[];
+
+export const levelsText = 'one, quorum, all, local-quorum, each-quorum or a number of replicas';
+
+export function isRegional(level: string): boolean {
+  return level === 'local-quorum' || level === 'each-quorum';
+}
+
+/** The number of replicas that a level needs in one group of `n`; null if the text is no level. */
+export function levelOf(text: string, n: number): number | null {
+  if (text === 'one') return 1;
+  if (text === 'quorum' || text === 'majority' || isRegional(text)) return majorityOf(n);
+  if (text === 'all') return n;
+  return /^[1-9]\d{0,3}$/.test(text) ? Number(text) : null;
+}
+
+/** `level` is valid. The result may need more homes than there are. */
+export function quorumOf(
+  level: string,
+  homes: readonly NodeId[],
+  regionOf: (node: NodeId) => string | null,
+  localRegion: string | null,
+): Quorum {
+  if (!isRegional(level)) return [{ among: homes, need: levelOf(level, homes.length)! }];
+  const regions = level === 'local-quorum' ? [localRegion] : [...new Set(homes.map(regionOf))];
+  return regions.map((region) => {
+    const among = homes.filter((home) => regionOf(home) === region);
+    return { among, need: majorityOf(among.length) };
+  });
+}
+
+/** The groups in which too few homes count. */
+export function unmetIn(quorum: Quorum, counts: (home: NodeId) => boolean): Quorum {
+  return quorum.filter(({ among, need }) => among.filter(counts).length < need);
+}
+
+export function isMet(quorum: Quorum, counts: (home: NodeId) => boolean): boolean {
+  return unmetIn(quorum, counts).length === 0;
+}
+
+/** Homes that fulfil the result have a home in common with all sets of homes that fulfil `quorum`. */
+export function overlapOf(quorum: Quorum): Quorum {
+  return quorum.map(({ among, need }) => ({ among, need: among.length - need + 1 }));
+}
+
+/** `2 of the replicas n1, n2 and n3`, for the group that needs the most. */
+export function describeQuorum(quorum: Quorum): string {
+  const { among, need } = quorum.toSorted((a, b) => b.need - a.need)[0]!;
+  return `${need} of the replicas ${nodeList(among)}`;
+}

@@ -1,0 +1,118 @@
+import { parseDuration } from '../../lib/duration.ts';
+import type { OptionSpec } from '../mode.ts';
+import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
+import { levelOf, levelsText } from './levels.ts';
+
+/** Parses `eu:3,us:2`; null for any other text. */
+export function parseRegionCounts(text: string): Readonly<Record<string, number>> | null {
+  const parts = text.split(',').map((part) => /^([^:\s]+):([1-9]\d{0,3})$/.exec(part));
+  const counts = new Map(parts.flatMap((part) => (part === null ? [] : [[part[1]!, Number(part[2])]])));
+  return counts.size === parts.length ? Object.fromEntries(counts) : null;
+}
+
+function levelOption(name: string, summary: string): OptionSpec {
+  return {
+    name,
+    placeholder: 'one|quorum|all|local-quorum|each-quorum|K',
+    summary,
+    fallback: 'quorum',
+    live: true,
+    check: (text) => (levelOf(text, 1) === null ? levelsText : null),
+  };
+}
+
+/** The first word is the default. */
+function wordOption(name: string, words: readonly string[], summary: string): OptionSpec {
+  return {
+    name,
+    placeholder: words.join('|'),
+    summary,
+    fallback: words[0]!,
+    live: true,
+    check: oneWordOf(...words),
+  };
+}
+
+function wordOrDuration(words: readonly string[], lowMs: number): OptionSpec['check'] {
+  return (text, members) => {
+    const expected = words.includes(text) ? null : durationFrom(lowMs)(text, members);
+    return expected === null ? null : `${words.join(', ')} or ${expected}`;
+  };
+}
+
+export const leaderlessOptions: readonly OptionSpec[] = [
+  {
+    name: 'n',
+    placeholder: 'K',
+    summary: 'the number of replicas of each key, in all or for each region: 3, or eu:3,us:2',
+    fallback: '3',
+    fallbackFor: (members) => String(Math.min(3, members.length)),
+    live: false,
+    check: (text) =>
+      /^[1-9]\d{0,3}$/.test(text) || parseRegionCounts(text) !== null
+        ? null
+        : 'a number of nodes, or one for each region, such as eu:3,us:2',
+  },
+  levelOption('w', 'how many replicas must have a write before it is acknowledged'),
+  levelOption('r', 'how many replicas must answer a read'),
+  {
+    ...wordOption(
+      'versions',
+      ['dotted', 'vectors', 'single', 'lww'],
+      'how replicas detect concurrent writes; only dotted keeps all their values',
+    ),
+    live: false,
+  },
+  {
+    ...wordOption(
+      'read-repair',
+      ['off', 'async', 'sync'],
+      'whether reads update old replicas: no, after the answer, or before it',
+    ),
+    fallback: 'async',
+  },
+  {
+    name: 'anti-entropy',
+    placeholder: 'off|DURATION',
+    summary: 'how often each node compares its keys with the others, and copies what it lacks',
+    fallback: 'off',
+    live: true,
+    check: wordOrDuration(['off'], 100),
+  },
+  wordOption(
+    'sloppy',
+    ['off', 'on'],
+    'whether other nodes take writes as hints for replicas that do not answer',
+  ),
+  wordOption('sloppy-reads', ['off', 'on'], 'whether these nodes also answer reads, from their hints'),
+  {
+    name: 'hint-ttl',
+    placeholder: 'DURATION',
+    summary: 'how long a node keeps a hint that it cannot deliver',
+    fallback: '3h',
+    live: true,
+    check: (text) => (parseDuration(text) === null ? 'a duration, such as 30s or 3h' : null),
+  },
+  {
+    name: 'tombstones',
+    placeholder: 'safe|keep|DURATION',
+    summary: 'when tombstones go: once repair shows that this is safe, never, or unchecked at this age',
+    fallback: 'safe',
+    live: true,
+    check: wordOrDuration(['safe', 'keep'], 0),
+  },
+  wordOption(
+    'coordinator',
+    ['home', 'any'],
+    'which node sends a write to the replicas: one of them, or with lww the node that was asked',
+  ),
+  {
+    name: 'write-timeout',
+    placeholder: 'DURATION',
+    summary: 'how long a write waits for replicas; after that, its outcome is unknown',
+    fallback: '5s',
+    live: true,
+    check: durationFrom(1),
+  },
+  { ...electionTimeout, live: true },
+];
