@@ -1,11 +1,10 @@
 import type { Hash48 } from '../lib/hash.ts';
 import type { BodyKind, Entry, RowChange, Sealed } from './entry.ts';
-import type { DiskId } from './node-id.ts';
 import type { Epoch, EpochStart, Position } from './position.ts';
 import type { Pair } from './read-answer.ts';
 import type { Result } from './request.ts';
 import type { RememberedWrite, SnapshotHeader } from './snapshots.ts';
-import type { VersionRow } from './versions.ts';
+import type { HashRange, VersionPartition, VersionRow, Versions } from './versions.ts';
 
 /**
  * The part of a store that differs between SQLite and memory: how data is kept. `log-core.ts`, `state-core.ts` and
@@ -24,7 +23,6 @@ export interface Medium {
   readonly dedupe: DedupeTable;
   readonly copies: CopyTables;
   readonly versions: VersionTable;
-  disk(): DiskId;
   /** Called before the log loses its newest epoch, so that the promise does not fall with it. */
   keepPromise(epoch: Epoch): void;
 }
@@ -138,19 +136,20 @@ export interface StagedTables {
 }
 
 /** Versions by key, and the facts of each partition. Keys and texts are well-formed. */
-export interface VersionTable {
+export interface VersionTable extends Pick<
+  Versions,
+  'remove' | 'page' | 'withHash' | 'digests' | 'partition' | 'hints'
+> {
   get(key: string): VersionRow | null;
-  set(row: VersionRow): void;
-  page(after: string | null, limit: number): readonly VersionRow[];
-  partition(id: number): VersionPartition;
+  set(row: VersionRow, hashes: RowHashes): void;
+  removeRange(range: HashRange): void;
+  tombstones(range: HashRange): readonly VersionRow[];
+  /** In any order. */
+  usedPartitions(): readonly number[];
   setPartition(id: number, partition: VersionPartition): void;
 }
 
-export interface VersionPartition {
+export interface RowHashes {
+  readonly hash: Hash48;
   readonly digest: Hash48;
-  /** Keys that are live. */
-  readonly live: number;
-  /** The disk that `counter` counts the writes of. */
-  readonly disk: DiskId;
-  readonly counter: number;
 }

@@ -1,67 +1,91 @@
 import { assert } from '../lib/assert.ts';
 import { addHash, hash48, subtractHash, type Hash48 } from '../lib/hash.ts';
-import { noDisk } from './node-id.ts';
-import type { Medium, VersionPartition } from './store-medium.ts';
-import type { VersionRow, Versions } from './versions.ts';
+import type { Medium, RowHashes } from './store-medium.ts';
+import type { HashRange, HintTable, VersionPartition, VersionRow, Versions } from './versions.ts';
 
 export const versionPartitions = 256;
 
-export const emptyPartition: VersionPartition = { digest: 0, live: 0, disk: noDisk, counter: 0 };
+export const partitionWidth = 2 ** 40;
+
+export const emptyPartition: VersionPartition = { digest: 0, rows: 0, live: 0, clock: null };
+
+export function partitionOfHash(hash: Hash48): number {
+  return Math.floor(hash / partitionWidth);
+}
+
+export function rangeOfPartition(partition: number): HashRange {
+  return { from: partition * partitionWidth, width: partitionWidth };
+}
 
 /** The versions of a store, on any medium. */
-export function versionsOf({ disk, write, versions: table }: Medium): Versions {
-  const count = (row: VersionRow, sum: typeof addHash, live: 1 | -1): void => {
-    const before = table.partition(row.partition);
-    table.setPartition(row.partition, {
-      ...before,
-      digest: sum(before.digest, versionHash(row)),
-      live: before.live + (row.live ? live : 0),
+export function versionsOf({ write, versions: table }: Medium): Versions {
+  const change = (id: number, facts: Partial<VersionPartition>): void => {
+    const valid = Number.isInteger(id) && id >= 0 && id < versionPartitions;
+    assert(valid, 'a partition is a number from 0 to 255', { partition: id });
+    write();
+    table.setPartition(id, { ...table.partition(id), ...facts });
+  };
+  const count = (row: VersionRow, sign: 1 | -1): RowHashes => {
+    const hashes = hashesOfRow(row);
+    const id = partitionOfHash(hashes.hash);
+    const { digest, rows, live } = table.partition(id);
+    change(id, {
+      digest: (sign === 1 ? addHash : subtractHash)(digest, hashes.digest),
+      rows: rows + sign,
+      live: live + (row.live ? sign : 0),
     });
+    return hashes;
   };
   return {
     get: (key) => table.get(key.toWellFormed())?.text ?? null,
-    set(given) {
-      assertPartition(given.partition);
-      const row = { ...given, key: given.key.toWellFormed(), text: given.text.toWellFormed() };
+    set({ key, text, live }) {
+      const row = { key: key.toWellFormed(), text: text.toWellFormed(), live };
       const old = table.get(row.key);
-      if (old !== null && isSame(old, row)) return;
-      write();
-      table.set(row);
-      if (old !== null) count(old, subtractHash, -1);
-      count(row, addHash, 1);
+      if (old?.text === row.text && old.live === live) return;
+      if (old !== null) count(old, -1);
+      table.set(row, count(row, 1));
+    },
+    remove(key) {
+      const old = table.get(key.toWellFormed());
+      if (old === null) return;
+      count(old, -1);
+      table.remove(old.key);
     },
     page: (after, limit) => table.page(after?.toWellFormed() ?? null, limit),
-    digest(partition) {
-      assertPartition(partition);
-      return table.partition(partition).digest;
+    withHash: table.withHash,
+    digests: table.digests,
+    partition: table.partition,
+    usedPartitions: () => table.usedPartitions().toSorted((a, b) => a - b),
+    setClock: (partition, clock) => change(partition, { clock }),
+    tombstones(partition) {
+      const { rows, live } = table.partition(partition);
+      return rows === live ? [] : table.tombstones(rangeOfPartition(partition));
     },
-    nextCounter(partition, above = 0) {
-      assertPartition(partition);
-      const before = table.partition(partition);
-      // A copy of a disk has another id, under which it has written nothing yet.
-      const counter = Math.max(before.disk === disk() ? before.counter : 0, above) + 1;
+    drop(partition) {
+      change(partition, { digest: 0, rows: 0, live: 0 });
+      table.removeRange(rangeOfPartition(partition));
+    },
+    size: () => table.usedPartitions().reduce((sum, id) => sum + table.partition(id).live, 0),
+    hints: hintsOf(table.hints, write),
+  };
+}
+
+function hintsOf(table: HintTable, write: () => void): HintTable {
+  return {
+    ...table,
+    set(row) {
       write();
-      table.setPartition(partition, { ...before, disk: disk(), counter });
-      return counter;
+      table.set(row);
     },
-    size() {
-      let live = 0;
-      for (let id = 0; id < versionPartitions; id += 1) live += table.partition(id).live;
-      return live;
+    remove(home, key) {
+      write();
+      table.remove(home, key);
     },
   };
 }
 
-/** A partition's digest is the sum of these over its rows. */
-export function versionHash({ key, text }: Pick<VersionRow, 'key' | 'text'>): Hash48 {
-  return hash48(text, hash48(key));
-}
-
-function isSame(a: VersionRow, b: VersionRow): boolean {
-  return a.text === b.text && a.live === b.live && a.partition === b.partition;
-}
-
-function assertPartition(partition: number): void {
-  const valid = Number.isInteger(partition) && partition >= 0 && partition < versionPartitions;
-  assert(valid, 'a partition is a number from 0 to 255', { partition });
+/** `hash` covers the key and places the row. `digest` covers key and text, and the digest of a range is their sum. */
+export function hashesOfRow({ key, text }: VersionRow): RowHashes {
+  const hash = hash48(key);
+  return { hash, digest: hash48(text, hash) };
 }

@@ -2,7 +2,12 @@ import { DatabaseSync } from 'node:sqlite';
 import { addHash, type Hash48 } from '../../lib/hash.ts';
 import { sealTexts, type IdentifiedWrite } from '../../replication/entry.ts';
 import { rowHash } from '../../replication/rows.ts';
-import { emptyPartition, versionHash, versionPartitions } from '../../replication/versions-core.ts';
+import {
+  emptyPartition,
+  hashesOfRow,
+  partitionOfHash,
+  versionPartitions,
+} from '../../replication/versions-core.ts';
 import { loadHead } from './head.ts';
 import { loadPartitions, versionOf } from './version-rows.ts';
 
@@ -85,22 +90,29 @@ function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | nu
 const dedupeMismatch = 'its record of identified writes does not match';
 
 function* auditVersions(sql: DatabaseSync): Generator<void, string | null> {
-  const found = Array.from({ length: versionPartitions }, () => ({ digest: 0, live: 0 }));
+  const found = Array.from({ length: versionPartitions }, () => ({ digest: 0, rows: 0, live: 0 }));
   let count = 0;
-  const rows = sql.prepare('select key, partition, live, text from replab_version').iterate();
+  const rows = sql.prepare('select * from replab_version').iterate();
   for (const row of rows) {
     const version = versionOf(row);
-    const partition = found[version.partition];
-    if (partition === undefined) return 'a version has a partition that does not exist';
-    partition.digest = addHash(partition.digest, versionHash(version));
+    const { hash, digest } = hashesOfRow(version);
+    if (hash !== row['hash'] || digest !== row['digest']) return versionsMismatch(partitionOfHash(hash));
+    const partition = found[partitionOfHash(hash)]!;
+    partition.digest = addHash(partition.digest, digest);
+    partition.rows += 1;
     partition.live += version.live ? 1 : 0;
     count += 1;
     if (count % rowsPerStep === 0) yield;
   }
   const written = loadPartitions(sql);
-  const differs = found.findIndex(({ digest, live }, id) => {
-    const { digest: writtenDigest, live: writtenLive } = written.get(id) ?? emptyPartition;
-    return digest !== writtenDigest || live !== writtenLive;
-  });
-  return differs < 0 ? null : `the versions of partition ${differs} are not what its node wrote`;
+  const differs = found.findIndex((partition, id) =>
+    (['digest', 'rows', 'live'] as const).some(
+      (fact) => partition[fact] !== (written.get(id) ?? emptyPartition)[fact],
+    ),
+  );
+  return differs < 0 ? null : versionsMismatch(differs);
+}
+
+function versionsMismatch(partition: number): string {
+  return `the versions of partition ${partition} are not what its node wrote`;
 }

@@ -9,7 +9,6 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { Durability } from '../../model/spec.ts';
 import { logOf, type TurnLog } from '../../replication/log-core.ts';
-import type { DiskId } from '../../replication/node-id.ts';
 import type { Epoch } from '../../replication/position.ts';
 import { snapshotsOf } from '../../replication/snapshots-core.ts';
 import type { Snapshots } from '../../replication/snapshots.ts';
@@ -50,7 +49,6 @@ export interface DataFile {
 export interface DataFileOptions {
   readonly file: string;
   readonly cluster: string;
-  readonly disk: DiskId;
   readonly durability: Durability;
   readonly turn: TurnState;
   readonly state: DiskState;
@@ -89,7 +87,7 @@ function createTables(sql: DatabaseSync, cluster: string): void {
 }
 
 function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
-  const { file, disk, turn, state, keepPromise } = options;
+  const { file, turn, state, keepPromise } = options;
   let current = loadHead(sql, file);
   const head = (): Head => current;
   const transaction = transactionOf(sql, turn, state);
@@ -106,7 +104,6 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     dedupe: dedupeRows(sql),
     copies,
     versions,
-    disk: () => disk,
     keepPromise,
   };
   const log = logOf(medium);

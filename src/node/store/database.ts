@@ -4,7 +4,7 @@ import { corruptStore, toStoreError, foreignStore, StoreError } from './store-er
 
 /** `RLAB` in ASCII: the application id in the header of each database of replab. */
 const applicationId = 0x524c4142;
-const schemaVersion = 5;
+const schemaVersion = 6;
 
 export interface DatabaseOptions {
   readonly file: string;

@@ -142,7 +142,6 @@ export class DiskFiles {
     return openDataFile({
       file,
       cluster,
-      disk,
       durability,
       turn: this.turns[shard]!,
       state: this.state,

@@ -1,11 +1,13 @@
+import { firstLayout, nodesOfLayout, type Layout } from '../layout.ts';
 import { messageClasses } from '../message-class.ts';
 import type { NodeId } from '../node-id.ts';
-import type { Boot, Effect, TraceName } from '../protocol.ts';
+import type { Boot, Effect, ModeOptions, TraceName } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
 import { formatContext } from './context.ts';
 import { LargeMessages } from './large-messages.ts';
 import type { Asker, LeaderlessMessage, OperationId, ReplicaLife } from './message.ts';
-import { partitionOf, tabulateHomes, type HomeTable } from './ring.ts';
+import { PartitionClocks } from './partition-clocks.ts';
+import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
 import type { VersionVector } from './siblings.ts';
 
@@ -21,12 +23,13 @@ const idsPerMs = 2 ** 20;
 export class LeaderlessCore {
   readonly clusterId: string;
   readonly self: NodeId;
-  readonly peers: readonly NodeId[];
-  readonly settings: LeaderlessSettings;
   readonly store: Boot['store'];
   readonly rng: Boot['rng'];
-  readonly homes: HomeTable;
+  readonly clocks: PartitionClocks;
   readonly large = new LargeMessages();
+  peers!: readonly NodeId[];
+  settings!: LeaderlessSettings;
+  ring!: Ring;
   now = 0;
   wall = 0;
   /** When this replica started, by its own clock. A process may create its replica several times. */
@@ -40,11 +43,10 @@ export class LeaderlessCore {
     const { self, members, options, store } = boot;
     this.clusterId = boot.clusterId ?? '';
     this.self = self;
-    this.peers = members.filter((member) => member !== self);
-    this.settings = leaderlessSettings(options, members);
     this.store = store;
     this.rng = boot.rng;
-    this.homes = tabulateHomes(members, this.settings.n);
+    this.clocks = new PartitionClocks(store);
+    this.configure(options, boot.layout ?? firstLayout(members));
     const { disk, boot: count } = store.local.get();
     this.#process = `${disk}.${count}`;
   }
@@ -55,8 +57,18 @@ export class LeaderlessCore {
     return disk === own.disk && boot === own.boot;
   }
 
-  homesOfKey(key: string): readonly NodeId[] {
-    return this.homes[partitionOf(key)]!;
+  configure(options: ModeOptions, layout: Layout): void {
+    this.peers = nodesOfLayout(layout).filter((node) => node !== this.self);
+    this.settings = leaderlessSettings(options, layout.nodes);
+    this.ring = new Ring(layout, this.settings);
+  }
+
+  keeps(partition: number, node = this.self): boolean {
+    return this.ring.place(partition).keepers.includes(node);
+  }
+
+  hasData(partition: number): boolean {
+    return this.store.versions.partition(partition).rows > 0 || this.clocks.get(partition).applied.length > 0;
   }
 
   formatContext(key: string, seen: VersionVector, hidden: VersionVector = []): string {
@@ -77,6 +89,16 @@ export class LeaderlessCore {
   answer(asker: Asker, outcome: Outcome): void {
     if (asker.kind === 'client') this.#effects.push({ type: 'reply', id: asker.id, outcome });
     else this.send(asker.node, { class: 'forwarded', id: asker.id, outcome });
+  }
+
+  /** Too few replicas can take part. */
+  refuse(asker: Asker, detail: string, suspects: readonly NodeId[] = []): void {
+    this.answer(asker, {
+      type: 'refused',
+      code: 'unavailable',
+      detail,
+      ...(suspects.length > 0 && { suspects }),
+    });
   }
 
   timer(name: string, at: number): void {

@@ -19,18 +19,19 @@ interface Peer {
 export class FailureDetector {
   readonly #core: LeaderlessCore;
   readonly #peers = new Map<NodeId, Peer>();
-  /**
-   * It grows with the number of nodes. Otherwise the traffic between all pairs would grow with the square of this
-   * number.
-   */
-  readonly #periodMs: number;
 
   constructor(core: LeaderlessCore) {
     this.#core = core;
-    this.#periodMs = Math.max(100, 10 * core.peers.length);
-    for (const peer of core.peers) {
-      const patienceMs = this.#drawPatience();
-      this.#peers.set(peer, { heardAtMs: core.now, patienceMs, suspected: false, last: null });
+    this.onConfigured();
+  }
+
+  /** The peers and the timeout may have changed. */
+  onConfigured(): void {
+    const { peers, now } = this.#core;
+    for (const node of this.#peers.keys()) if (!peers.includes(node)) this.#peers.delete(node);
+    for (const node of peers) {
+      const peer = this.#peers.get(node) ?? { heardAtMs: now, suspected: false, last: null };
+      this.#peers.set(node, { ...peer, patienceMs: this.#drawPatience() });
     }
   }
 
@@ -88,7 +89,8 @@ export class FailureDetector {
   #beat(): void {
     const { now, startedAt, peers } = this.#core;
     for (const peer of peers) this.#core.send(peer, { class: 'heartbeat', sentAt: now, startedAt });
-    if (peers.length > 0) this.#core.timer('heartbeat', now + this.#periodMs);
+    // With a fixed period, the traffic between all pairs would grow with the square of the number of nodes.
+    this.#core.timer('heartbeat', now + Math.max(100, 10 * peers.length));
   }
 
   #drawPatience(): number {

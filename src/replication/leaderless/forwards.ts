@@ -3,7 +3,7 @@ import type { MessageInput } from '../protocol.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { FailureDetector } from './failure-detector.ts';
 import type { MessageOf } from './message.ts';
-import type { Task } from './task.ts';
+import { placeTask, type Task } from './task.ts';
 import { Waiting } from './waiting.ts';
 
 /**
@@ -45,15 +45,17 @@ export class Forwards {
 
   begin(task: Task, refusedBy: readonly NodeId[] = []): void {
     const { replicas, request, untilMs } = task;
-    const to = replicas.find((node) => this.#mayTake(node) && !refusedBy.includes(node));
+    const { self, ring } = this.#core;
+    const willing = replicas.filter((node) => this.#mayTake(node) && !refusedBy.includes(node));
+    const to = willing.find((node) => ring.regionOf(node) === ring.regionOf(self)) ?? willing[0];
     const life = to === undefined ? null : this.#detector.lifeOf(to);
     if (to === undefined || life === null) {
-      const { self } = this.#core;
       const why = replicas.includes(self)
         ? `the disk of ${self} is full, and it hears no other`
         : `${self} hears no`;
       const detail = `${why} replica of the key: they are on ${nodeList(replicas)}`;
-      this.#core.answer(task.asker, { type: 'refused', code: 'unavailable', detail });
+      const suspects = replicas.filter((node) => this.#detector.isSuspected(node));
+      this.#core.refuse(task.asker, detail, suspects);
       return;
     }
     const operation = this.#core.newOperation();
@@ -66,8 +68,8 @@ export class Forwards {
     const forward = this.#waiting.get(id);
     if (forward === undefined) return;
     this.#waiting.delete(id);
-    const { task, to } = forward;
-    const refusedBy = [...forward.refusedBy, to];
+    const task = placeTask(this.#core, forward.task);
+    const refusedBy = [...forward.refusedBy, forward.to];
     const mayRetry = outcome.type === 'refused' && outcome.code === 'unavailable';
     const isLeft = (node: NodeId): boolean => !refusedBy.includes(node) && this.#mayTake(node);
     if (mayRetry && task.replicas.some(isLeft)) this.begin(task, refusedBy);

@@ -2,13 +2,25 @@ import { addHash, subtractHash, type Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
 import { pageOf, type Pair } from '../read-answer.ts';
 import type { Result } from '../request.ts';
-import type { VersionRow } from '../versions.ts';
+import { emptyPartition } from '../versions-core.ts';
+import type { VersionPartition, VersionRow } from '../versions.ts';
+import { takeWithin } from './batch.ts';
 import type { LeaderlessCore } from './core.ts';
 import { partitionOf } from './ring.ts';
-import { joinVersions, noVersions, oneValueOf, sameVersions, type KeyVersions } from './siblings.ts';
+import {
+  isCollected,
+  joinVersions,
+  oneValueOf,
+  parseVersions,
+  sameVersions,
+  withFloor,
+  type KeyVersions,
+} from './siblings.ts';
 
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
+/** The number of rows that one turn drops, so that it stays short. */
+const droppedAtOnce = 5000;
 
 /** The keys of this node, in its store. */
 export class Keys {
@@ -17,17 +29,28 @@ export class Keys {
    * For each peer, the sum of the digests of the partitions that both nodes have. Two nodes have equal contents in
    * these partitions if their sums for each other are equal.
    */
-  readonly #shared: Map<NodeId, Hash48>;
+  #shared = new Map<NodeId, Hash48>();
   /** The same as an object for the status. It is kept, because the status is read far more often than keys change. */
   #shown: Readonly<Record<NodeId, Hash48>> | null = null;
-  #size: number;
+  #leftover: readonly number[] = [];
+  #rows = 0;
+  #size = 0;
   #repairs = 0;
 
   constructor(core: LeaderlessCore) {
     this.#core = core;
+    this.onLayout();
+  }
+
+  onLayout(): void {
+    const core = this.#core;
+    const used = core.store.versions.usedPartitions();
     this.#shared = new Map(core.peers.map((peer) => [peer, 0]));
-    this.#size = core.store.versions.size();
-    core.homes.forEach((_, partition) => this.#add(partition, core.store.versions.digest(partition)));
+    this.#shown = null;
+    this.#rows = 0;
+    this.#size = 0;
+    for (const partition of used) this.#count(partition, emptyPartition);
+    this.#leftover = used.filter((partition) => !core.keeps(partition) && core.hasData(partition));
   }
 
   get shared(): Readonly<Record<NodeId, Hash48>> {
@@ -43,40 +66,69 @@ export class Keys {
     return this.#repairs;
   }
 
-  get(key: string): KeyVersions {
-    const text = this.#core.store.versions.get(key);
-    return text === null ? noVersions : (JSON.parse(text) as KeyVersions);
+  get tombstones(): number {
+    return this.#rows - this.#size;
   }
 
-  /** `old`: the result of `get` for this key. */
-  set(key: string, old: KeyVersions, versions: KeyVersions): void {
-    const { store } = this.#core;
-    const partition = partitionOf(key);
-    const before = store.versions.digest(partition);
-    const live = hasValue(versions);
-    store.versions.set({ key, partition, text: JSON.stringify(versions), live });
-    this.#add(partition, subtractHash(store.versions.digest(partition), before));
-    this.#size += Number(live) - Number(hasValue(old));
+  get leftover(): number {
+    return this.#leftover.length;
+  }
+
+  get(key: string): KeyVersions {
+    const { store, clocks } = this.#core;
+    return withFloor(parseVersions(store.versions.get(key)), clocks.get(partitionOf(key)).floor);
+  }
+
+  set(key: string, { clock, siblings }: KeyVersions): void {
+    const row = {
+      key,
+      text: JSON.stringify({ clock, siblings }),
+      live: siblings.some(({ value }) => value !== null),
+    };
+    this.#change(partitionOf(key), () => this.#core.store.versions.set(row));
+  }
+
+  remove(key: string): void {
+    this.#change(partitionOf(key), () => this.#core.store.versions.remove(key));
   }
 
   /**
-   * Joins the versions of another node with those of this node. False: the disk is full, so this node still lacks some
-   * of them.
+   * Joins the versions of another node with those of this node. `refused`: this node does not keep the key, or its disk
+   * is full.
    */
-  join(key: string, versions: KeyVersions, isRepair = false): boolean {
+  join(key: string, versions: KeyVersions, isRepair = false): 'changed' | 'same' | 'refused' {
+    const { store, settings, clocks } = this.#core;
+    const partition = partitionOf(key);
+    if (!this.#core.keeps(partition)) return 'refused';
     const own = this.get(key);
-    const joined = joinVersions(own, versions, this.#core.settings.versions);
-    if (sameVersions(joined, own)) return true;
-    if (this.#core.store.local.isFull()) return false;
-    this.set(key, own, joined);
+    const joined = joinVersions(own, versions, settings.versions);
+    const needsNoRow = isCollected(joined, own.floor);
+    if (needsNoRow ? own.clock.length === 0 : sameVersions(joined, own)) return 'same';
+    if (store.local.isFull()) return 'refused';
+    if (needsNoRow) this.remove(key);
+    else this.set(key, joined);
+    clocks.noteApplied(partition, versions.siblings);
     if (isRepair) this.#repairs += 1;
-    return true;
+    return 'changed';
+  }
+
+  /** Drops some of the partitions that have moved to other nodes, each together with its clock. */
+  dropLeftover(): void {
+    const { store, clocks } = this.#core;
+    if (this.#leftover.length === 0 || store.local.isFull()) return;
+    const dropped = takeWithin(this.#leftover, droppedAtOnce, (id) => store.versions.partition(id).rows);
+    for (const partition of dropped) {
+      this.#change(partition, () => store.versions.drop(partition));
+      clocks.noteDropped(partition);
+    }
+    this.#leftover = this.#leftover.slice(dropped.length);
+    this.#core.trace('partitions-dropped', { count: dropped.length });
   }
 
   /** The keys of this node in order, each with the value that a client of Redis would read. */
   scan(after: string | null, limit: number): Result {
     return pageOf(
-      this.#pairs(after, ({ text, live }) => (live ? oneValueOf(JSON.parse(text) as KeyVersions) : null)),
+      this.#pairs(after, ({ text, live }) => (live ? oneValueOf(parseVersions(text)) : null)),
       limit,
     );
   }
@@ -87,7 +139,16 @@ export class Keys {
       this.#pairs(after, ({ text }) => text),
       limit,
     );
-    return { kind: 'version-page', rows: pairs, more };
+    const floors = (after === null ? this.#core.store.versions.usedPartitions() : []).flatMap((partition) => {
+      const { floor } = this.#core.clocks.get(partition);
+      return floor.length === 0 ? [] : [[partition, JSON.stringify(floor)] as const];
+    });
+    return {
+      kind: 'version-page',
+      rows: pairs,
+      more,
+      ...(floors.length > 0 && { floors: Object.fromEntries(floors) }),
+    };
   }
 
   *#pairs(after: string | null, show: (row: VersionRow) => string | null): Iterable<Pair> {
@@ -102,17 +163,22 @@ export class Keys {
     }
   }
 
-  #add(partition: number, change: Hash48): void {
-    const homes = this.#core.homes[partition]!;
-    if (!homes.includes(this.#core.self)) return;
+  #change(partition: number, write: () => void): void {
+    const before = this.#core.store.versions.partition(partition);
+    write();
+    this.#count(partition, before);
+  }
+
+  #count(partition: number, before: VersionPartition): void {
+    const after = this.#core.store.versions.partition(partition);
+    this.#rows += after.rows - before.rows;
+    this.#size += after.live - before.live;
+    if (!this.#core.keeps(partition)) return;
     this.#shown = null;
-    for (const home of homes) {
+    const change = subtractHash(after.digest, before.digest);
+    for (const home of this.#core.ring.place(partition).keepers) {
       const sum = this.#shared.get(home);
       if (sum !== undefined) this.#shared.set(home, addHash(sum, change));
     }
   }
-}
-
-function hasValue({ siblings }: KeyVersions): boolean {
-  return siblings.some(({ value }) => value !== null);
 }

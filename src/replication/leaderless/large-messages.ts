@@ -1,5 +1,6 @@
 import type { NodeId } from '../node-id.ts';
 import type { LeaderlessMessage } from './message.ts';
+import type { KeyVersions } from './siblings.ts';
 
 /** The speed of a very slow link. */
 const charactersPerMs = 20;
@@ -15,11 +16,19 @@ export class LargeMessages {
 
   /** False if the same message was sent so recently that it need not have arrived. */
   admit(to: NodeId, message: LeaderlessMessage, now: number): boolean {
-    if (!('versions' in message)) return true;
-    const size = message.versions.siblings.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
-    if (size < largeCharacters) return true;
-    // A message for a new life of the receiver, or with more versions, is no copy.
-    const name = JSON.stringify([to, { ...message, versions: message.versions.clock }]);
+    const carried = versionsIn(message);
+    let size = 0;
+    for (const { siblings } of carried) for (const { value } of siblings) size += value?.length ?? 0;
+    if (size < largeCharacters || message.class === 'heartbeat') return true;
+    // A message for a new life of the receiver, or with more versions of its key, is no copy.
+    const clock = 'versions' in message ? message.versions.clock : null;
+    const name = JSON.stringify([
+      to,
+      message.class,
+      message.id,
+      'for' in message ? message.for : null,
+      clock,
+    ]);
     if (this.#arrivesAt.has(name)) return false;
     this.#arrivesAt.set(name, now + size / charactersPerMs);
     return true;
@@ -28,4 +37,10 @@ export class LargeMessages {
   forgetArrived(now: number): void {
     for (const [name, at] of this.#arrivesAt) if (at <= now) this.#arrivesAt.delete(name);
   }
+}
+
+function versionsIn(message: LeaderlessMessage): readonly KeyVersions[] {
+  if ('versions' in message) return [message.versions];
+  const batch = message.class === 'repaired' ? message.answer : message;
+  return batch !== null && 'rows' in batch ? batch.rows.map(([, versions]) => versions) : [];
 }

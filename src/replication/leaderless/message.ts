@@ -1,6 +1,9 @@
+import type { Hash48 } from '../../lib/hash.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
 import type { Outcome, Request } from '../request.ts';
-import type { KeyVersions } from './siblings.ts';
+import type { HashRange, PartDigest } from '../versions.ts';
+import type { PartitionClock } from './partition-clocks.ts';
+import type { KeyVersions, VersionVector } from './siblings.ts';
 
 /**
  * Identifies an operation that waits for other nodes: `disk.boot.number`. It is never used again, so an answer to an
@@ -33,9 +36,34 @@ export type LeaderlessMessage =
       readonly key: string;
       readonly versions: KeyVersions;
     }
-  /** Confirms that the versions of the `store` message with this id are durable at the sender. */
+  /** Asks a stand-in to keep these versions for `home`. */
+  | {
+      readonly class: 'hint';
+      readonly id: OperationId;
+      readonly for: ReplicaLife | null;
+      readonly home: NodeId;
+      readonly key: string;
+      readonly versions: KeyVersions;
+    }
+  /** Brings hints to their home. */
+  | {
+      readonly class: 'handoff';
+      readonly id: OperationId;
+      readonly for: ReplicaLife;
+      readonly rows: readonly KeyRow[];
+    }
+  | {
+      readonly class: 'repair';
+      readonly id: OperationId;
+      readonly layout: number;
+      readonly question: RepairQuestion;
+    }
+  /** Null: the sender has another layout. */
+  | { readonly class: 'repaired'; readonly id: OperationId; readonly answer: RepairAnswer | null }
+  /** Confirms that the versions of the message with this id are durable at the sender. */
   | { readonly class: 'stored'; readonly id: OperationId }
-  | { readonly class: 'fetch'; readonly id: OperationId; readonly key: string }
+  /** With `hints`, it asks a stand-in for its hints. */
+  | { readonly class: 'fetch'; readonly id: OperationId; readonly key: string; readonly hints?: true }
   | { readonly class: 'fetched'; readonly id: OperationId; readonly versions: KeyVersions }
   /**
    * Asks a replica of the key to carry out a write, because the sender has no such key, or a full disk. `number`
@@ -52,6 +80,36 @@ export type LeaderlessMessage =
       readonly withinMs: number;
     }
   | { readonly class: 'forwarded'; readonly id: OperationId; readonly outcome: Outcome };
+
+type KeyRow = readonly [key: string, versions: KeyVersions];
+
+/** The levels of the hash tree are the root, partitions, buckets and keys. Partitions and buckets are ranges. */
+export type RepairQuestion =
+  | { readonly about: 'root'; readonly hash: Hash48 }
+  /** A partition comes with the sender's digest of it. */
+  | { readonly about: 'ranges'; readonly ranges: readonly (HashRange & { readonly digest?: Hash48 })[] }
+  | { readonly about: 'keys'; readonly hashes: readonly Hash48[] };
+
+/** An answer may cover only the first ranges or keys of its question. */
+export type RepairAnswer =
+  /** Null: the roots are equal. */
+  | { readonly about: 'root'; readonly partitions: readonly PartDigest[] | null }
+  | { readonly about: 'ranges'; readonly ranges: readonly RangeAnswer[] }
+  | {
+      readonly about: 'keys';
+      readonly answered: number;
+      readonly rows: readonly KeyRow[];
+      readonly floors: Readonly<Record<number, VersionVector>>;
+    };
+
+export interface RangeAnswer {
+  /** The width of the parts; 1 if they are single keys. */
+  readonly step: number;
+  /** Null: the digests are equal. */
+  readonly parts: readonly PartDigest[] | null;
+  /** For a partition. */
+  readonly clock?: PartitionClock;
+}
 
 export type MessageOf<C extends LeaderlessMessage['class']> = Extract<LeaderlessMessage, { class: C }>;
 

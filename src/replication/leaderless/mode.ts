@@ -14,7 +14,7 @@ export const leaderless: Mode<LeaderlessStatus> = {
   options: leaderlessOptions,
   presets: [],
   accepted: {
-    operations: ['get', 'mget', 'exists', 'size', 'scan', 'versions', 'scan-versions', 'put', 'del'],
+    operations: ['get', 'mget', 'exists', 'size', 'scan', 'versions', 'scan-versions', 'hints', 'put', 'del'],
     // `local` waives a read level, which this mode does not have, so it changes nothing.
     parts: ['client', 'seq', 'level', 'replicas', 'context', 'local'],
     without: {

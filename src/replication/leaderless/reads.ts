@@ -1,20 +1,11 @@
 import { nodeList, type NodeId } from '../node-id.ts';
-import { isWrite, type Result, type Version } from '../request.ts';
-import type { LeaderlessCore } from './core.ts';
-import type { FailureDetector } from './failure-detector.ts';
-import type { Keys } from './keys.ts';
+import { isWrite, type Outcome } from '../request.ts';
+import { describeQuorum, isMet, unmetIn, type Quorum } from './levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
-import {
-  joinClocks,
-  joinVersions,
-  newestPosition,
-  noVersions,
-  oneValueOf,
-  positionOfDot,
-  sameVersions,
-  valuesOf,
-  type KeyVersions,
-} from './siblings.ts';
+import type { LeaderlessParts } from './parts.ts';
+import { showVersions } from './read-result.ts';
+import { containsVersions, joinVersions, noVersions, type KeyVersions } from './siblings.ts';
+import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
 import { suspicionOf } from './suspicion.ts';
 import { Waiting } from './waiting.ts';
@@ -23,11 +14,10 @@ interface Read {
   readonly id: OperationId;
   readonly task: Task;
   readonly untilMs: number;
-  /** The nodes that were asked: all that were not suspected. */
+  /** The homes that were asked: all that were not suspected. */
   readonly asked: readonly NodeId[];
-  /** The number of answers that the read needs. */
-  readonly need: number;
-  /** The versions at each node that has answered. After a repair was sent, these include the repaired ones. */
+  readonly standIns: StandIns;
+  /** The versions at each home that has answered. After a repair was sent, these include the repaired ones. */
   readonly held: Map<NodeId, KeyVersions>;
   /** The join of all answers. */
   joined: KeyVersions;
@@ -39,52 +29,48 @@ interface Read {
 }
 
 /** A write that had to read its context first, and the result of this read. */
-export interface Prepared {
+export interface FirstRead {
   readonly task: Task;
   readonly seen: KeyVersions;
+  readonly sources: Pick<Extract<Outcome, { type: 'ok' }>, 'copies' | 'holders' | 'standIns'>;
 }
 
 /** Reads a key at several replicas, and repairs those that have less than others. */
 export class Reads {
-  readonly #core: LeaderlessCore;
-  readonly #keys: Keys;
-  readonly #detector: FailureDetector;
+  readonly #parts: LeaderlessParts;
+  readonly #write: (read: FirstRead) => void;
   readonly #waiting: Waiting<Read>;
 
-  constructor(core: LeaderlessCore, keys: Keys, detector: FailureDetector) {
-    this.#core = core;
-    this.#keys = keys;
-    this.#detector = detector;
-    this.#waiting = new Waiting(core);
+  /** `write` goes on with a write that had to read first. */
+  constructor(parts: LeaderlessParts, write: (read: FirstRead) => void) {
+    this.#parts = parts;
+    this.#write = write;
+    this.#waiting = new Waiting(parts.core);
   }
 
-  /** The result is for writes only, and null until enough replicas have answered. */
-  begin(task: Task): Prepared | null {
-    const { replicas, untilMs, answers: need } = task;
-    const asked = replicas.filter((node) => !this.#detector.isSuspected(node));
+  begin(task: Task): void {
+    const { core, detector } = this.#parts;
     const read: Read = {
-      id: this.#core.newOperation().id,
+      id: core.newOperation().id,
       task,
-      untilMs,
-      asked,
-      need,
+      untilMs: task.untilMs,
+      asked: task.replicas.filter((node) => !detector.isSuspected(node)),
+      standIns: new StandIns(this.#parts, task),
       held: new Map(),
       joined: noVersions,
       shown: null,
       holders: new Set(),
       answered: false,
     };
-    if (this.#refuseIfHopeless(read)) return null;
     this.#waiting.add(read.id, read);
     this.#fetch(read);
-    if (asked.includes(this.#core.self)) return this.#take(read, this.#core.self, this.#keys.get(task.key));
-    this.#advance(read);
-    return null;
   }
 
-  onFetched(from: NodeId, { id, versions }: MessageOf<'fetched'>): Prepared | null {
+  onFetched(from: NodeId, { id, versions }: MessageOf<'fetched'>): void {
     const read = this.#waiting.get(id);
-    return read === undefined || read.held.has(from) ? null : this.#take(read, from, versions);
+    if (read === undefined || read.held.has(from)) return;
+    this.#take(read, from, versions);
+    this.#advance(read);
   }
 
   /** A repaired replica has confirmed that the versions are on its disk. */
@@ -98,156 +84,170 @@ export class Reads {
   /** Some reads may now wait for a suspected node. */
   onSuspicion(): void {
     for (const read of this.#waiting.all()) {
-      if (!read.answered && this.#refuseIfHopeless(read)) this.#waiting.delete(read.id);
-      else this.#advance(read);
+      if (read.answered) this.#advance(read);
+      else this.#fetch(read);
     }
+  }
+
+  /** Ends all reads, and returns the tasks that have no answer yet. */
+  takeOpen(): readonly Task[] {
+    const reads = this.#waiting.all();
+    for (const { id } of reads) this.#waiting.delete(id);
+    return reads.flatMap(({ task, answered }) => (answered ? [] : [task]));
   }
 
   /** Repeats messages that may have been lost, as long as a client waits for the result. */
   repeat(): void {
     for (const read of this.#waiting.takeSilent()) {
       if (read.answered) continue;
-      this.#fetch(read);
       for (const node of read.held.keys()) {
-        const isOther = node !== this.#core.self;
-        if (isOther && read.shown !== null && !read.holders.has(node)) this.#store(read, node);
+        if (read.shown !== null && !read.holders.has(node)) this.#store(read, node);
       }
+      this.#fetch(read);
     }
   }
 
   onDeadline(): void {
     for (const read of this.#waiting.takeDue()) {
+      const { task, held, holders } = read;
       if (read.answered) continue;
-      if (read.task.op.kind === 'versions') this.#answer(read, read.joined);
-      else if (read.shown === null) this.#refuse(read, `only ${nodeList([...read.held.keys()])} answered`);
-      else this.#refuse(read, `only ${nodeList([...read.holders])} confirmed to have the newest versions`);
+      if (task.op.kind === 'versions') this.#answer(read, read.joined);
+      else if (read.shown === null)
+        this.#refuse(read, unansweredIn(read), `only ${nodeList([...held.keys()])} answered`);
+      else {
+        const unmet = unmetIn(task.need, (home) => holders.has(home));
+        this.#refuse(read, unmet, `only ${nodeList([...holders])} confirmed to have the newest versions`);
+      }
     }
   }
 
-  #take(read: Read, from: NodeId, versions: KeyVersions): Prepared | null {
-    const { task, held } = read;
-    held.set(from, versions);
-    read.joined = joinVersions(read.joined, versions, this.#core.settings.versions);
-    if (isWrite(task.op)) {
-      if (held.size < read.need) return null;
-      this.#waiting.delete(read.id);
-      return { task, seen: read.joined };
+  /** Asks the nodes that have yet to answer. */
+  #fetch(read: Read): void {
+    const { core, keys, hints } = this.#parts;
+    const {
+      id,
+      task: { key },
+      asked,
+      held,
+      standIns,
+    } = read;
+    standIns.choose((home) => held.has(home));
+    if (this.#refuseIfHopeless(read)) return;
+    for (const node of asked) {
+      if (held.has(node)) continue;
+      if (node === core.self) this.#take(read, node, keys.get(key));
+      else core.send(node, { class: 'fetch', id, key });
     }
-    if (read.shown !== null && this.#contains(versions, read.shown)) read.holders.add(from);
+    for (const { node } of standIns.awaited) {
+      if (node === core.self) this.#take(read, node, hints.get(key));
+      else core.send(node, { class: 'fetch', id, key, hints: true });
+    }
     this.#advance(read);
-    return null;
+  }
+
+  #take(read: Read, from: NodeId, versions: KeyVersions): void {
+    const rule = read.task.settings.versions;
+    read.joined = joinVersions(read.joined, versions, rule);
+    if (read.standIns.has(from)) return read.standIns.noteAnswer(from);
+    read.held.set(from, versions);
+    if (read.shown !== null && containsVersions(versions, read.shown, rule)) read.holders.add(from);
   }
 
   /** Answers, repairs and ends a read, as far as that is possible now. */
   #advance(read: Read): void {
     const { task, held, asked } = read;
-    const isComplete = asked.every((node) => held.has(node) || this.#detector.isSuspected(node));
+    const isComplete = asked.every((node) => held.has(node) || this.#parts.detector.isSuspected(node));
     if (task.op.kind === 'versions') {
       if (isComplete) this.#answer(read, read.joined);
-    } else if (held.size >= read.need) {
+    } else if (!this.#hasEnough(read)) return;
+    else if (isWrite(task.op)) {
+      this.#waiting.delete(read.id);
+      this.#write({ task, seen: read.joined, sources: sourcesOf(read) });
+    } else {
       read.shown ??= this.#show(read);
-      if (this.#core.settings.readRepair !== 'off') this.#repair(read);
-      const isHeld = read.shown.clock.length === 0 || read.holders.size >= this.#holdersNeeded(read);
+      if (task.settings.readRepair !== 'off') this.#repair(read);
+      const isHeld =
+        read.shown.clock.length === 0 ||
+        isMet(task.need, (home) => read.holders.has(home) || read.standIns.covers(home));
       if (!read.answered && isHeld) this.#answer(read, read.shown);
     }
     if (isComplete && read.answered) this.#waiting.delete(read.id);
   }
 
+  /** A stand-in has only the newest writes. So it counts only where the homes that may still answer are too few. */
+  #hasEnough(read: Read): boolean {
+    const { held, standIns } = read;
+    if (read.shown !== null) return true;
+    const isAwaited = (home: NodeId): boolean => !held.has(home) && this.#mayAnswer(read, home);
+    const short = unansweredIn(read);
+    if (short.some(({ among }) => among.some(isAwaited))) return false;
+    return isMet(short, (home) => held.has(home) || standIns.covers(home));
+  }
+
+  #mayAnswer({ asked, held }: Read, home: NodeId): boolean {
+    return held.has(home) || (asked.includes(home) && !this.#parts.detector.isSuspected(home));
+  }
+
   #show(read: Read): KeyVersions {
     for (const [node, versions] of read.held) {
-      if (this.#contains(versions, read.joined)) read.holders.add(node);
+      if (containsVersions(versions, read.joined, read.task.settings.versions)) read.holders.add(node);
     }
     return read.joined;
   }
 
-  #contains(versions: KeyVersions, others: KeyVersions): boolean {
-    return sameVersions(joinVersions(versions, others, this.#core.settings.versions), versions);
-  }
-
   #repair(read: Read): void {
-    const { task, held, joined, holders } = read;
+    const { task, held, joined } = read;
     for (const [node, versions] of held) {
-      if (sameVersions(versions, joined)) continue;
+      if (containsVersions(versions, joined, task.settings.versions)) continue;
       held.set(node, joined);
-      if (node !== this.#core.self) this.#store(read, node);
-      else if (this.#keys.join(task.key, joined, true)) holders.add(node);
+      this.#store(read, node);
     }
   }
 
-  #fetch({ id, task, asked, held }: Read): void {
-    for (const node of asked) {
-      const isOther = node !== this.#core.self && !held.has(node);
-      if (isOther) this.#core.send(node, { class: 'fetch', id, key: task.key });
-    }
-  }
-
-  #store({ id, task, joined }: Read, node: NodeId): void {
-    this.#core.send(node, { class: 'store', id, for: 'repair', key: task.key, versions: joined });
-  }
-
-  /**
-   * The number of replicas that must have the shown versions before the client gets its answer. With synchronous
-   * repair, there are so many that every later read includes one of them. A read of named replicas involves only these.
-   */
-  #holdersNeeded({ task, need }: Read): number {
-    const { readRepair, n } = this.#core.settings;
-    return readRepair === 'sync' && !isWrite(task.op) ? Math.min(task.replicas.length, n - need + 1) : 0;
+  #store({ id, task, joined, holders }: Read, node: NodeId): void {
+    const { core, keys } = this.#parts;
+    if (node !== core.self)
+      core.send(node, { class: 'store', id, for: 'repair', key: task.key, versions: joined });
+    else if (keys.join(task.key, joined, true) !== 'refused') holders.add(node);
   }
 
   /** Refuses a read if too few replicas are left that can answer. */
   #refuseIfHopeless(read: Read): boolean {
-    const { task, asked, held, need } = read;
+    const { task, standIns } = read;
     if (task.op.kind === 'versions') return false;
-    const left = asked.filter((node) => held.has(node) || !this.#detector.isSuspected(node));
-    if (left.length >= Math.max(need, this.#holdersNeeded(read))) return false;
-    const suspects = task.replicas.filter((node) => !left.includes(node));
-    this.#refuse(read, suspicionOf(this.#core.self, suspects));
+    const suspects = task.replicas.filter((home) => !this.#mayAnswer(read, home));
+    if (suspects.length === 0) return false;
+    const unmet = unmetIn(
+      [...task.answers, ...task.need],
+      (home) => !suspects.includes(home) || standIns.mayCover(home),
+    );
+    if (unmet.length === 0) return false;
+    this.#waiting.delete(read.id);
+    this.#refuse(read, unmet, suspicionOf(this.#parts.core.self, suspects), suspects);
     return true;
   }
 
-  #refuse(read: Read, why: string): void {
-    const { task, need } = read;
-    const count = Math.max(need, this.#holdersNeeded(read));
+  #refuse({ task }: Read, unmet: Quorum, why: string, suspects: readonly NodeId[] = []): void {
     const writes = task.op.kind === 'del' ? 'a deletion' : 'a write without a context';
     const operation = isWrite(task.op) ? `${writes} reads the key first, and` : 'the read';
-    const detail = `${operation} needs ${count} of the replicas ${nodeList(task.replicas)}, but ${why}`;
-    this.#core.answer(task.asker, { type: 'refused', code: 'unavailable', detail });
+    this.#parts.core.refuse(task.asker, `${operation} needs ${describeQuorum(unmet)}, but ${why}`, suspects);
   }
 
   #answer(read: Read, shown: KeyVersions): void {
-    const { task, held } = read;
-    const { key, op } = task;
-    // Other reads do not show all values, and a write replaces everything that its context covers.
-    const showsAll = op.kind === 'get' || op.kind === 'versions';
-    const context = this.#core.formatContext(key, joinClocks(shown.clock, task.context ?? []));
+    const { core } = this.#parts;
     read.answered = true;
-    this.#core.answer(task.asker, {
+    core.answer(read.task.asker, {
       type: 'ok',
-      at: newestPosition(shown),
-      copies: held.size,
-      result: this.#resultOf(read, shown),
-      ...(showsAll ? { context } : {}),
+      ...sourcesOf(read),
+      ...showVersions(core, read.task, shown, read.held),
     });
-  }
-
-  #resultOf({ task, held }: Read, shown: KeyVersions): Result {
-    const values = valuesOf(shown);
-    switch (task.op.kind) {
-      case 'mget':
-        return { kind: 'values', values: [oneValueOf(shown)] };
-      case 'exists':
-        return { kind: 'count', count: values.length > 0 ? 1 : 0 };
-      case 'versions':
-        return {
-          kind: 'replicas',
-          replicas: task.replicas.map((node) => ({ node, versions: versionsAt(held.get(node)) })),
-        };
-      default:
-        return { kind: 'siblings', values };
-    }
   }
 }
 
-function versionsAt(held: KeyVersions | undefined): readonly Version[] | null {
-  return held?.siblings.map((one) => ({ at: positionOfDot(one), value: one.value })) ?? null;
+function unansweredIn({ task, held }: Read): Quorum {
+  return unmetIn(task.answers, (home) => held.has(home));
+}
+
+function sourcesOf({ held, standIns }: Read): FirstRead['sources'] {
+  return { copies: held.size, holders: [...held.keys()], ...standIns.named };
 }

@@ -1,34 +1,57 @@
-import { assert, unreachable } from '../../lib/assert.ts';
+import { unreachable } from '../../lib/assert.ts';
+import type { Layout } from '../layout.ts';
 import { zeroPosition } from '../position.ts';
-import type { Boot, Effect, Input, MessageInput, Replica } from '../protocol.ts';
-import { isWrite, type Request, type Result } from '../request.ts';
+import type {
+  Boot,
+  Effect,
+  Input,
+  MessageInput,
+  ModeOptions,
+  OperatorCommand,
+  Replica,
+} from '../protocol.ts';
+import { isWrite, type Outcome, type Request, type Result } from '../request.ts';
+import { AntiEntropy } from './anti-entropy.ts';
+import { WriteCopies } from './copies.ts';
 import { LeaderlessCore } from './core.ts';
 import { FailureDetector } from './failure-detector.ts';
 import { Forwards } from './forwards.ts';
+import { Handoff } from './handoff.ts';
+import { Hints } from './hints.ts';
 import { Keys } from './keys.ts';
-import type { Asker, LeaderlessMessage, MessageOf } from './message.ts';
-import { Reads, type Prepared } from './reads.ts';
-import { noRepairCounts } from './repair-counts.ts';
+import type { Asker, LeaderlessMessage } from './message.ts';
+import type { LeaderlessParts } from './parts.ts';
+import { Reads } from './reads.ts';
+import { serveFetch, serveStore } from './serve-peers.ts';
 import type { LeaderlessStatus } from './status.ts';
-import { taskOf, type Task } from './task.ts';
+import { taskOf } from './task.ts';
+import { TombstoneExpiry } from './tombstones.ts';
 import { Writes } from './writes.ts';
 
 /** One node of a cluster without a leader. Rules: README.md. */
 export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   readonly #core: LeaderlessCore;
-  readonly #keys: Keys;
-  readonly #detector: FailureDetector;
+  readonly #parts: LeaderlessParts;
   readonly #reads: Reads;
   readonly #writes: Writes;
+  readonly #copies: WriteCopies;
   readonly #forwards: Forwards;
+  readonly #handoff: Handoff;
+  readonly #antiEntropy: AntiEntropy;
+  readonly #expiry: TombstoneExpiry;
 
   constructor(boot: Boot) {
-    this.#core = new LeaderlessCore(boot);
-    this.#keys = new Keys(this.#core);
-    this.#detector = new FailureDetector(this.#core);
-    this.#reads = new Reads(this.#core, this.#keys, this.#detector);
-    this.#writes = new Writes(this.#core, this.#keys, this.#detector);
-    this.#forwards = new Forwards(this.#core, this.#detector);
+    const core = new LeaderlessCore(boot);
+    const parts = { core, keys: new Keys(core), hints: new Hints(core), detector: new FailureDetector(core) };
+    this.#core = core;
+    this.#parts = parts;
+    this.#copies = new WriteCopies(parts);
+    this.#writes = new Writes(parts, this.#copies);
+    this.#reads = new Reads(parts, (read) => this.#writes.begin(read.task, read));
+    this.#forwards = new Forwards(core, parts.detector);
+    this.#handoff = new Handoff(parts);
+    this.#antiEntropy = new AntiEntropy(parts);
+    this.#expiry = new TombstoneExpiry(parts);
   }
 
   step(input: Input): readonly Effect[] {
@@ -37,7 +60,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     switch (input.type) {
       case 'start':
         this.#core.startedAt = input.now;
-        this.#detector.start();
+        this.#parts.detector.start();
         break;
       case 'message':
         if (this.#core.peers.includes(input.from)) this.#onMessage(input);
@@ -46,15 +69,13 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
         this.#onRequest({ kind: 'client', id: input.id }, input.request);
         break;
       case 'timer':
-        this.#onTimer(input.name);
+        if (input.name === 'heartbeat') this.#onTick();
+        else this.#onDeadline();
         break;
       case 'appended':
         break;
       case 'operator':
-        this.#core.answer(
-          { kind: 'client', id: input.id },
-          { type: 'refused', code: 'unsupported', detail: 'this mode has no leader and no live settings' },
-        );
+        this.#core.answer({ kind: 'client', id: input.id }, this.#obey(input.command));
         break;
       default:
         unreachable(input);
@@ -63,22 +84,41 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   }
 
   status(): LeaderlessStatus {
+    const { core, keys, hints, detector } = this.#parts;
     return {
-      keys: this.#keys.size,
-      suspects: this.#detector.suspects,
+      keys: keys.size,
+      suspects: detector.suspects,
       stopped: null,
-      pending: this.#writes.size + this.#forwards.size,
+      pending: this.#copies.size + this.#forwards.size,
       written: this.#writes.made,
-      repairs: this.#keys.repairs,
-      heard: this.#detector.heard,
-      shared: this.#keys.shared,
-      layout: 1,
-      tombstones: 0,
-      leftover: 0,
-      hints: { held: {}, created: 0, delivered: 0, expired: 0, moved: 0 },
-      round: null,
-      antiEntropy: { ...noRepairCounts, rounds: 0 },
+      repairs: keys.repairs,
+      heard: detector.heard,
+      shared: keys.shared,
+      layout: core.ring.layout.number,
+      tombstones: keys.tombstones,
+      leftover: keys.leftover,
+      hints: hints.counts,
+      ...this.#antiEntropy.status,
     };
+  }
+
+  #obey(command: OperatorCommand): Outcome {
+    if (command.kind === 'configure') this.#configure(command.options, command.layout);
+    else if (command.kind === 'repair') this.#antiEntropy.order(command);
+    else if (command.kind !== 'members')
+      return { type: 'refused', code: 'unsupported', detail: 'this mode has no leader' };
+    return { type: 'ok', at: zeroPosition, copies: 1, result: { kind: 'written' } };
+  }
+
+  #configure(options: ModeOptions, layout: Layout): void {
+    const { core, keys, detector } = this.#parts;
+    const before = core.ring.layout.number;
+    if (layout.number < before) return;
+    core.configure(options, layout);
+    detector.onConfigured();
+    if (layout.number === before) return;
+    for (const part of [keys, this.#handoff, this.#antiEntropy, this.#copies]) part.onLayout();
+    for (const { asker, request, untilMs } of this.#reads.takeOpen()) this.#begin(asker, request, untilMs);
   }
 
   #onMessage(input: MessageInput): void {
@@ -86,104 +126,90 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     const message = input.message as LeaderlessMessage;
     switch (message.class) {
       case 'heartbeat':
-        this.#detector.onHeartbeat(input, message);
-        return;
+        return this.#parts.detector.onHeartbeat(input, message);
       case 'store':
-        if (this.#store(message)) this.#core.send(from, { class: 'stored', id: message.id });
-        return;
+      case 'hint':
+      case 'handoff':
+        return serveStore(this.#parts, from, message);
       case 'stored':
-        this.#writes.onStored(from, message);
+        this.#copies.onStored(from, message);
         this.#reads.onStored(from, message);
-        return;
+        return this.#handoff.onStored(from, message);
       case 'fetch':
-        this.#core.send(from, { class: 'fetched', id: message.id, versions: this.#keys.get(message.key) });
-        return;
+        return serveFetch(this.#parts, from, message);
       case 'fetched':
-        this.#write(this.#reads.onFetched(from, message));
-        return;
+        return this.#reads.onFetched(from, message);
       case 'forward':
-        if (this.#forwards.isNew(input, message)) this.#onForward(input, message);
-        return;
+        if (!this.#forwards.isNew(input, message)) return;
+        return this.#begin(
+          { kind: 'node', node: from, id: message.id },
+          message.request,
+          this.#core.now + message.withinMs,
+        );
       case 'forwarded':
-        this.#forwards.onForwarded(message);
-        return;
+        return this.#forwards.onForwarded(message);
+      case 'repair':
+        return this.#antiEntropy.onRepair(from, message);
+      case 'repaired':
+        return this.#antiEntropy.onRepaired(input, message);
       default:
         unreachable(message);
     }
   }
 
-  /** False: this node does not take the versions. */
-  #store({ for: life, key, versions }: MessageOf<'store'>): boolean {
-    if (life === 'repair') return this.#keys.join(key, versions, true);
-    if (life !== null && !this.#core.isSameProcess(life)) return false;
-    return this.#keys.join(key, versions);
-  }
-
-  #onForward({ from }: MessageInput, { id, request, withinMs }: MessageOf<'forward'>): void {
-    const task = taskOf(this.#core, { kind: 'node', node: from, id }, request, this.#core.now + withinMs);
-    if ('type' in task) {
-      this.#core.answer({ kind: 'node', node: from, id }, task);
-      return;
-    }
-    assert(task.replicas.includes(this.#core.self), 'a write is forwarded to a replica of its key');
-    this.#carryOut(task);
-  }
-
   #onRequest(asker: Asker, request: Request): void {
+    const core = this.#core;
     const result = this.#readHere(request);
-    if (result !== null) {
-      const part = (['level', 'replicas', 'context'] as const).find((one) => request[one] !== undefined);
-      const detail = `this operation reads only its own node, so it does not follow \`${part}\``;
-      if (part === undefined) this.#core.answer(asker, { type: 'ok', at: zeroPosition, copies: 1, result });
-      else this.#core.answer(asker, { type: 'refused', code: 'unsupported', detail });
-      return;
-    }
-    const task = taskOf(this.#core, asker, request, this.#core.now + this.#core.settings.writeTimeoutMs);
-    if ('type' in task) this.#core.answer(asker, task);
-    else if (isWrite(task.op) && !this.#canMake(task)) this.#forwards.begin(task);
-    else this.#carryOut(task);
-  }
-
-  /** Only a replica of the key makes a write, and only while its disk has room. */
-  #canMake({ replicas }: Task): boolean {
-    return replicas.includes(this.#core.self) && !this.#core.store.local.isFull();
+    if (result === null) return this.#begin(asker, request, core.now + core.settings.writeTimeoutMs);
+    const part = (['level', 'replicas', 'context'] as const).find((one) => request[one] !== undefined);
+    const detail = `this operation reads only its own node, so it does not follow \`${part}\``;
+    if (part === undefined) core.answer(asker, { type: 'ok', at: zeroPosition, copies: 1, result });
+    else core.answer(asker, { type: 'refused', code: 'unsupported', detail });
   }
 
   /** Reads of all keys that this node has. Null: the operation is about single keys. */
   #readHere({ op }: Request): Result | null {
+    const { keys, hints } = this.#parts;
     switch (op.kind) {
       case 'size':
-        return { kind: 'count', count: this.#keys.size };
+        return { kind: 'count', count: keys.size };
       case 'scan':
-        return this.#keys.scan(op.after, op.limit);
+        return keys.scan(op.after, op.limit);
       case 'scan-versions':
-        return this.#keys.scanVersions(op.after, op.limit);
+        return keys.scanVersions(op.after, op.limit);
+      case 'hints':
+        return { kind: 'hints', hints: hints.list(op.limit) };
       default:
         return null;
     }
   }
 
-  #carryOut(task: Task): void {
-    if (!isWrite(task.op) || this.#writes.needsRead(task)) this.#write(this.#reads.begin(task));
+  /** A forwarded write is never forwarded again: if this node cannot make it, the sender gets a refusal. */
+  #begin(asker: Asker, request: Request, untilMs: number): void {
+    const task = taskOf(this.#core, asker, request, untilMs);
+    if ('type' in task) this.#core.answer(asker, task);
+    else if (!isWrite(task.op)) this.#reads.begin(task);
+    else if (asker.kind === 'client' && !this.#writes.canMake(task)) this.#forwards.begin(task);
+    else if (this.#writes.needsRead(task)) this.#reads.begin(task);
     else this.#writes.begin(task, null);
   }
 
-  /** Goes on with a write whose context has been read. */
-  #write(prepared: Prepared | null): void {
-    if (prepared !== null) this.#writes.begin(prepared.task, prepared.seen);
+  #onTick(): void {
+    const { core, keys, detector } = this.#parts;
+    if (detector.onTimer()) this.#reads.onSuspicion();
+    core.large.forgetArrived(core.now);
+    this.#reads.repeat();
+    this.#copies.repeat();
+    this.#handoff.onTick();
+    this.#antiEntropy.onTick();
+    this.#expiry.onTick();
+    keys.dropLeftover();
   }
 
-  #onTimer(name: string): void {
-    if (name === 'heartbeat') {
-      if (this.#detector.onTimer()) this.#reads.onSuspicion();
-      this.#core.large.forgetArrived(this.#core.now);
-      this.#reads.repeat();
-      this.#writes.repeat();
-      return;
-    }
+  #onDeadline(): void {
     this.#core.woken();
     this.#reads.onDeadline();
-    this.#writes.onDeadline();
+    this.#copies.onDeadline();
     this.#forwards.onDeadline();
   }
 }

@@ -1,12 +1,12 @@
 import { hash48 } from '../../lib/hash.ts';
 import { nodesOfLayout, type Layout } from '../layout.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
-import { versionPartitions } from '../versions-core.ts';
+import { partitionOfHash, versionPartitions } from '../versions-core.ts';
 import type { LeaderlessSettings } from './settings.ts';
 
 /** From 0 to 255: the top 8 bits of the key's hash. */
 export function partitionOf(key: string): number {
-  return Math.floor(hash48(key) / 2 ** 40);
+  return partitionOfHash(hash48(key));
 }
 
 /**

@@ -50,6 +50,15 @@ export type VersionRule = 'dotted' | 'vectors' | 'single' | 'lww';
 
 export const noVersions: KeyVersions = { clock: [], siblings: [] };
 
+/** `text`: a stored row, or null if there is none. */
+export function parseVersions(text: string | null): KeyVersions {
+  return text === null ? noVersions : (JSON.parse(text) as KeyVersions);
+}
+
+export function counterIn(clock: VersionVector, actor: ActorId): number {
+  return clock.find(([one]) => one === actor)?.[1] ?? 0;
+}
+
 export function covers(clock: VersionVector, { actor, counter }: Dot): boolean {
   return clock.some(([one, highest]) => one === actor && highest >= counter);
 }
@@ -137,6 +146,7 @@ export function isCollected({ clock, siblings }: KeyVersions, floor: VersionVect
 
 /** True if a node with `own` would store nothing new after a join with `other`. */
 export function containsVersions(own: KeyVersions, other: KeyVersions, rule: VersionRule): boolean {
+  if (sameVersions(own, other)) return true;
   const joined = joinVersions(own, other, rule);
   return sameVersions(joined, own) || (own.clock.length === 0 && isCollected(joined, own.floor));
 }

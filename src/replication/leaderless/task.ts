@@ -1,30 +1,39 @@
 import { nodeList, type NodeId } from '../node-id.ts';
-import type { Op, Outcome, Request } from '../request.ts';
+import { isWrite, type Op, type Outcome, type Request } from '../request.ts';
 import { planWrite } from '../write-plan.ts';
 import { parseContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { Asker } from './message.ts';
-import { levelOf } from './levels.ts';
+import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from './levels.ts';
+import { whyNotRegional, type LeaderlessSettings } from './settings.ts';
 import type { VersionVector } from './siblings.ts';
 
 /** Operations on the replicas of one key. */
 type KeyOp = Extract<Op, { kind: 'get' | 'mget' | 'exists' | 'versions' | 'put' | 'del' }>;
 
-/** An operation on one key after all checks, so that it can be carried out as its client asked. */
-export interface Task {
+interface UnplacedTask {
   readonly asker: Asker;
   readonly request: Request;
   readonly op: KeyOp;
   readonly key: string;
   /** The versions that the client has read; null if the request does not name them. */
   readonly context: VersionVector | null;
-  /** The nodes that take part. */
-  readonly replicas: readonly NodeId[];
-  /** The number of these nodes that must have the write, or answer the read. */
-  readonly need: number;
-  /** The number of these nodes that must answer a read, also the read with which some writes begin. */
-  readonly answers: number;
+  /** The settings at the start of the operation. */
+  readonly settings: LeaderlessSettings;
   readonly untilMs: number;
+}
+
+/** An operation on one key after all checks, so that it can be carried out as its client asked. */
+export interface Task extends UnplacedTask {
+  /** The homes that take part. */
+  readonly replicas: readonly NodeId[];
+  /** The homes that must have the write before the answer. For a read: those that must have what it shows. */
+  readonly need: Quorum;
+  /** The homes that must answer a read, also the read with which some writes begin. */
+  readonly answers: Quorum;
+  readonly isSloppy: boolean;
+  /** The nodes that may take part in place of homes, the first choice first. */
+  readonly standIns: readonly NodeId[];
 }
 
 type Refused = Extract<Outcome, { type: 'refused' }>;
@@ -51,36 +60,92 @@ export function taskOf(
       `\`${request.context}\` is not a context that a read of this key in this cluster returned`,
     );
   }
-  const quorum = quorumOf(core, request, key);
-  if (typeof quorum === 'string') return { type: 'refused', code: 'bad-quorum', detail: quorum };
-  return { asker, request, op, key, context: context?.seen ?? null, ...quorum, untilMs };
+  const mistake = findLevelMistake(core, request, key);
+  if (mistake !== null) return { type: 'refused', code: 'bad-quorum', detail: mistake };
+  const { settings } = core;
+  const task = placeTask(core, {
+    asker,
+    request,
+    op,
+    key,
+    context: context?.seen ?? null,
+    settings,
+    untilMs,
+  });
+  if (op.kind === 'versions' || task.answers.every(({ among }) => among.length > 0)) return task;
+  const detail = `local-quorum needs a replica of the key in the region of ${core.self}`;
+  return { type: 'refused', code: 'bad-quorum', detail };
 }
 
-/** The nodes that take part and the number of them that is needed, or the reason why the request is not possible. */
-function quorumOf(
-  core: LeaderlessCore,
+/** Finds the nodes of an operation in the present layout. */
+export function placeTask({ ring, self }: LeaderlessCore, task: UnplacedTask): Task {
+  const { asker, request, op, key, context, settings, untilMs } = task;
+  const { readers, writeSets, writers, standIns: others } = ring.placeKey(key);
+  const region = ring.regionOf(asker.kind === 'node' ? asker.node : self);
+  const quorum = (usual: string, homes: readonly NodeId[]): Quorum =>
+    quorumOf(request.level ?? usual, homes, ring.regionOf, region);
+  const place = (replicas: readonly NodeId[], answers: Quorum, need: Quorum, isSloppy: boolean): Task => {
+    let standIns = isSloppy ? others : [];
+    // A stand-in that makes a write must keep it.
+    if (isWrite(op) && standIns.includes(self)) standIns = [...new Set([self, ...standIns])];
+    return {
+      asker,
+      request,
+      op,
+      key,
+      context,
+      settings,
+      untilMs,
+      replicas,
+      answers,
+      need,
+      isSloppy,
+      standIns,
+    };
+  };
+  const { readLevel, writeLevel, n } = settings;
+  if (isWrite(op)) {
+    // A level in the request counts for both steps of a write. So `one` works with a single home, and `all` finds all values.
+    const answers = [...quorum(readLevel, readers), ...quorum(writeLevel, readers)];
+    return place(
+      writers,
+      answers,
+      writeSets.flatMap((homes) => quorum(writeLevel, homes)),
+      settings.sloppy,
+    );
+  }
+  const isSync = settings.readRepair === 'sync';
+  if (request.replicas !== undefined) {
+    const named = [...new Set(request.replicas)];
+    const answers = quorum('all', named);
+    const held = answers.map(({ among, need }) => ({ among, need: Math.min(among.length, n - need + 1) }));
+    return place(named, answers, isSync ? held : [], false);
+  }
+  const held = isSync ? writeSets.flatMap((homes) => overlapOf(quorum(readLevel, homes))) : [];
+  return place(writers, quorum(readLevel, readers), held, settings.sloppyReads && op.kind !== 'versions');
+}
+
+/** The reason why the level or the replicas of a request are not possible, or null. */
+function findLevelMistake(
+  { ring, settings }: LeaderlessCore,
   { op, level, replicas }: Request,
   key: string,
-): Pick<Task, 'replicas' | 'need' | 'answers'> | string {
-  const { settings } = core;
-  const homes = core.homesOfKey(key);
-  const isWriting = op.kind === 'put' || op.kind === 'del';
-  if (isWriting && replicas !== undefined) return 'a write goes to all replicas of its key';
+): string | null {
+  if (level === undefined && replicas === undefined) return null;
+  if (isWrite(op) && replicas !== undefined) return 'a write goes to all replicas of its key';
+  const homes = ring.placeKey(key).readers;
   const asked = replicas === undefined ? homes : [...new Set(replicas)];
   const stranger = asked.find((node) => !homes.includes(node));
   if (stranger !== undefined)
     return `${stranger} has no replica of this key: its replicas are ${nodeList(homes)}`;
   if (op.kind === 'versions' && level !== undefined) return 'this operation asks all replicas of the key';
-  const usual = isWriting ? settings.w : replicas === undefined ? settings.r : asked.length;
-  const need = level === undefined ? usual : levelOf(level, asked.length);
-  if (need === null) return `\`${level}\` is not one, quorum, all or a number of replicas`;
+  const need = levelOf(level ?? 'all', asked.length);
+  if (need === null) return `\`${level}\` is not ${levelsText}`;
   if (need === 0 || need > asked.length) {
     const has = replicas === undefined ? 'the key has' : 'it names';
     return `the request cannot wait for ${need} replicas, because ${has} ${asked.length}`;
   }
-  // A level in the request counts for both steps of a write. So `one` works with a single home, and `all` finds all values.
-  const answers = isWriting && level === undefined ? Math.max(settings.r, need) : need;
-  return { replicas: asked, need, answers };
+  return whyNotRegional(level ?? 'all', settings, ring.layout.nodes, ring.layout.regions);
 }
 
 function unsupported(detail: string): Refused {

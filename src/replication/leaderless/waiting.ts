@@ -2,7 +2,7 @@ import type { LeaderlessCore } from './core.ts';
 import type { OperationId } from './message.ts';
 
 /** After this time without an answer, a message is sent again, because it may have been lost. */
-const repeatMs = 500;
+export const repeatMs = 500;
 
 interface Waiter<T> {
   readonly operation: T;

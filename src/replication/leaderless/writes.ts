@@ -1,17 +1,19 @@
 import { exceedsJsonBytes } from '../../lib/text.ts';
 import { maxEntryBytes } from '../limits.ts';
-import { nodeList, type NodeId } from '../node-id.ts';
-import { formatPosition, zeroPosition } from '../position.ts';
-import type { Outcome, Result } from '../request.ts';
-import type { LeaderlessCore } from './core.ts';
-import type { FailureDetector } from './failure-detector.ts';
-import type { Keys } from './keys.ts';
-import type { MessageOf, OperationId } from './message.ts';
+import { zeroPosition } from '../position.ts';
+import type { Result } from '../request.ts';
+import type { MadeWrite, WriteCopies } from './copies.ts';
+import { describeQuorum, unmetIn } from './levels.ts';
+import type { LeaderlessParts } from './parts.ts';
+import type { FirstRead } from './reads.ts';
 import { partitionOf } from './ring.ts';
 import {
+  counterIn,
   covers,
+  highestCounter,
   includesClock,
   joinClocks,
+  knownClock,
   positionOfDot,
   valuesOf,
   writeVersion,
@@ -21,41 +23,23 @@ import {
   type VersionRule,
   type VersionVector,
 } from './siblings.ts';
+import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
 import { suspicionOf } from './suspicion.ts';
-import { Waiting } from './waiting.ts';
 
 const maxSiblings = 64;
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
 const maxSkip = 2 ** 40;
 
-/** A write that is on this node's disk, but not yet on as many disks as its client asked for. */
-interface Write {
-  readonly id: OperationId;
-  readonly task: Task;
-  readonly untilMs: number;
-  readonly dot: Dot;
-  /** The key at this node after the write. */
-  readonly written: KeyVersions;
-  /** False for a deletion that had nothing to remove, and copies the versions that it found. */
-  readonly isChange: boolean;
-  readonly holders: Set<NodeId>;
-}
-
-/** Carries out writes of keys that this node has, and copies them to the other replicas. */
+/** Makes the versions that clients ask for. */
 export class Writes {
-  readonly #core: LeaderlessCore;
-  readonly #keys: Keys;
-  readonly #detector: FailureDetector;
-  readonly #waiting: Waiting<Write>;
-
+  readonly #parts: LeaderlessParts;
+  readonly #copies: WriteCopies;
   #made = 0;
 
-  constructor(core: LeaderlessCore, keys: Keys, detector: FailureDetector) {
-    this.#core = core;
-    this.#keys = keys;
-    this.#detector = detector;
-    this.#waiting = new Waiting(core);
+  constructor(parts: LeaderlessParts, copies: WriteCopies) {
+    this.#parts = parts;
+    this.#copies = copies;
   }
 
   /** The number of versions that this node has made since its replica started. */
@@ -63,160 +47,128 @@ export class Writes {
     return this.#made;
   }
 
-  get size(): number {
-    return this.#waiting.size;
+  /** A home makes a write while its disk has room. A stand-in does so only if it suspects all homes. */
+  canMake({ replicas, standIns, settings }: Task): boolean {
+    const { core, detector } = this.#parts;
+    if (core.store.local.isFull()) return false;
+    if (replicas.includes(core.self) || settings.coordinator === 'any') return true;
+    return standIns.includes(core.self) && replicas.every((home) => detector.isSuspected(home));
   }
 
   /**
    * A write without a context replaces the versions at the replicas, so it has to read them first. Only the put of a
    * client with a name is different: if this client has read nothing, its write replaces nothing.
    */
-  needsRead({ op, request, context }: Task): boolean {
+  needsRead({ op, request, context, settings }: Task): boolean {
     if (op.kind === 'del') return true;
     const isBlind = context === null && request.client === undefined;
-    return isBlind && this.#core.settings.versions === 'dotted';
+    return isBlind && settings.versions !== 'lww';
   }
 
-  /** `seen`: the versions at the replicas, if they were read. */
-  begin(task: Task, seen: KeyVersions | null): void {
-    const { key, replicas, need, request } = task;
-    const suspects = replicas.filter((node) => this.#detector.isSuspected(node));
-    if (replicas.length - suspects.length < need) {
-      const why = suspicionOf(this.#core.self, suspects);
-      const detail = `the write needs ${need} of the replicas ${nodeList(replicas)}, but ${why}`;
-      this.#core.answer(task.asker, { type: 'refused', code: 'unavailable', detail });
-      return;
-    }
-    const old = this.#keys.get(key);
+  begin(task: Task, read: FirstRead | null): void {
+    const { core, keys, hints } = this.#parts;
+    const { key, replicas, request, settings } = task;
+    if (this.#refuseIfHopeless(task)) return;
+    const old = replicas.includes(core.self) ? keys.get(key) : hints.get(key);
     const repeated = old.siblings.find((one) => isOf(one, request.client, request.seq));
-    if (repeated !== undefined) this.#replicate(task, repeated, old);
-    else if (
-      seen !== null &&
-      task.op.kind === 'del' &&
-      !isThere(seen, task.context, this.#core.settings.versions)
-    )
-      this.#keepDeleted(task, seen);
-    else this.#write(task, old, task.context ?? contextOf(seen, old));
+    if (repeated !== undefined) this.#copies.begin(this.#describe(task, repeated, old));
+    else if (read !== null && task.op.kind === 'del' && !isThere(read.seen, task.context, settings.versions))
+      this.#keepDeleted(read);
+    else this.#write(task, old, task.context ?? contextOf(read?.seen ?? null, old));
   }
 
-  onStored(from: NodeId, { id }: MessageOf<'stored'>): void {
-    const write = this.#waiting.get(id);
-    if (write === undefined) return;
-    write.holders.add(from);
-    if (write.holders.size < write.task.need) return;
-    this.#waiting.delete(id);
-    this.#acknowledge(write);
-  }
-
-  /** Repeats messages that may have been lost, as long as a client waits for the result. */
-  repeat(): void {
-    for (const write of this.#waiting.takeSilent()) this.#store(write);
-  }
-
-  onDeadline(): void {
-    for (const write of this.#waiting.takeDue()) {
-      const { task, dot, holders } = write;
-      const at = positionOfDot(dot);
-      const known = { at, copies: holders.size, holders: [...holders], ...this.#contents(write) };
-      this.#core.answer(task.asker, { type: 'unknown', code: 'not-replicated', ...known });
-      const fields = { at: formatPosition(at), code: 'not-replicated', copies: holders.size };
-      this.#core.trace('write-unknown', fields);
+  #refuseIfHopeless(task: Task): boolean {
+    const { core, detector } = this.#parts;
+    const { asker, replicas, need, settings } = task;
+    const suspects = replicas.filter((node) => detector.isSuspected(node));
+    const standIns = new StandIns(this.#parts, task);
+    standIns.choose(() => false);
+    const unmet = unmetIn(need, (home) => !suspects.includes(home) || standIns.mayCover(home));
+    if (unmet.length > 0) {
+      const others = task.isSloppy ? ', or stand-ins for them' : '';
+      core.refuse(
+        asker,
+        `the write needs ${describeQuorum(unmet)}${others}, but ${suspicionOf(core.self, suspects)}`,
+        suspects,
+      );
+      return true;
     }
+    if (replicas.includes(core.self) || standIns.has(core.self) || settings.coordinator === 'any')
+      return false;
+    core.refuse(asker, `${core.self} has no replica of the key, and cannot stand in for one`, suspects);
+    return true;
   }
 
   /**
    * Ends a deletion with nothing to remove. The versions that replaced a value may be on one home, for example if the
    * client repeats a deletion whose outcome was unknown. So they have to reach as many homes as a new one would.
    */
-  #keepDeleted(task: Task, seen: KeyVersions): void {
+  #keepDeleted({ task, seen, sources }: FirstRead): void {
+    const { core } = this.#parts;
     const newest = seen.siblings.at(-1);
-    if (newest === undefined) {
-      this.#core.answer(task.asker, {
-        type: 'ok',
-        at: zeroPosition,
-        copies: task.answers,
-        result: { kind: 'count', count: 0 },
-        context: this.#core.formatContext(task.key, seen.clock),
-      });
-    } else if (this.#keys.join(task.key, seen)) this.#replicate(task, newest, seen, false);
-    else this.#refuseAsFull(task);
-  }
-
-  #refuseAsFull({ asker }: Task): void {
-    const detail = `the disk of ${this.#core.self} is full`;
-    this.#core.answer(asker, { type: 'refused', code: 'unavailable', detail });
+    if (newest !== undefined) return this.#copies.begin(this.#describe(task, newest, seen, false));
+    const context = core.formatContext(task.key, knownClock(seen));
+    core.answer(task.asker, {
+      type: 'ok',
+      at: zeroPosition,
+      ...sources,
+      result: { kind: 'count', count: 0 },
+      context,
+    });
   }
 
   #write(task: Task, old: KeyVersions, context: VersionVector): void {
-    const { store, wall, settings } = this.#core;
-    const { op, key, request } = task;
+    const { core, keys } = this.#parts;
+    const {
+      asker,
+      op,
+      key,
+      request,
+      settings: { versions: rule },
+    } = task;
     const value = op.kind === 'put' ? op.value.toWellFormed() : null;
-    if (settings.versions === 'dotted' && isFull(old, context, value)) {
-      this.#core.answer(task.asker, { type: 'refused', code: 'too-many-siblings' });
-      return;
-    }
-    if (store.local.isFull()) {
-      this.#refuseAsFull(task);
-      return;
-    }
-    const { disk } = store.local.get();
+    if (rule !== 'lww' && isFull(old, context, value))
+      return core.answer(asker, { type: 'refused', code: 'too-many-siblings' });
+    if (core.store.local.isFull()) return core.refuse(asker, `the disk of ${core.self} is full`);
+    const isHome = task.replicas.includes(core.self);
     // A context that was typed by hand can name versions that this disk has yet to make. They must not cover this one.
-    const named = joinClocks(old.clock, context).find(([one]) => one === disk)?.[1] ?? 0;
-    const known = Math.min(named, maxSkip);
+    const named = joinClocks(knownClock(old), context);
+    const { actor, counter } = core.clocks.nextDot(partitionOf(key), isHome, (own) =>
+      Math.min(rule === 'single' ? highestCounter(named) : counterIn(named, own), maxSkip),
+    );
     const version: Sibling = {
-      actor: disk,
-      counter: store.versions.nextCounter(partitionOf(key), known),
-      wall: settings.versions === 'lww' ? timeAfter(old, wall) : wall,
+      actor,
+      counter,
+      wall: rule === 'lww' ? timeAfter(old, core.wall) : core.wall,
       value,
       ...(request.client === undefined ? {} : { client: request.client }),
       ...(request.seq === undefined ? {} : { seq: request.seq }),
     };
-    const written = writeVersion(old, version, context, settings.versions);
+    const written = writeVersion(old, version, context, rule);
     this.#made += 1;
-    this.#keys.set(key, old, written);
-    this.#replicate(task, version, written);
+    if (isHome) keys.set(key, written);
+    this.#copies.begin(this.#describe(task, version, written), isHome ? [core.self] : []);
   }
 
-  #replicate(task: Task, dot: Dot, written: KeyVersions, isChange = true): void {
-    const { self } = this.#core;
-    const { id } = this.#core.newOperation();
-    const write = { id, task, untilMs: task.untilMs, dot, written, isChange, holders: new Set([self]) };
-    this.#store(write);
-    if (task.need === 1) this.#acknowledge(write);
-    else this.#waiting.add(id, write);
-  }
-
-  #store({ id, task, written, holders }: Write): void {
-    for (const node of task.replicas) {
-      if (holders.has(node)) continue;
-      const life = this.#detector.lifeOf(node);
-      this.#core.send(node, { class: 'store', id, for: life, key: task.key, versions: written });
-    }
-  }
-
-  #acknowledge(write: Write): void {
-    const { task, dot, holders } = write;
-    const at = positionOfDot(dot);
-    this.#core.answer(task.asker, { type: 'ok', at, copies: holders.size, ...this.#contents(write) });
+  /** `isChange` is false for a deletion that had nothing to remove, and copies the versions that it found. */
+  #describe(task: Task, dot: Dot, written: KeyVersions, isChange = true): MadeWrite {
+    return { task, written, answer: { at: positionOfDot(dot), ...this.#contents(task, written, isChange) } };
   }
 
   /**
    * The key after the write, for the client. The client's next write must not replace values that it has never seen. So
    * the answer to a put shows all values, and the context of a deletion marks those that are left as hidden.
    */
-  #contents({
-    task,
-    written,
-    isChange,
-  }: Write): Pick<Extract<Outcome, { type: 'ok' }>, 'result' | 'context'> {
+  #contents(task: Task, written: KeyVersions, isChange: boolean): Omit<MadeWrite['answer'], 'at'> {
+    const { core } = this.#parts;
     const values = valuesOf(written);
-    const context = this.#core.formatContext(task.key, written.clock);
+    const context = core.formatContext(task.key, written.clock);
     if (task.op.kind === 'put') return { result: { kind: 'siblings', values }, context };
-    const isOverruled = this.#core.settings.versions === 'lww' && values.length > 0;
+    const isOverruled = task.settings.versions === 'lww' && values.length > 0;
     const result: Result = { kind: 'count', count: isChange && !isOverruled ? 1 : 0 };
     if (values.length === 0) return { result, context };
     const seen = isOverruled ? [] : (task.context ?? []);
-    return { result, context: this.#core.formatContext(task.key, seen, written.clock) };
+    return { result, context: core.formatContext(task.key, seen, written.clock) };
   }
 }
 
@@ -232,7 +184,7 @@ function isThere(seen: KeyVersions, context: VersionVector | null, rule: Version
   const isRemoved = (one: Sibling): boolean => context === null || rule === 'lww' || covers(context, one);
   return (
     seen.siblings.some((one) => one.value !== null && isRemoved(one)) ||
-    !includesClock(seen.clock, context ?? [])
+    !includesClock(knownClock(seen), context ?? [])
   );
 }
 

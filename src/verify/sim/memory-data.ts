@@ -1,5 +1,4 @@
 import { logOf, type TurnLog } from '../../replication/log-core.ts';
-import type { DiskId } from '../../replication/node-id.ts';
 import type { Epoch } from '../../replication/position.ts';
 import { snapshotsOf } from '../../replication/snapshots-core.ts';
 import type { Snapshots } from '../../replication/snapshots.ts';
@@ -34,7 +33,7 @@ export interface MemoryData extends Copied<DataCopy> {
 export function memoryData(
   journal: Journal,
   turn: TurnState,
-  { keepPromise, disk }: { readonly keepPromise: (epoch: Epoch) => void; readonly disk: () => DiskId },
+  keepPromise: (epoch: Epoch) => void,
 ): MemoryData {
   const head = emptyHead();
   const kv = memoryKv(journal, head);
@@ -72,7 +71,6 @@ export function memoryData(
     dedupe,
     copies: memoryCopies(journal, tables),
     versions,
-    disk,
     keepPromise,
   };
   const log = logOf(medium);

@@ -55,7 +55,7 @@ export function createMemoryStore(disk: DiskId): MemoryStore {
   const nodeFile = journalOf(turn);
   const dataFile = journalOf(turn);
   const keepPromise = (epoch: Epoch): void => node.keepPromise(epoch);
-  const data = memoryData(dataFile, turn, { keepPromise, disk: () => node.local.get().disk });
+  const data = memoryData(dataFile, turn, keepPromise);
   const files = filesOf(nodeFile, dataFile);
   const node = memoryNode(nodeFile, disk, () => data.log.last().epoch);
   const life: Life = { alive: true, stale: false };

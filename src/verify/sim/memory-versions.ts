@@ -1,49 +1,124 @@
+import { addHash } from '../../lib/hash.ts';
 import { compareText } from '../../lib/text.ts';
-import type { VersionPartition, VersionTable } from '../../replication/store-medium.ts';
+import type { RowHashes, VersionTable } from '../../replication/store-medium.ts';
 import { emptyPartition } from '../../replication/versions-core.ts';
-import type { VersionRow } from '../../replication/versions.ts';
+import type {
+  HashRange,
+  HintRow,
+  HintTable,
+  VersionPartition,
+  VersionRow,
+} from '../../replication/versions.ts';
 import type { Journal } from './memory-journal.ts';
 import type { Copied } from './memory-tables.ts';
 
+interface HashedRow extends RowHashes {
+  readonly row: VersionRow;
+}
+
 export interface VersionsCopy {
-  readonly rows: ReadonlyMap<string, VersionRow>;
+  readonly rows: ReadonlyMap<string, HashedRow>;
   readonly partitions: ReadonlyMap<number, VersionPartition>;
+  readonly hints: ReadonlyMap<string, HintRow>;
+}
+
+/** A map whose changes the journal can undo. */
+class UndoableMap<K, V> {
+  readonly entries = new Map<K, V>();
+  readonly #journal: Journal;
+  readonly #compare: (a: K, b: K) => number;
+  /** Null after a key was added or removed. */
+  #sorted: readonly K[] | null = null;
+
+  constructor(journal: Journal, compare: (a: K, b: K) => number) {
+    this.#journal = journal;
+    this.#compare = compare;
+  }
+
+  get sortedKeys(): readonly K[] {
+    return (this.#sorted ??= [...this.entries.keys()].toSorted(this.#compare));
+  }
+
+  /** Null removes the key. */
+  set(key: K, value: V | null): void {
+    const old = this.entries.get(key) ?? null;
+    this.#journal.write(() => this.#put(key, old));
+    this.#put(key, value);
+  }
+
+  load(entries: ReadonlyMap<K, V>): void {
+    for (const [key, value] of entries) this.#put(key, value);
+  }
+
+  #put(key: K, value: V | null): void {
+    if (value === null || !this.entries.has(key)) this.#sorted = null;
+    if (value === null) this.entries.delete(key);
+    else this.entries.set(key, value);
+  }
 }
 
 export function memoryVersions(journal: Journal): VersionTable & Copied<VersionsCopy> {
-  const rows = new Map<string, VersionRow>();
-  const partitions = new Map<number, VersionPartition>();
-  /** The keys in order; null after a key was added or removed. */
-  let sorted: readonly string[] | null = null;
+  const rows = new UndoableMap<string, HashedRow>(journal, compareText);
+  const partitions = new UndoableMap<number, VersionPartition>(journal, (a, b) => a - b);
+  const hints = new UndoableMap<string, HintRow>(journal, compareText);
+  const within = ({ from, width }: HashRange): readonly HashedRow[] =>
+    [...rows.entries.values()]
+      .filter(({ hash }) => hash >= from && hash < from + width)
+      .toSorted((a, b) => a.hash - b.hash);
 
   return {
-    get: (key) => rows.get(key) ?? null,
-    set(row) {
-      const old = rows.get(row.key);
-      journal.write(() => {
-        if (old !== undefined) return void rows.set(row.key, old);
-        rows.delete(row.key);
-        sorted = null;
-      });
-      if (old === undefined) sorted = null;
-      rows.set(row.key, row);
-    },
+    get: (key) => rows.entries.get(key)?.row ?? null,
+    set: (row, hashes) => rows.set(row.key, { row, ...hashes }),
+    remove: (key) => rows.set(key, null),
+    removeRange: (range) => within(range).forEach(({ row }) => rows.set(row.key, null)),
     page(after, limit) {
-      sorted ??= [...rows.keys()].toSorted(compareText);
-      const from = after === null ? 0 : sorted.findIndex((key) => compareText(key, after) > 0);
-      return from < 0 ? [] : sorted.slice(from, from + limit).map((key) => rows.get(key)!);
+      const keys = rows.sortedKeys;
+      const from = after === null ? 0 : keys.findIndex((key) => compareText(key, after) > 0);
+      return from < 0 ? [] : keys.slice(from, from + limit).map((key) => rows.entries.get(key)!.row);
     },
-    partition: (id) => partitions.get(id) ?? emptyPartition,
-    setPartition(id, partition) {
-      const old = partitions.get(id) ?? emptyPartition;
-      journal.write(() => void partitions.set(id, old));
-      partitions.set(id, partition);
+    withHash: (from) => within({ from, width: 1 }).map(({ row }) => row),
+    tombstones: (range) => within(range).flatMap(({ row }) => (row.live ? [] : [row])),
+    digests(range, step) {
+      const parts = Map.groupBy(within(range), ({ hash }) => Math.floor((hash - range.from) / step));
+      return Array.from(parts, ([part, all]) => [
+        part,
+        all.reduce((sum, { digest }) => addHash(sum, digest), 0),
+      ]);
     },
-    copy: () => ({ rows: new Map(rows), partitions: new Map(partitions) }),
+    partition: (id) => partitions.entries.get(id) ?? emptyPartition,
+    usedPartitions: () => partitions.sortedKeys,
+    setPartition: (id, partition) => partitions.set(id, partition),
+    hints: memoryHints(hints),
+    copy: () => ({
+      rows: new Map(rows.entries),
+      partitions: new Map(partitions.entries),
+      hints: new Map(hints.entries),
+    }),
     load(copy) {
-      for (const [key, row] of copy.rows) rows.set(key, row);
-      for (const [id, partition] of copy.partitions) partitions.set(id, partition);
-      sorted = null;
+      rows.load(copy.rows);
+      partitions.load(copy.partitions);
+      hints.load(copy.hints);
     },
+  };
+}
+
+function memoryHints(hints: UndoableMap<string, HintRow>): HintTable {
+  const all = (): readonly HintRow[] => hints.sortedKeys.map((name) => hints.entries.get(name)!);
+  return {
+    get: (home, key) => hints.entries.get(`${home} ${key}`) ?? null,
+    set: (row) => hints.set(`${row.home} ${row.key}`, row),
+    remove: (home, key) => hints.set(`${home} ${key}`, null),
+    oldest: (home, limit) =>
+      all()
+        .filter((row) => row.home === home)
+        .toSorted((a, b) => a.wall - b.wall)
+        .slice(0, limit),
+    count: () =>
+      Object.fromEntries(
+        Array.from(
+          Map.groupBy(all(), ({ home }) => home),
+          ([home, rows]) => [home, rows.length],
+        ),
+      ),
   };
 }

@@ -19,7 +19,19 @@ function lacking(): Snapshot {
     const others = ids.filter((one) => one !== id);
     const shared = Object.fromEntries(others.map((one) => [one, digest(id, one)]));
     const common = { stopped: null, pending: 0, suspects: [], heard: others };
-    return { ...common, keys: id === 'n3' ? 1 : 3, repairs: 0, written: 0, shared };
+    return {
+      ...common,
+      keys: id === 'n3' ? 1 : 3,
+      repairs: 0,
+      written: 0,
+      shared,
+      layout: 1,
+      tombstones: 0,
+      leftover: 0,
+      hints: { held: {}, created: 0, delivered: 0, expired: 0, moved: 0 },
+      round: null,
+      antiEntropy: { ...noRepairCounts, rounds: 0 },
+    };
   };
   const options = { n: '3', w: '2', r: '2' };
   const nodes = ids.map((id) => observed(id, statusOf(id)));

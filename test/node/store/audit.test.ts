@@ -23,11 +23,11 @@ const changes: readonly (readonly [change: string, says: RegExp])[] = [
   ['delete from replab_log where idx = 8', /entry 8 of its log is missing/],
   ["update replab_dedupe set result = '{}' where seq = 3", /identified writes does not match entry 4/],
   ["insert into replab_dedupe values ('bob', 1, 9, '{}')", /identified writes does not match its log/],
-  ["update replab_version set text = 'w' where key = 'k7'", /versions of partition 7 are not/],
-  ["update replab_version set live = 0 where key = 'k7'", /versions of partition 7 are not/],
-  ["update replab_version set partition = 6 where key = 'k7'", /versions of partition 6 are not/],
-  ["update replab_version set partition = 256 where key = 'k7'", /partition that does not exist/],
-  ['update replab_partition set digest = digest + 1 where id = 8', /versions of partition 8 are not/],
+  ["update replab_version set text = 'w' where key = 'k7'", /versions of partition \d+ are not/],
+  ["update replab_version set live = 0 where key = 'k7'", /versions of partition \d+ are not/],
+  ["update replab_version set hash = 6 where key = 'k7'", /versions of partition \d+ are not/],
+  ["update replab_version set digest = 1 where key = 'k7'", /versions of partition \d+ are not/],
+  ['update replab_partition set digest = digest + 1', /versions of partition \d+ are not/],
 ];
 
 test('an audit finds what another program has changed, and nothing while only the node writes', () => {
@@ -36,7 +36,7 @@ test('an audit finds what another program has changed, and nothing while only th
   for (let i = 0; i < 200; i += 1) {
     turn(store, () => {
       write(store, put(`k${i}`, 'v'), { client: 'alice', seq: i });
-      store.versions.set({ key: `k${i}`, partition: i, text: 'v', live: true });
+      store.versions.set({ key: `k${i}`, text: 'v', live: true });
     });
   }
   const version = store.fileVersion();

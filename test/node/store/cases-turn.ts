@@ -125,7 +125,7 @@ export function turnCases(make: MakeSubject): void {
     rewind(store, { epoch: epoch1, index: 3 });
     store.log.trimTo({ epoch: epoch1, index: 2 });
     append(store, epochOf(3), { kind: 'epochStart' });
-    store.versions.set({ key: 'a', partition: 1, text: '2', live: true });
+    store.versions.set({ key: 'a', text: '2', live: true });
     write(store, put('a', '2'), { client: 'c', seq: 9 }, epochOf(3));
     write(store, { kind: 'del', keys: ['a', 'b'] }, { client: 'c', seq: 10 }, epochOf(3));
     append(store, epochOf(3), { kind: 'config', config: { sync: 'all' } });

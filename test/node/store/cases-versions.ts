@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { addHash, hash48 } from '../../../src/lib/hash.ts';
+import { partitionOf } from '../../../src/replication/leaderless/ring.ts';
 import type { HostStore } from '../../../src/replication/store.ts';
-import type { VersionRow } from '../../../src/replication/versions.ts';
+import type { HintRow, VersionRow } from '../../../src/replication/versions.ts';
 import { allVersions, observe, put, turn, write, type MakeSubject } from './kit.ts';
 
-function version(key: string, text: string, partition = 7, live = true): VersionRow {
-  return { key, partition, text, live };
+function version(key: string, text: string, live = true): VersionRow {
+  return { key, text, live };
 }
 
 /** Writes all rows in one turn. */
@@ -21,21 +22,22 @@ export function versionCases(make: MakeSubject): void {
     expect([versions.get('a'), versions.size(), versions.page(null, 9)]).toEqual([null, 0, []]);
     set(store, version('a', '1'), version('b', '1'), version('a', '2'));
     expect([store.versions.get('a'), store.versions.size()]).toEqual(['2', 2]);
-    set(store, version('a', '3', 7, false));
+    set(store, version('a', '3', false));
     restart();
     expect([store.versions.get('a'), store.versions.size()]).toEqual(['3', 1]);
-    expect(allVersions(store)).toEqual([version('a', '3', 7, false), version('b', '1')]);
+    expect(allVersions(store)).toEqual([version('a', '3', false), version('b', '1')]);
   });
 
   test('a turn that only writes versions has no entry, and leaves the log and the keys alone', () => {
     const { store } = make();
     turn(store, () => write(store, put('a', 'logged')));
     const before = observe(store) as object;
-    set(store, version('a', '1', 0));
+    set(store, version('a', '1'));
     expect(observe(store)).toEqual({
       ...before,
-      versions: [version('a', '1', 0)],
-      partitions: [hash48('1', hash48('a')), ...Array.from({ length: 255 }, () => 0)],
+      versions: [version('a', '1')],
+      partitions: [[{ digest: hash48('1', hash48('a')), rows: 1, live: 1, clock: null }, []]],
+      digests: [[partitionOf('a') >> 6, hash48('1', hash48('a'))]],
       live: 1,
     });
   });
@@ -43,7 +45,7 @@ export function versionCases(make: MakeSubject): void {
   test('pages go by code point, from after a key, deleted keys too', () => {
     const { store } = make();
     const keys = ['b', 'a', '\u{1f600}', '\uffee', 'é', 'B', 'ab', ''];
-    set(store, ...keys.map((key, i) => version(key, key, i, i % 2 === 0)));
+    set(store, ...keys.map((key, i) => version(key, key, i % 2 === 0)));
     const sorted = keys.toSorted((x, y) => Buffer.compare(Buffer.from(x), Buffer.from(y)));
     for (const limit of [1, 3, keys.length, 100])
       expect(allVersions(store, limit).map(({ key }) => key)).toEqual(sorted);
@@ -51,38 +53,53 @@ export function versionCases(make: MakeSubject): void {
     expect(store.versions.page('\u{10ffff}', 1)).toEqual([]);
   });
 
-  test('equal contents have equal digests, whatever the order of writes, also after a restart', () => {
-    const [one, other] = [make(), make()];
-    set(one.store, version('a', '1'), version('b', '2'), version('c', '3', 8));
-    set(other.store, version('c', '0', 8), version('b', '2'), version('a', '0'));
-    expect(one.store.versions.digest(7)).not.toBe(other.store.versions.digest(7));
-    other.restart();
-    set(other.store, version('a', '1'), version('c', '3', 8));
-    for (const partition of [7, 8, 9])
-      expect(one.store.versions.digest(partition)).toBe(other.store.versions.digest(partition));
-    const sum = addHash(hash48('1', hash48('a')), hash48('2', hash48('b')));
-    expect([one.store.versions.digest(7), one.store.versions.digest(9)]).toEqual([sum, 0]);
+  test('the digests of ranges are the sums of their rows, whatever the order of writes was', () => {
+    const { store, restart } = make();
+    const keys = Array.from({ length: 40 }, (_, i) => `k${i}`);
+    set(store, ...keys.map((key) => version(key, 'old')));
+    restart();
+    set(store, ...keys.toReversed().map((key) => version(key, 'new')));
+    const sumOf = (isIn: (key: string) => boolean): number =>
+      keys.filter(isIn).reduce((sum, key) => addHash(sum, hash48('new', hash48(key))), 0);
+    const { versions } = store;
+    expect(versions.digests({ from: 2 ** 47, width: 2 ** 47 }, 2 ** 46)).toEqual(
+      [0, 1].map((part) => [part, sumOf((key) => partitionOf(key) >> 6 === 2 + part)]),
+    );
+    for (const id of keys.map(partitionOf))
+      expect(versions.partition(id).digest).toBe(sumOf((key) => partitionOf(key) === id));
+    expect(versions.withHash(hash48('k7'))).toEqual([version('k7', 'new')]);
   });
 
-  test('each partition counts from 1, without gaps, and goes on after a restart', () => {
+  test('rows go one by one or with their partition, whose clock stays', () => {
     const { store, restart } = make();
-    const next = (...partitions: readonly number[]): readonly number[] => {
-      const counted: number[] = [];
-      turn(store, () => partitions.forEach((id) => counted.push(store.versions.nextCounter(id))));
-      return counted;
-    };
-    expect(next(0, 0, 255)).toEqual([1, 2, 1]);
-    store.begin();
-    expect(store.versions.nextCounter(0)).toBe(3);
-    store.rollback();
-    expect(next(0)).toEqual([3]);
-    store.begin();
-    store.versions.nextCounter(0);
-    restart();
-    expect(next(0, 255, 1)).toEqual([4, 2, 1]);
+    set(store, version('a', '1', false), version('b', '1'), version('c', '1'));
+    expect(['a', 'b'].map((key) => store.versions.tombstones(partitionOf(key)))).toEqual([
+      [version('a', '1', false)],
+      [],
+    ]);
     turn(store, () => {
-      expect([store.versions.nextCounter(1, 9), store.versions.nextCounter(1, 3)]).toEqual([10, 11]);
+      store.versions.remove('a');
+      store.versions.setClock(partitionOf('b'), 'kept');
+      store.versions.drop(partitionOf('b'));
     });
+    restart();
+    expect(allVersions(store)).toEqual([version('c', '1')]);
+    expect(['a', 'b'].map((key) => store.versions.partition(partitionOf(key)))).toEqual(
+      [null, 'kept'].map((clock) => ({ digest: 0, rows: 0, live: 0, clock })),
+    );
+  });
+
+  test('hints are apart from the keys, one for each home and key', () => {
+    const { store, restart } = make();
+    turn(store, () => {
+      for (const row of [hint('n2', 'a', 1), hint('n2', 'b', 2), hint('n3', 'a', 3), hint('n2', 'a', 4.5)])
+        store.versions.hints.set(row);
+      store.versions.hints.remove('n3', 'a');
+    });
+    restart();
+    const { hints } = store.versions;
+    expect(hints.oldest('n2', 9)).toEqual([hint('n2', 'b', 2), hint('n2', 'a', 4.5)]);
+    expect([hints.count(), hints.get('n3', 'a'), allVersions(store)]).toEqual([{ n2: 2 }, null, []]);
   });
 
   test('text that UTF-8 cannot hold is stored and found as U+FFFD', () => {
@@ -90,18 +107,21 @@ export function versionCases(make: MakeSubject): void {
     set(store, version('k\ud800', 'v\udc00'));
     expect(store.versions.get('k\ud800')).toBe('v\ufffd');
     expect(allVersions(store)).toEqual([version('k\ufffd', 'v\ufffd')]);
-    expect(store.versions.digest(7)).toBe(hash48('v\ufffd', hash48('k\ufffd')));
+    expect(store.versions.partition(partitionOf('k\ufffd')).digest).toBe(
+      hash48('v\ufffd', hash48('k\ufffd')),
+    );
   });
 
   test('a version is written only within a turn, and only to one of 256 partitions', () => {
     const { store } = make();
     expect(() => store.versions.set(version('a', '1'))).toThrow('between begin and commit');
-    expect(() => store.versions.nextCounter(0)).toThrow('between begin and commit');
+    expect(() => store.versions.hints.set(hint('n2', 'a', 1))).toThrow('between begin and commit');
     store.begin();
-    for (const partition of [-1, 256, 0.5]) {
-      expect(() => store.versions.set(version('a', '1', partition))).toThrow('from 0 to 255');
-      expect(() => store.versions.nextCounter(partition)).toThrow('from 0 to 255');
-      expect(() => store.versions.digest(partition)).toThrow('from 0 to 255');
-    }
+    for (const partition of [-1, 256, 0.5])
+      expect(() => store.versions.setClock(partition, '')).toThrow('from 0 to 255');
   });
+}
+
+function hint(home: string, key: string, wall: number): HintRow {
+  return { home, key, wall, text: `at ${wall}` };
 }

@@ -35,12 +35,12 @@ describe('a disk that loses what was not fsynced', () => {
     const dir = join(tempDir(), 'disk');
     const store = open(dir);
     const before = putTurns(store, 1, 5).at(-1)!;
-    turn(store, () => expect([3, 3].map(store.versions.nextCounter)).toEqual([1, 2]));
+    turn(store, () => store.versions.setClock(3, 'synced'));
     const synced = await syncDisk(dir);
     putTurns(store, 6, 8);
     turn(store, () => {
-      store.versions.set({ key: 'k', partition: 3, text: 'v', live: true });
-      store.versions.nextCounter(3);
+      store.versions.set({ key: 'k', text: 'v', live: true });
+      store.versions.setClock(3, 'later');
     });
     const left = killed(dir);
     const to = join(tempDir(), 'to');
@@ -50,8 +50,7 @@ describe('a disk that loses what was not fsynced', () => {
     expect(back.log.last()).toEqual(before);
     expect(back.state.size()).toBe(5);
     expect(back.local.get()).toMatchObject({ disk: second, boot: 1 });
-    expect([back.versions.size(), back.versions.digest(3)]).toEqual([0, 0]);
-    turn(back, () => expect(back.versions.nextCounter(3), 'counts the writes of this disk').toBe(1));
+    expect([back.versions.size(), back.versions.partition(3).clock]).toEqual([0, 'synced']);
     back.close();
     store.close();
   });

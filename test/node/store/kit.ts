@@ -149,7 +149,9 @@ export function observe(store: HostStore, clients: readonly string[] = [], seqs 
     contents: contents(store),
     repeated: asked.map(({ client, seq }) => state.repeated(client, seq)),
     versions: allVersions(store),
-    partitions: Array.from({ length: 256 }, (_, partition) => versions.digest(partition)),
+    partitions: versions.usedPartitions().map((id) => [versions.partition(id), versions.tombstones(id)]),
+    digests: versions.digests({ from: 0, width: 2 ** 48 }, 2 ** 46),
+    hints: [versions.hints.count(), versions.hints.oldest('n2', 3)],
     live: versions.size(),
   };
 }

@@ -5,9 +5,9 @@ import type { VersionRow } from '../../../src/replication/versions.ts';
 /** One thing done in a turn. Places are fractions: of the log as it is when the action runs. */
 export type StoreAction =
   | { readonly kind: 'write'; readonly op: WriteOp; readonly client: string | null; readonly seq: number }
-  | { readonly kind: 'config' | 'epoch' | 'promise' | 'vote' | 'count' }
+  | { readonly kind: 'config' | 'epoch' | 'promise' | 'vote' | 'clock' }
   | { readonly kind: 'batch'; readonly ops: readonly WriteOp[]; readonly seq: number }
-  | { readonly kind: 'version'; readonly row: VersionRow }
+  | { readonly kind: 'version' | 'hint'; readonly row: VersionRow }
   | { readonly kind: 'rewind' | 'trim'; readonly part: number }
   /** The other leader writes, and its log is received from a place both have; some of it is applied. */
   | { readonly kind: 'receive'; readonly op: WriteOp; readonly overlap: number; readonly apply: number };
@@ -79,8 +79,8 @@ const action: fc.Arbitrary<StoreAction> = fc.oneof(
   {
     weight: 3,
     arbitrary: fc.record({
-      kind: fc.constant('version'),
-      row: fc.record({ key: text, partition: fc.constantFrom(0, 1, 255), text, live: fc.boolean() }),
+      kind: fc.constantFrom('version', 'hint'),
+      row: fc.record({ key: text, text, live: fc.boolean() }),
     }),
   },
 );
@@ -97,7 +97,7 @@ const turnsOf = (one: fc.Arbitrary<StoreAction>): fc.Arbitrary<readonly StoreTur
   );
 export const turns = turnsOf(action);
 /** Counters are those of a disk: a copy of it counts from 1. */
-const count = fc.record({ kind: fc.constant('count' as const) });
+const count = fc.record({ kind: fc.constant('clock' as const) });
 export const countingTurns = turnsOf(
   fc.oneof({ weight: 9, arbitrary: action }, { weight: 1, arbitrary: count }),
 );

@@ -176,21 +176,6 @@ test('a start that was cut off before it settled is begun again', () => {
   expect(codeOf(dir)).toBe('opened');
 });
 
-test('the clock of a partition outlives its digest and counter', () => {
-  const dir = closedStore();
-  const store = openStore({ dir, cluster: 'c1', disk, durability: 'normal' });
-  const count = (): void => void turn(store, () => void store.versions.nextCounter(3));
-  count();
-  change(join(dir, 'data.db'), "update replab_partition set clock = 'c'");
-  count();
-  store.close();
-  const database = new DatabaseSync(join(dir, 'data.db'), { readOnly: true });
-  expect(database.prepare('select * from replab_partition').all()).toMatchObject([
-    { id: 3, counter: 2, clock: 'c' },
-  ]);
-  database.close();
-});
-
 test('a table of replab has a reserved name, but for that of the keys', () => {
   const dir = closedStore();
   const tables = ['node.db', 'data.db'].flatMap((file) => {

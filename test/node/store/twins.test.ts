@@ -68,20 +68,6 @@ test('a copy of the twin is the store of then, and goes on like it', () => {
   );
 });
 
-test('a copy of the twin counts its own writes', () => {
-  const store = createMemoryStore(disk);
-  const count = (on: HostStore): number => {
-    on.begin();
-    const counter = on.versions.nextCounter(3);
-    on.commit();
-    return counter;
-  };
-  expect([count(store), count(store)]).toEqual([1, 2]);
-  const copy = createMemoryStore(otherDisk);
-  copy.load(store.copy());
-  expect([count(copy), count(store)]).toEqual([1, 3]);
-});
-
 /** All but whose disk it is. */
 function lookInside(store: HostStore): unknown {
   const { promised } = store.local.get();
@@ -178,8 +164,15 @@ function act(store: HostStore, does: StoreAction): unknown {
       return local.vote(epochOf(local.get().voted.number + 1, otherDisk));
     case 'version':
       return store.versions.set(does.row);
-    case 'count':
-      return [0, 1].map((partition) => store.versions.nextCounter(partition));
+    case 'hint':
+      return store.versions.hints.set({
+        home: 'n2',
+        key: does.row.key.toWellFormed(),
+        text: '',
+        wall: does.row.text.length,
+      });
+    case 'clock':
+      return store.versions.setClock(1, String(store.versions.size()));
     case 'rewind': {
       const to = place(does.part);
       // Only what is committed can be read and so undone; the turn must not have written before.

@@ -133,7 +133,7 @@ export class AnswerRules {
       'an answer names the version that the write made',
       facts,
     );
-    const holders = this.#facts.disks.holdersOf(key, [[dot.disk, dot.counter]]);
+    const holders = this.#facts.disks.holdersOf(key, [[dot.actor, dot.counter]]);
     const named = outcome.type === 'unknown' ? (outcome.holders ?? []) : [];
     must(
       copies <= holders.length && named.every((node) => holders.includes(node)),
@@ -173,7 +173,7 @@ export class AnswerRules {
       for (const { node, versions } of result.replicas) {
         for (const { at, value } of versions ?? []) {
           const dot = { actor: at.epoch.disk, counter: at.index };
-          const isThere = disks.holdersOf(key, [[dot.disk, dot.counter]]).includes(node);
+          const isThere = disks.holdersOf(key, [[dot.actor, dot.counter]]).includes(node);
           const version = known.find(key, dot);
           must(
             isThere && (version === null || version.value === value),

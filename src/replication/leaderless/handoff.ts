@@ -1,0 +1,102 @@
+import type { NodeId } from '../node-id.ts';
+import type { HintRow } from '../versions.ts';
+import { batchCharacters, takeWithin } from './batch.ts';
+import type { MessageOf, OperationId } from './message.ts';
+import type { LeaderlessParts } from './parts.ts';
+import { parseVersions } from './siblings.ts';
+import { repeatMs } from './waiting.ts';
+
+const hintsAtOnce = 128;
+/** For each home and heartbeat, so that a turn stays short. */
+const expiredAtOnce = 1024;
+
+interface Delivery {
+  readonly id: OperationId;
+  readonly rows: readonly HintRow[];
+  sentAtMs: number;
+}
+
+/** Sends hints to their homes, one batch for each home at a time, and removes those that are too old. */
+export class Handoff {
+  readonly #parts: LeaderlessParts;
+  readonly #deliveries = new Map<NodeId, Delivery>();
+  /** For each home, the delivered hints that no trace has reported yet. */
+  readonly #unreported = new Map<NodeId, number>();
+
+  constructor(parts: LeaderlessParts) {
+    this.#parts = parts;
+  }
+
+  onTick(): void {
+    const { core, hints } = this.#parts;
+    if (core.store.local.isFull()) return;
+    const count = hints.homes.reduce((sum, home) => sum + this.#expire(home), 0);
+    if (count > 0) core.trace('hints-expired', { count });
+    for (const home of hints.homes) this.#deliver(home);
+    for (const [home, delivered] of this.#unreported) {
+      if (this.#deliveries.has(home)) continue;
+      this.#unreported.delete(home);
+      if (delivered > 0) core.trace('hints-delivered', { home, count: delivered });
+    }
+  }
+
+  onStored(home: NodeId, { id }: MessageOf<'stored'>): void {
+    const { core, hints } = this.#parts;
+    const delivery = this.#deliveries.get(home);
+    if (delivery?.id !== id || core.store.local.isFull()) return;
+    this.#deliveries.delete(home);
+    const removed = delivery.rows.filter((row) => hints.remove(row, 'delivered'));
+    this.#unreported.set(home, (this.#unreported.get(home) ?? 0) + removed.length);
+    this.#deliver(home);
+  }
+
+  /** A node that has just ceased to be a home must not confirm a hint. */
+  onLayout(): void {
+    this.#deliveries.clear();
+  }
+
+  #expire(home: NodeId): number {
+    const { core, hints } = this.#parts;
+    for (let count = 0; ; count += 1) {
+      const [row] = core.store.versions.hints.oldest(home, 1);
+      if (row === undefined || count === expiredAtOnce) return count;
+      if (Math.max(0, core.wall - row.wall) < core.settings.hintTtlMs) return count;
+      hints.remove(row, 'expired');
+      this.#deliveries.delete(home);
+    }
+  }
+
+  #deliver(home: NodeId): void {
+    const { core, detector } = this.#parts;
+    const delivery = this.#deliveries.get(home) ?? this.#prepare(home);
+    const life = detector.lifeOf(home);
+    if (delivery === null || life === null || detector.isSuspected(home)) return;
+    if (core.now - delivery.sentAtMs < repeatMs) return;
+    delivery.sentAtMs = core.now;
+    const rows = delivery.rows.map(({ key, text }) => [key, parseVersions(text)] as const);
+    core.send(home, { class: 'handoff', id: delivery.id, for: life, rows });
+  }
+
+  #prepare(home: NodeId): Delivery | null {
+    const { core } = this.#parts;
+    const due = core.store.versions.hints.oldest(home, hintsAtOnce).filter((row) => !this.#moveIfAstray(row));
+    if (due.length === 0) return null;
+    const rows = takeWithin(due, batchCharacters, ({ key, text }) => key.length + text.length);
+    const delivery = { id: core.newOperation().id, rows, sentAtMs: -Infinity };
+    this.#deliveries.set(home, delivery);
+    return delivery;
+  }
+
+  /** Addresses a hint to the present homes of its key, if its node is no longer one of them. */
+  #moveIfAstray(row: HintRow): boolean {
+    const { core, keys, hints } = this.#parts;
+    const { writers } = core.ring.placeKey(row.key);
+    if (writers.includes(row.home)) return false;
+    const versions = parseVersions(row.text);
+    for (const home of writers) {
+      if (home === core.self) keys.join(row.key, versions);
+      else hints.add(home, row.key, versions);
+    }
+    return hints.remove(row, 'moved');
+  }
+}

@@ -1,0 +1,94 @@
+import { addHash, hash48, type Hash48 } from '../../lib/hash.ts';
+import type { NodeId } from '../node-id.ts';
+import { partitionOfHash, partitionWidth } from '../versions-core.ts';
+import type { HashRange, VersionRow } from '../versions.ts';
+import { batchCharacters, takeWithin } from './batch.ts';
+import type { LeaderlessCore } from './core.ts';
+import type { RangeAnswer, RepairAnswer, RepairQuestion } from './message.ts';
+import type { PartitionClock } from './partition-clocks.ts';
+import { parseVersions } from './siblings.ts';
+
+/** A partition with more keys is divided into buckets first. */
+const listedKeys = 16;
+/** The number of rows whose digests one turn adds up. */
+const summedRows = 50_000;
+
+export interface PartitionSummary {
+  /** It covers the clock too, so that homes with equal keys still learn each other's clocks. */
+  readonly hash: Hash48;
+  readonly clock: PartitionClock;
+}
+
+/** The second level of the tree: the partitions that both nodes keep, without empty ones. */
+export function summarizePartitions(
+  core: LeaderlessCore,
+  peer: NodeId,
+): ReadonlyMap<number, PartitionSummary> {
+  const { versions } = core.store;
+  const summaries = new Map<number, PartitionSummary>();
+  for (const partition of versions.usedPartitions()) {
+    if (!core.hasData(partition) || !core.keeps(partition) || !core.keeps(partition, peer)) continue;
+    const clock = core.clocks.get(partition);
+    const hash = hash48(JSON.stringify([partition, clock]), versions.partition(partition).digest);
+    summaries.set(partition, { hash, clock });
+  }
+  return summaries;
+}
+
+export function hashRoot(summaries: ReadonlyMap<number, PartitionSummary>): Hash48 {
+  return [...summaries.values()].reduce((sum, { hash }) => addHash(sum, hash), 0);
+}
+
+/** The first ranges, as many as one turn of this node can compare. */
+export function takeRanges<R extends HashRange>(
+  { store }: LeaderlessCore,
+  ranges: readonly R[],
+): readonly R[] {
+  return takeWithin(
+    ranges,
+    summedRows,
+    ({ from, width }) => (store.versions.partition(partitionOfHash(from)).rows * width) / partitionWidth,
+  );
+}
+
+/** Answers a peer that pulls. This node remembers nothing, so a question may come twice. */
+export function answerRepair(core: LeaderlessCore, peer: NodeId, question: RepairQuestion): RepairAnswer {
+  if (question.about === 'root') {
+    const summaries = summarizePartitions(core, peer);
+    const hashes = Array.from(summaries, ([partition, { hash }]) => [partition, hash] as const);
+    return { about: 'root', partitions: hashRoot(summaries) === question.hash ? null : hashes };
+  }
+  if (question.about === 'ranges')
+    return {
+      about: 'ranges',
+      ranges: takeRanges(core, question.ranges).map((range) => divideRange(core, range)),
+    };
+  const found = takeWithin(readRows(core, question.hashes), batchCharacters, (rows) =>
+    rows.reduce((sum, { key, text }) => sum + key.length + text.length, 0),
+  );
+  const floors = question.hashes
+    .slice(0, found.length)
+    .map(partitionOfHash)
+    .map((partition) => [partition, core.clocks.get(partition).floor] as const);
+  return {
+    about: 'keys',
+    answered: found.length,
+    rows: found.flat().map(({ key, text }) => [key, parseVersions(text)]),
+    floors: Object.fromEntries(floors.filter(([, floor]) => floor.length > 0)),
+  };
+}
+
+function* readRows({ store }: LeaderlessCore, hashes: readonly Hash48[]): Iterable<readonly VersionRow[]> {
+  for (const hash of hashes) yield store.versions.withHash(hash);
+}
+
+function divideRange(core: LeaderlessCore, range: HashRange & { readonly digest?: Hash48 }): RangeAnswer {
+  const { versions } = core.store;
+  if (range.width < partitionWidth) return { step: 1, parts: versions.digests(range, 1) };
+  const partition = partitionOfHash(range.from);
+  const { rows, digest } = versions.partition(partition);
+  // With as many buckets as a bucket has keys, one differing key costs the fewest hashes.
+  const step = rows <= listedKeys ? 1 : partitionWidth / 2 ** Math.ceil(Math.log2(rows) / 2);
+  const parts = digest === range.digest ? null : versions.digests(range, step);
+  return { step, parts, clock: core.clocks.get(partition) };
+}

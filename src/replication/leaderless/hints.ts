@@ -1,0 +1,78 @@
+import type { NodeId } from '../node-id.ts';
+import type { HeldHint } from '../request.ts';
+import type { HintRow } from '../versions.ts';
+import type { LeaderlessCore } from './core.ts';
+import { partitionOf } from './ring.ts';
+import { joinVersions, noVersions, parseVersions, valuesOf, type KeyVersions } from './siblings.ts';
+import type { HintCounts } from './status.ts';
+
+/** The writes that this node keeps for homes that have missed them. They are apart from its own keys. */
+export class Hints {
+  readonly #core: LeaderlessCore;
+  readonly #held: Map<NodeId, number>;
+  readonly #counts = { created: 0, delivered: 0, expired: 0, moved: 0 };
+
+  constructor(core: LeaderlessCore) {
+    this.#core = core;
+    this.#held = new Map(Object.entries(core.store.versions.hints.count()));
+    for (const count of this.#held.values()) this.#counts.created += count;
+  }
+
+  get counts(): HintCounts {
+    return { held: Object.fromEntries(this.#held), ...this.#counts };
+  }
+
+  /** The nodes for which there are hints. */
+  get homes(): readonly NodeId[] {
+    return [...this.#held.keys()];
+  }
+
+  /** The join of the hints of a key, for whichever home. */
+  get(key: string): KeyVersions {
+    const { store, settings } = this.#core;
+    return this.homes
+      .map((home) => parseVersions(store.versions.hints.get(home, key)?.text ?? null))
+      .reduce((all, one) => joinVersions(all, one, settings.versions), noVersions);
+  }
+
+  /** Joins the versions with an earlier hint, which may have other writes. False: the disk is full. */
+  add(home: NodeId, key: string, versions: KeyVersions): boolean {
+    const { store, settings, wall } = this.#core;
+    const old = store.versions.hints.get(home, key)?.text ?? null;
+    const text = JSON.stringify(joinVersions(parseVersions(old), versions, settings.versions));
+    if (text === old) return true;
+    if (store.local.isFull()) return false;
+    store.versions.hints.set({ home, key, text, wall });
+    if (old !== null) return true;
+    this.#held.set(home, (this.#held.get(home) ?? 0) + 1);
+    this.#counts.created += 1;
+    return true;
+  }
+
+  /** False if the hint has changed since it was read: then it stays, because it has a newer write. */
+  remove({ home, key, text }: HintRow, why: 'delivered' | 'expired' | 'moved'): boolean {
+    const { store, clocks } = this.#core;
+    if (store.versions.hints.get(home, key)?.text !== text) return false;
+    store.versions.hints.remove(home, key);
+    clocks.noteHintRemoved(partitionOf(key));
+    const left = this.#held.get(home)! - 1;
+    if (left === 0) this.#held.delete(home);
+    else this.#held.set(home, left);
+    this.#counts[why] += 1;
+    return true;
+  }
+
+  list(limit: number): readonly HeldHint[] {
+    const { store, wall: now } = this.#core;
+    return this.homes
+      .flatMap((home) => store.versions.hints.oldest(home, limit))
+      .toSorted((a, b) => a.wall - b.wall)
+      .slice(0, limit)
+      .map(({ home, key, text, wall }) => ({
+        home,
+        key,
+        values: valuesOf(parseVersions(text)),
+        ageMs: Math.max(0, now - wall),
+      }));
+  }
+}

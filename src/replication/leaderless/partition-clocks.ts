@@ -1,0 +1,101 @@
+import { noDisk, type DiskId } from '../node-id.ts';
+import type { Store } from '../store.ts';
+import { actorOf } from './actor.ts';
+import { counterIn, joinClocks, type Dot, type VersionVector } from './siblings.ts';
+
+/** The knowledge of a home about all keys of one partition. */
+export interface PartitionClock {
+  /** The home has each version that this clock covers, unless the version was replaced. */
+  readonly applied: VersionVector;
+  /** The joined clocks of the keys whose tombstones were collected. `applied` covers it. */
+  readonly floor: VersionVector;
+}
+
+/** The clock as the store keeps it, with the actor under which this disk makes versions. */
+export interface StoredClock extends PartitionClock {
+  readonly disk: DiskId;
+  readonly term: number;
+  readonly counter: number;
+  /** Whether the node made the versions of this term as a home. Null: the term has ended. */
+  readonly asHome: boolean | null;
+}
+
+const firstTerm = { term: 0, counter: 0, asHome: true } as const;
+const emptyClock: StoredClock = { applied: [], floor: [], disk: noDisk, ...firstTerm };
+
+export function parseStoredClock(text: string | null): StoredClock {
+  return text === null ? emptyClock : (JSON.parse(text) as StoredClock);
+}
+
+/** The clocks of the partitions of this node, in its store. */
+export class PartitionClocks {
+  readonly #store: Store;
+  readonly #parsed = new Map<number, StoredClock>();
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  get(partition: number): PartitionClock {
+    const { applied, floor } = this.#read(partition);
+    return { applied, floor };
+  }
+
+  /** Names a new version. Its counter is higher than `above` says for the actor. */
+  nextDot(partition: number, asHome: boolean, above: (actor: Dot['actor']) => number): Dot {
+    const stored = this.#read(partition);
+    const { disk } = this.#store.local.get();
+    // A copy of a disk has another id, under which it has written nothing yet.
+    const last = stored.disk === disk ? stored : firstTerm;
+    const { term, counter: made } = last.asHome === asHome ? last : { term: last.term + 1, counter: 0 };
+    const actor = actorOf(disk, term);
+    const counter = Math.max(made, above(actor)) + 1;
+    const applied = asHome ? joinClocks(stored.applied, [[actor, counter]]) : stored.applied;
+    this.#change(partition, { applied, disk, term, counter, asHome });
+    return { actor, counter };
+  }
+
+  /** Counts versions that arrive in order. After a gap, only anti-entropy moves the clock of their actor. */
+  noteApplied(partition: number, dots: readonly Dot[]): void {
+    for (const { actor, counter } of dots) {
+      const { applied } = this.#read(partition);
+      if (counter !== counterIn(applied, actor) + 1) continue;
+      this.#change(partition, { applied: joinClocks(applied, [[actor, counter]]) });
+    }
+  }
+
+  /** This node must have joined all keys of the partition that `other` stands for. */
+  merge(partition: number, other: PartitionClock): void {
+    const { applied, floor } = this.#read(partition);
+    this.#change(partition, {
+      applied: joinClocks(applied, other.applied),
+      floor: joinClocks(floor, other.floor),
+    });
+  }
+
+  /** A stand-in knows its own versions only from its hints, so its term ends when one of these goes. */
+  noteHintRemoved(partition: number): void {
+    if (this.#read(partition).asHome === false) this.#change(partition, { asHome: null });
+  }
+
+  noteDropped(partition: number): void {
+    this.#change(partition, { applied: [], floor: [], asHome: null });
+  }
+
+  #read(partition: number): StoredClock {
+    let clock = this.#parsed.get(partition);
+    if (clock === undefined) {
+      clock = parseStoredClock(this.#store.versions.partition(partition).clock);
+      this.#parsed.set(partition, clock);
+    }
+    return clock;
+  }
+
+  #change(partition: number, changes: Partial<StoredClock>): void {
+    const { versions } = this.#store;
+    const clock = { ...this.#read(partition), ...changes };
+    const text = JSON.stringify(clock);
+    if (text !== versions.partition(partition).clock) versions.setClock(partition, text);
+    this.#parsed.set(partition, clock);
+  }
+}
