@@ -133,7 +133,7 @@ export class DiskFiles {
   }
 
   #openData(shard: number, freshDisk: boolean): DataFile {
-    const { cluster, disk, durability } = this.#options;
+    const { cluster, durability } = this.#options;
     const file = this.pathOf(shard);
     // Check before SQLite opens the file: it would create a missing one and delete the WAL beside it.
     if (!freshDisk && isMissingOrEmpty(file)) {

@@ -16,7 +16,7 @@ import type { Task } from './task.ts';
 type Held = ReadonlyMap<NodeId, KeyVersions>;
 
 /** The result of a read, in the form that its operation asks for. */
-export function showVersions(
+export function formReadResult(
   core: LeaderlessCore,
   task: Task,
   shown: KeyVersions,

@@ -3,7 +3,7 @@ import { isWrite, type Outcome } from '../request.ts';
 import { describeQuorum, isMet, unmetIn, type Quorum } from './levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
-import { showVersions } from './read-result.ts';
+import { formReadResult } from './read-result.ts';
 import { containsVersions, joinVersions, noVersions, type KeyVersions } from './siblings.ts';
 import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
@@ -239,7 +239,7 @@ export class Reads {
     core.answer(read.task.asker, {
       type: 'ok',
       ...sourcesOf(read),
-      ...showVersions(core, read.task, shown, read.held),
+      ...formReadResult(core, read.task, shown, read.held),
     });
   }
 }

@@ -1,10 +1,12 @@
 import { createRng } from '../../../src/lib/rng.ts';
 import { leaderless } from '../../../src/replication/leaderless/mode.ts';
-import { homesOf, partitionOf } from '../../../src/replication/leaderless/ring.ts';
+import { firstLayout, type Layout } from '../../../src/replication/layout.ts';
+import { Ring } from '../../../src/replication/leaderless/ring.ts';
+import { leaderlessSettings } from '../../../src/replication/leaderless/settings.ts';
 import type { LeaderlessMessage } from '../../../src/replication/leaderless/message.ts';
-import type { LeaderlessStatus } from '../../../src/replication/leaderless/status.ts';
+import type { LeaderlessStatus, RepairRound } from '../../../src/replication/leaderless/status.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
-import type { Effect, Input } from '../../../src/replication/protocol.ts';
+import type { Effect, Input, ModeOptions } from '../../../src/replication/protocol.ts';
 import type { Outcome, Request } from '../../../src/replication/request.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
@@ -33,7 +35,8 @@ export class Pump {
   readonly sent: Sent[] = [];
   /** How often a message arrives. */
   copies: (sent: Sent) => number = () => 1;
-  readonly #options: Readonly<Record<string, string>>;
+  #options: ModeOptions;
+  #layout: Layout;
   readonly #stores;
   readonly #hosts = new Map<NodeId, TurnHost>();
   readonly #outcomes = new Map<number, Outcome>();
@@ -42,16 +45,19 @@ export class Pump {
   #now = 0;
   #ids = 0;
 
-  constructor(count: number, options: Readonly<Record<string, string>> = {}) {
+  constructor(count: number, options: ModeOptions = {}, layout: Partial<Layout> = {}) {
     this.members = Array.from({ length: count }, (_, i) => `n${i + 1}`);
     this.#options = options;
+    this.#layout = { ...firstLayout(this.members), ...layout };
     this.#stores = new Map(this.members.map((node) => [node, createMemoryStore(diskOf(node))]));
     for (const node of this.members) this.#start(node);
   }
 
   /** The nodes that have this key, and then the others. */
   placesOf(key: string): { readonly homes: readonly NodeId[]; readonly others: readonly NodeId[] } {
-    const homes = homesOf(partitionOf(key), this.members, Number(this.#options['n'] ?? 3));
+    const homes = new Ring(this.#layout, leaderlessSettings(this.#options, this.members)).placeKey(
+      key,
+    ).readers;
     return { homes, others: this.members.filter((node) => !homes.includes(node)) };
   }
 
@@ -79,6 +85,37 @@ export class Pump {
     this.#now = until;
   }
 
+  configure(options: ModeOptions, layout: Partial<Layout> | null = null): void {
+    this.#options = { ...this.#options, ...options };
+    if (layout !== null) this.#layout = { ...this.#layout, ...layout, number: this.#layout.number + 1 };
+    const command = { kind: 'configure', options: this.#options, layout: this.#layout } as const;
+    for (const node of this.members) this.#turn(node, { type: 'operator', id: (this.#ids += 1), command });
+  }
+
+  /** Lets this node pull from all others. */
+  repair(node: NodeId): RepairRound {
+    const command = { kind: 'repair', id: 'r', from: this.members, collect: true } as const;
+    this.#turn(node, { type: 'operator', id: (this.#ids += 1), command });
+    while (this.status(node).round!.running) this.#next();
+    return this.status(node).round!;
+  }
+
+  /** Copies the disk of this node. The result starts the node with that copy. */
+  save(node: NodeId): () => void {
+    const copy = createMemoryStore(diskOf(node, 2));
+    copy.load(this.#stores.get(node)!.copy());
+    return () => {
+      this.#stores.set(node, copy);
+      this.#start(node);
+    };
+  }
+
+  /** Stops these nodes, and waits until the others suspect them. */
+  stop(...nodes: readonly NodeId[]): void {
+    for (const node of nodes) this.down.add(node);
+    this.pass(3000);
+  }
+
   /** Whether the disk of this node takes no writes from now on. */
   fill(node: NodeId, full: boolean): void {
     this.#stores.get(node)!.setFull(full ? () => undefined : null);
@@ -95,7 +132,7 @@ export class Pump {
   #start(node: NodeId): void {
     const store = this.#stores.get(node)!;
     const boot = { self: node, members: this.members, options: this.#options, store, rng: createRng(node) };
-    const create = () => leaderless.create(boot);
+    const create = () => leaderless.create({ ...boot, layout: this.#layout });
     const host = new TurnHost({ store, create, accepted: leaderless.accepted });
     this.#hosts.set(node, host);
     this.#carryOut(node, host.start(this.#timeAt(node)));
