@@ -14,7 +14,7 @@ export type ReadOp =
   /** The versions of a key at each of its replicas. */
   | { readonly kind: 'versions'; readonly key: string }
   /** The oldest hints that the node holds for others. */
-  | { readonly kind: 'hints'; readonly limit: number }
+  | { readonly kind: 'hints' }
   /** Like `scan`, but with everything that the mode stores for each key, so that nodes can be compared. */
   | { readonly kind: 'scan-versions'; readonly after: string | null; readonly limit: number };
 

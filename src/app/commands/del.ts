@@ -1,6 +1,7 @@
 import type { RecordedOp } from '../../cluster/client/manual-history.ts';
 import { resultAs } from '../../cluster/client/speech.ts';
 import { defineCommand } from './command.ts';
+import { warnOfHints } from './holders.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
 import { checkWord } from './values.ts';
 import { several } from './params.ts';
@@ -38,7 +39,7 @@ export const delCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.del/1', keys, deleted, ...json, ...(hasOthers === null ? {} : { hasOthers }) },
       text: (style) => `${writtenText(place, style)}; deleted ${deleted}${left}`,
-      note: () => lostNote(json.lost),
+      note: () => lostNote(json.lost) || warnOfHints(json),
     };
   },
 });

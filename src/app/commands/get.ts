@@ -19,6 +19,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
 import { showVersions } from './get-versions.ts';
+import { describeHolders, holderFields } from './holders.ts';
 import { lostNote, regionOption, withUser } from './key-value.ts';
 import { checkWord } from './values.ts';
 import { completesRead, nodeWords } from './completes.ts';
@@ -147,7 +148,10 @@ function allValues(
 ): DocumentResult {
   const { node, copies } = read;
   const of = replicas?.length ?? modeRules(cluster.spec).replicas;
-  const from = replicas?.length === copies ? nodeList(replicas) : `${copies} of ${count(of, 'replica')}`;
+  const from =
+    replicas?.length === copies
+      ? nodeList(replicas)
+      : `${copies} of ${count(of, 'replica')}${describeHolders(holderFields(read, cluster.spec))}`;
   const source = from === node ? `${node} answered` : `${node} read from ${from}`;
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
   const missing = `${key} does not exist${replicas === null ? '' : ` according to ${nodeList(replicas)}`}`;
@@ -189,6 +193,7 @@ function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, sh
     cluster: cluster.name,
     key,
     ...shown,
+    ...holderFields(read, cluster.spec),
     node,
     shard,
     role,

@@ -23,6 +23,7 @@ import type { WriteOp } from '../../replication/request.ts';
 import { formatPlace } from '../../replication/token.ts';
 import { count } from '../../lib/text.ts';
 import type { Context } from './command.ts';
+import { describeHolders, holderFields, type HolderFields } from './holders.ts';
 import { opening } from './opening.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { nodeWords, regionWords } from './completes.ts';
@@ -155,7 +156,7 @@ export interface Written {
   readonly cluster: string;
   readonly answered: SessionWrite;
   /** The fields that `--json` shows for every write. */
-  readonly json: {
+  readonly json: HolderFields & {
     readonly cluster: string;
     readonly node: NodeId;
     readonly shard: number;
@@ -216,17 +217,29 @@ export async function writeKeys(
     );
     const position = positionView(answered.at);
     const { node, copies, lost } = answered;
+    const holders = holderFields(answered, cluster.spec);
     const seq = session.as === null ? null : answered.seq;
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
     return {
       cluster: cluster.name,
       answered,
-      json: { cluster: cluster.name, node, shard, at: position, copies, of, as: session.as, seq, lost },
+      json: {
+        cluster: cluster.name,
+        node,
+        shard,
+        at: position,
+        copies,
+        of,
+        as: session.as,
+        seq,
+        lost,
+        ...holders,
+      },
       // Without a leader, the deletion of a key that no replica knows writes nothing.
       place:
         op.kind === 'del' && samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
-          : `${position.text}, ${oneWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, oneWriter ? 'node' : 'replica')}${where}`,
+          : `${position.text}, ${oneWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, oneWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}`,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };

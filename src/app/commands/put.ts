@@ -3,6 +3,7 @@ import { quoteWord } from '../../lib/shell-words.ts';
 import { maxKeyBytes, maxValueBytes } from '../../replication/limits.ts';
 import { defineCommand, type Context } from './command.ts';
 import { historyValue } from '../../cluster/client/manual-history.ts';
+import { warnOfHints } from './holders.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
 import { checkWord, countedMore, valueOfBytes } from './values.ts';
 import { siblingsIn } from '../../cluster/client/speech.ts';
@@ -59,7 +60,7 @@ export const putCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },
       text: (style) => `${writtenText(place, style)}${others}`,
-      note: () => lostNote(json.lost),
+      note: () => lostNote(json.lost) || warnOfHints(json),
     };
   },
 });

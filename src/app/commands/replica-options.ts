@@ -1,12 +1,11 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { levelForm, levelOf, levelsText, levelWords } from '../../replication/leaderless/levels.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import type { Accepted } from '../../replication/accepted.ts';
 import type { Option } from './command.ts';
 import { nodeWords, ofPlaceholder } from './completes.ts';
 import { completing, flag, text, UsageError } from './params.ts';
-
-const levelForm = 'one|quorum|all|K';
 
 function levelOption(summary: string): Option<string | null> {
   return completing(
@@ -16,8 +15,8 @@ function levelOption(summary: string): Option<string | null> {
 }
 
 function parseLevel(word: string): string {
-  if (/^(one|quorum|all|[1-9]\d{0,3})$/.test(word)) return word;
-  throw new UsageError('one, quorum, all or a number of replicas', ['one', 'quorum', 'all']);
+  if (levelOf(word, 1) !== null) return word;
+  throw new UsageError(levelsText, levelWords);
 }
 
 /** The modes that understand this part of a request, for help. */

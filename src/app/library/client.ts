@@ -5,6 +5,7 @@ import type { SessionCounts } from '../../cluster/client/session/state.ts';
 import type { SessionToken } from '../../cluster/client/session/token.ts';
 import type { PositionView } from '../../replication/position-view.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { StandIn } from '../../replication/request.ts';
 
 export interface ClientOptions {
   /** The name of the user of this client. `sticky` chooses the node by it. With a name, each write has a number. */
@@ -37,6 +38,10 @@ export interface Done {
   readonly at: PositionView;
   /** Data that this client had seen and that a failover has lost. The client continues without them. */
   readonly lost: readonly Lost[];
+  /** Without a leader: the replicas that have confirmed the write, or answered the read. */
+  readonly holders?: readonly NodeId[];
+  /** With a sloppy quorum: the nodes that took part in place of replicas. */
+  readonly standIns?: readonly StandIn[];
 }
 
 export interface WriteDone extends Done {
@@ -67,7 +72,7 @@ export interface ReadDone extends Done, Values {
   readonly indeterminate: boolean;
 }
 
-/** `one`, `quorum`, `all` or a number of replicas. Only clusters without a leader have levels. */
+/** `one`, `quorum`, `all`, `local-quorum`, `each-quorum` or a number of replicas. Only clusters without a leader have levels. */
 type Level = string | number;
 
 export interface GetOptions {

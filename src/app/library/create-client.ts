@@ -90,8 +90,8 @@ function policyFor(text: string, connection: Connection): ReadPolicy {
   return policy;
 }
 
-function doneOf({ node, at, lost }: SessionRead | SessionWrite): Done {
-  return { node, at: positionView(at), lost };
+function doneOf({ node, at, lost, holders, standIns = [] }: SessionRead | SessionWrite): Done {
+  return { node, at: positionView(at), lost, ...(holders && { holders, standIns }) };
 }
 
 function writeDoneOf(answered: SessionWrite): WriteDone {

@@ -7,7 +7,6 @@ import type { Facts } from '../control/message.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { errorsWithoutWriter } from '../control/single-leader/errors.ts';
 import { isDown } from './cluster-view.ts';
-import { suspectsIn } from '../../replication/leaderless/suspicion.ts';
 import { findElectionTrouble, findVoterTrouble, offerFailover } from './single-leader/election-trouble.ts';
 import { diskTrouble, troubleOf, type Trouble } from './trouble.ts';
 
@@ -126,10 +125,15 @@ function writerFacts(snapshot: Snapshot, node: Facts[string], from: ClientPlace)
 }
 
 /** The reason why the node that was asked, if there was one, does not hear replicas of the key. */
-function suspectTrouble({ node, detail }: Facts, snapshot: Snapshot, from: ClientPlace): Trouble | null {
+function suspectTrouble(
+  { node, suspects: named }: Facts,
+  snapshot: Snapshot,
+  from: ClientPlace,
+): Trouble | null {
   if (typeof node !== 'string') return nobodyTells(snapshot, from);
   // A refusal names the replicas that are suspected. Other nodes do not matter for the key.
-  const suspects = suspectsIn(String(detail)) ?? snapshot.nodes.find(({ id }) => id === node)?.suspects;
+  const suspects =
+    typeof named === 'string' ? named.split(',') : snapshot.nodes.find(({ id }) => id === node)?.suspects;
   const down = snapshot.nodes.filter((one) => suspects?.includes(one.id) === true && isDown(one));
   if (down.length > 1) {
     const ids = down.map(({ id }) => id);

@@ -1,11 +1,17 @@
 import { ReplabError } from '../control/errors.ts';
-import { parseFailure } from '../../node/process/resp-outcome.ts';
+import { parseFailure, parseHolders } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { Entry } from '../../replication/entry.ts';
 import { formatEpoch, parsePosition } from '../../replication/position.ts';
-import { isWrite, type Outcome, type Result, type Version } from '../../replication/request.ts';
+import {
+  isWrite,
+  type HeldHint,
+  type Outcome,
+  type Result,
+  type Version,
+} from '../../replication/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
 import { formatShards } from '../../replication/token.ts';
 import { openResp } from './resp-connection.ts';
@@ -123,6 +129,8 @@ function commandOf(op: ClientOp, parts: RequestParts): readonly string[] | null 
     }
     case 'versions':
       return ['RL.VERSIONS', op.key, ...options];
+    case 'hints':
+      return ['RL.HINTS'];
     case 'scan':
     case 'scan-versions': {
       if (options.length > 0) return null;
@@ -159,9 +167,9 @@ function answerOfError(text: string): Exchange {
   return { type: 'answer', outcome: failure, writerAddress };
 }
 
-/** `[position, copies, result]`, and the context if the mode has one. */
+/** `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
 function readOutcome(op: ClientOp, value: RespValue): Outcome {
-  const [at, copies, result, context] = itemsOf(value);
+  const [at, copies, result, context, holders] = itemsOf(value);
   const position = parsePosition(textOf(at));
   if (position === null || result === undefined) throw garbled(value);
   return {
@@ -169,7 +177,7 @@ function readOutcome(op: ClientOp, value: RespValue): Outcome {
     at: position,
     copies: numberOf(copies),
     result: readResult(op, result),
-    ...(context === undefined ? {} : { context: textOf(context) }),
+    ...(context === undefined ? {} : { context: textOf(context), ...parseHolders(textOf(holders)) }),
   };
 }
 
@@ -192,9 +200,16 @@ function readResult(op: ClientOp, value: RespValue): Result {
       return { kind: 'page', pairs, more };
     }
     case 'scan-versions': {
-      const { more, pairs } = readPage(value);
-      return { kind: 'version-page', rows: pairs, more };
+      const { more, pairs, last } = readPage(value);
+      return {
+        kind: 'version-page',
+        rows: pairs,
+        more,
+        ...(last && { floors: JSON.parse(textOf(last)) as Record<number, string> }),
+      };
     }
+    case 'hints':
+      return { kind: 'hints', hints: JSON.parse(textOf(value)) as HeldHint[] };
     case 'versions':
       return { kind: 'replicas', replicas: itemsOf(value).map(readReplica) };
     default:
@@ -207,11 +222,12 @@ function siblingsOf(value: RespValue): Result | null {
   return value.kind === 'array' ? { kind: 'siblings', values: value.items.map(textOf) } : null;
 }
 
-/** `[1 if there are more, key, text, key, text, …]`. */
+/** `[1 if there are more, key, text, key, text, …]`, and possibly a last item. */
 function readPage(value: RespValue) {
   const [more, ...flat] = itemsOf(value);
   return {
     more: numberOf(more) === 1,
+    last: flat.length % 2 === 1 ? flat.at(-1) : undefined,
     pairs: pairsIn(flat).map(([key, text]) => [textOf(key), textOf(text)] as const),
   };
 }

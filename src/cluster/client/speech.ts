@@ -17,7 +17,10 @@ export interface Speech {
 }
 
 /** The reads that clients make. */
-export type ClientRead = Extract<ReadOp, { readonly kind: 'get' | 'scan' | 'versions' | 'scan-versions' }>;
+export type ClientRead = Extract<
+  ReadOp,
+  { readonly kind: 'get' | 'scan' | 'versions' | 'scan-versions' | 'hints' }
+>;
 
 export type ClientOp = WriteOp | ClientRead;
 

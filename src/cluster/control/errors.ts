@@ -132,6 +132,7 @@ export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError
         ...facts,
         writer: outcome.writer ?? null,
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
+        ...(outcome.suspects === undefined ? {} : { suspects: outcome.suspects.join(',') }),
         ...(outcome.lost === undefined ? {} : lostFacts(outcome.lost)),
       });
     case 'unknown':
@@ -139,7 +140,14 @@ export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError
         ...facts,
         at: outcome.at === undefined ? null : formatPosition(outcome.at),
         copies: outcome.copies ?? null,
-        ...(outcome.holders === undefined ? {} : { holders: outcome.holders.join(', ') }),
+        ...(outcome.holders === undefined
+          ? {}
+          : {
+              holders: [
+                ...outcome.holders,
+                ...(outcome.standIns ?? []).map(({ node, home }) => `${node} (a hint for ${home})`),
+              ].join(', '),
+            }),
         ...(outcome.context === undefined ? {} : { context: outcome.context }),
       });
     default:

@@ -9,6 +9,7 @@ import type { Outcome, UnknownCode } from '../../replication/request.ts';
  *   READONLY n2 is a follower; the leader is n1 at 127.0.0.1:41001
  *   CLUSTERDOWN n2 knows no leader
  *   REFUSED <code> <sentence>
+ *   REFUSED unavailable [SUSPECTS <nodes>] <sentence>
  *   REFUSED write-lost <token> <position of the fork> <sentence>
  *   UNKNOWN <code> <position or -> <copies or -> [ON <nodes that have the write>] [CONTEXT <base64url>] <sentence>
  */
@@ -24,16 +25,32 @@ export function formatFailure(failure: Failure, self: NodeId, ports: ClientPorts
     // The context covers all siblings, and there is no room for them here: a client may only get it if it misses none.
     const hasOthers = result?.kind === 'siblings' && result.values.length > 1;
     const context = hasOthers ? undefined : failure.context;
-    const on = holders === undefined ? '' : `ON ${holders.join(',') || '-'} `;
+    const on = holders === undefined ? '' : `ON ${formatHolders(failure)} `;
     // An error reply is one line, which a context need not be.
     const seen = context === undefined ? '' : `CONTEXT ${Buffer.from(context).toString('base64url')} `;
     return `UNKNOWN ${code} ${at} ${copies} ${on}${seen}it may have happened, or may yet`;
   }
-  const { code, writer, detail, lost } = failure;
+  const { code, writer, detail, lost, suspects } = failure;
   if (code === 'no-leader') return `CLUSTERDOWN ${self} knows no leader`;
   if (code === 'not-leader') return formatRedirect(self, writer ?? null, ports);
   const where = lost === undefined ? '' : `${formatPosition(lost.token)} ${formatPosition(lost.forkedAt)} `;
-  return `REFUSED ${code} ${where}${detail ?? sentences[code]}`;
+  const suspected = suspects === undefined ? '' : `SUSPECTS ${suspects.join(',')} `;
+  return `REFUSED ${code} ${where}${suspected}${detail ?? sentences[code]}`;
+}
+
+type Holders = Pick<Extract<Outcome, { type: 'ok' }>, 'holders' | 'standIns'>;
+
+/** `n1,n4:n2`: the replica n1, and n4 as a stand-in for n2. */
+export function formatHolders({ holders = [], standIns = [] }: Holders): string {
+  return [...holders, ...standIns.map(({ node, home }) => `${node}:${home}`)].join(',') || '-';
+}
+
+export function parseHolders(text: string): Holders {
+  const words = text.split(',');
+  const standIns = words
+    .map((word) => word.split(':'))
+    .flatMap(([node, home]) => (home === undefined ? [] : [{ node: node!, home }]));
+  return { holders: words.filter(isNodeId), ...(standIns.length > 0 && { standIns }) };
 }
 
 /** The error reply of a node that refuses a command to protect its other clients. */
@@ -122,8 +139,14 @@ function parseRefusal(text: string): Failure {
   const forkedAt = parsePosition(second);
   if (code === 'write-lost' && token !== null && forkedAt !== null)
     return { type: 'refused', code, lost: { token, forkedAt } };
-  const detail = text.split(' ').slice(2).join(' ');
-  return { type: 'refused', code: isIn(sentences, code) ? code : 'unsupported', detail };
+  const words = text.split(' ').slice(2);
+  const suspects = takeOption(words, 'SUSPECTS')?.split(',').filter(isNodeId);
+  return {
+    type: 'refused',
+    code: isIn(sentences, code) ? code : 'unsupported',
+    detail: words.join(' '),
+    ...(suspects && { suspects }),
+  };
 }
 
 function parseUnknown(text: string): Failure {
@@ -136,7 +159,7 @@ function parseUnknown(text: string): Failure {
     code: isIn(unknownCodes, code) ? code : 'recovered',
     ...(at === null ? {} : { at }),
     ...(/^\d+$/.test(copies) ? { copies: Number(copies) } : {}),
-    ...(holders === null ? {} : { holders: holders.split(',').filter(isNodeId) }),
+    ...(holders === null ? {} : parseHolders(holders)),
     ...(context === null ? {} : { context: Buffer.from(context, 'base64url').toString() }),
   };
 }

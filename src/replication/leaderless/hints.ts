@@ -6,6 +6,9 @@ import { partitionOf } from './ring.ts';
 import { joinVersions, noVersions, parseVersions, valuesOf, type KeyVersions } from './siblings.ts';
 import type { HintCounts } from './status.ts';
 
+/** Few, because each hint can have large values. */
+const listed = 20;
+
 /** The writes that this node keeps for homes that have missed them. They are apart from its own keys. */
 export class Hints {
   readonly #core: LeaderlessCore;
@@ -62,12 +65,12 @@ export class Hints {
     return true;
   }
 
-  list(limit: number): readonly HeldHint[] {
+  listOldest(): readonly HeldHint[] {
     const { store, wall: now } = this.#core;
     return this.homes
-      .flatMap((home) => store.versions.hints.oldest(home, limit))
+      .flatMap((home) => store.versions.hints.oldest(home, listed))
       .toSorted((a, b) => a.wall - b.wall)
-      .slice(0, limit)
+      .slice(0, listed)
       .map(({ home, key, text, wall }) => ({
         home,
         key,

@@ -4,7 +4,11 @@ import { majorityOf } from '../quorum.ts';
 /** The condition that an operation waits for: in each group, `need` of its homes. */
 export type Quorum = readonly { readonly among: readonly NodeId[]; readonly need: number }[];
 
-export const levelsText = 'one, quorum, all, local-quorum, each-quorum or a number of replicas';
+export const levelWords = ['one', 'quorum', 'all', 'local-quorum', 'each-quorum'];
+
+export const levelsText = `${levelWords.join(', ')} or a number of replicas`;
+
+export const levelForm = `${levelWords.join('|')}|K`;
 
 export function isRegional(level: string): boolean {
   return level === 'local-quorum' || level === 'each-quorum';

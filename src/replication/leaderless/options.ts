@@ -1,7 +1,7 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../mode.ts';
 import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
-import { levelOf, levelsText } from './levels.ts';
+import { levelForm, levelOf, levelsText } from './levels.ts';
 
 /** Parses `eu:3,us:2`; null for any other text. */
 export function parseRegionCounts(text: string): Readonly<Record<string, number>> | null {
@@ -13,7 +13,7 @@ export function parseRegionCounts(text: string): Readonly<Record<string, number>
 function levelOption(name: string, summary: string): OptionSpec {
   return {
     name,
-    placeholder: 'one|quorum|all|local-quorum|each-quorum|K',
+    placeholder: levelForm,
     summary,
     fallback: 'quorum',
     live: true,

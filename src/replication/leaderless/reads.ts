@@ -7,7 +7,6 @@ import { formReadResult } from './read-result.ts';
 import { containsVersions, joinVersions, noVersions, type KeyVersions } from './siblings.ts';
 import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
-import { suspicionOf } from './suspicion.ts';
 import { Waiting } from './waiting.ts';
 
 interface Read {
@@ -223,7 +222,7 @@ export class Reads {
     );
     if (unmet.length === 0) return false;
     this.#waiting.delete(read.id);
-    this.#refuse(read, unmet, suspicionOf(this.#parts.core.self, suspects), suspects);
+    this.#refuse(read, unmet, `${this.#parts.core.self} suspects ${nodeList(suspects)}`, suspects);
     return true;
   }
 

@@ -178,7 +178,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
       case 'scan-versions':
         return keys.scanVersions(op.after, op.limit);
       case 'hints':
-        return { kind: 'hints', hints: hints.list(op.limit) };
+        return { kind: 'hints', hints: hints.listOldest() };
       default:
         return null;
     }

@@ -1,5 +1,6 @@
 import { exceedsJsonBytes } from '../../lib/text.ts';
 import { maxEntryBytes } from '../limits.ts';
+import { nodeList } from '../node-id.ts';
 import { zeroPosition } from '../position.ts';
 import type { Result } from '../request.ts';
 import type { MadeWrite, WriteCopies } from './copies.ts';
@@ -25,7 +26,6 @@ import {
 } from './siblings.ts';
 import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
-import { suspicionOf } from './suspicion.ts';
 
 const maxSiblings = 64;
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
@@ -88,7 +88,7 @@ export class Writes {
       const others = task.isSloppy ? ', or stand-ins for them' : '';
       core.refuse(
         asker,
-        `the write needs ${describeQuorum(unmet)}${others}, but ${suspicionOf(core.self, suspects)}`,
+        `the write needs ${describeQuorum(unmet)}${others}, but ${core.self} suspects ${nodeList(suspects)}`,
         suspects,
       );
       return true;

@@ -8,6 +8,8 @@ import type { Guarantee } from '../session/guarantees.ts';
 export function whyNotKept(guarantee: Guarantee, { versions }: ModeOptions): string | null {
   if (versions === 'lww')
     return 'with `versions=lww`, a write can be lost to an earlier one if clocks differ';
+  if (versions === 'single' || versions === 'vectors')
+    return `with \`versions=${versions}\`, a write can be lost to a concurrent one`;
   if (guarantee === 'read-your-writes' || guarantee === 'monotonic-reads') return null;
   return 'replicas may receive writes of different keys in any order';
 }

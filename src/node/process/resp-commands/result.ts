@@ -22,7 +22,11 @@ export function replyOf(result: Result): RespValue {
     case 'page':
       return pageReply(result.more, result.pairs);
     case 'version-page':
-      return pageReply(result.more, result.rows);
+      return pageReply(
+        result.more,
+        result.rows,
+        result.floors === undefined ? [] : [JSON.stringify(result.floors)],
+      );
     case 'hints':
       return respBulk(JSON.stringify(result.hints));
     case 'replicas':
@@ -34,8 +38,12 @@ export function replyOf(result: Result): RespValue {
   }
 }
 
-function pageReply(more: boolean, rows: readonly (readonly [string, string])[]): RespValue {
-  return array([respInteger(more ? 1 : 0), ...rows.flat().map(respBulk)]);
+function pageReply(
+  more: boolean,
+  rows: readonly (readonly [string, string])[],
+  last: readonly string[] = [],
+): RespValue {
+  return array([respInteger(more ? 1 : 0), ...[...rows.flat(), ...last].map(respBulk)]);
 }
 
 function versionsReply(versions: readonly Version[] | null): RespValue {

@@ -12,23 +12,24 @@ import {
   type ServedNode,
 } from './command.ts';
 import { replyOf } from './result.ts';
+import { formatHolders } from '../resp-outcome.ts';
 import { array, respBulk, error, respInteger, type RespValue } from '../resp-value.ts';
 
 const readOptions = '[R level] [FROM node,…] [CONTEXT text]';
 const writeOptions = '[W level] [CONTEXT text]';
 
-/** Answers with `[position, copies, result]`, and the context if the mode has one. Redis has no place for these. */
+/** Answers with `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
 function askWithPosition(op: ReadOp | WriteOp, parts: AskedParts = {}): Ask {
   return {
     kind: 'ask',
     op,
     parts,
-    answer: ({ at, copies, result, context }) =>
+    answer: ({ at, copies, result, context, ...nodes }) =>
       array([
         respBulk(formatPosition(at)),
         respInteger(copies),
         replyOf(result),
-        ...(context === undefined ? [] : [respBulk(context)]),
+        ...(context === undefined ? [] : [respBulk(context), respBulk(formatHolders(nodes))]),
       ]),
   };
 }
@@ -115,6 +116,15 @@ export const rlDataCommands: readonly RespCommand[] = [
     kind: 'read',
     keys: 'none',
     run: ([limit, ...rest], { node }) => scan('scan-versions', limit!, rest, node),
+  },
+  {
+    name: 'RL.HINTS',
+    usage: 'RL.HINTS',
+    summary: 'The oldest writes that this node holds for replicas that have missed them, as JSON.',
+    arity: [0, 0],
+    kind: 'read',
+    keys: 'none',
+    run: () => askWithPosition({ kind: 'hints' }),
   },
 ];
 
