@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { levelForm, levelOf, levelsText, levelWords } from '../../replication/leaderless/levels.ts';
+import { levelForm, levelOf, levelsText, levelWords } from '../../replication/levels.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';
 import type { Accepted } from '../../replication/accepted.ts';
 import type { Option } from './command.ts';

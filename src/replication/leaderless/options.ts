@@ -1,7 +1,7 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../mode.ts';
 import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
-import { levelForm, levelOf, levelsText } from './levels.ts';
+import { levelForm, levelOf, levelsText } from '../levels.ts';
 
 /** Parses `eu:3,us:2`; null for any other text. */
 export function parseRegionCounts(text: string): Readonly<Record<string, number>> | null {

@@ -6,7 +6,7 @@ import { hashRoot, summarizePartitions, takeRanges } from './hash-tree.ts';
 import type { RangeAnswer, RepairAnswer, RepairQuestion } from './message.ts';
 import type { PartitionClock } from './partition-clocks.ts';
 import type { LeaderlessParts } from './parts.ts';
-import type { RepairCounts } from './repair-counts.ts';
+import type { RepairCounts } from '../repair-counts.ts';
 import { partitionOf } from './ring.ts';
 import { includesClock, noVersions, parseVersions, withFloor } from './siblings.ts';
 import { collectCovered } from './tombstones.ts';

@@ -1,6 +1,6 @@
 import { nodeList, type NodeId } from '../node-id.ts';
 import { isWrite, type Outcome } from '../request.ts';
-import { describeQuorum, isMet, unmetIn, type Quorum } from './levels.ts';
+import { describeQuorum, isMet, unmetIn, type Quorum } from '../levels.ts';
 import type { MessageOf, OperationId } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
 import { formReadResult } from './read-result.ts';

@@ -1,7 +1,7 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ReplicaStatus } from '../protocol.ts';
-import type { RepairCounts } from './repair-counts.ts';
+import type { RepairCounts } from '../repair-counts.ts';
 
 /** The counts begin when the replica starts. `created` is the sum of all others. */
 export interface HintCounts {

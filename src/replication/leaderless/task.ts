@@ -4,7 +4,7 @@ import { planWrite } from '../write-plan.ts';
 import { parseContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { Asker } from './message.ts';
-import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from './levels.ts';
+import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../levels.ts';
 import { whyNotRegional, type LeaderlessSettings } from './settings.ts';
 import type { VersionVector } from './siblings.ts';
 

@@ -4,7 +4,7 @@ import { nodeList } from '../node-id.ts';
 import { zeroPosition } from '../position.ts';
 import type { Result } from '../request.ts';
 import type { MadeWrite, WriteCopies } from './copies.ts';
-import { describeQuorum, unmetIn } from './levels.ts';
+import { describeQuorum, unmetIn } from '../levels.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { FirstRead } from './reads.ts';
 import { partitionOf } from './ring.ts';

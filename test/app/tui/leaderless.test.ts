@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { compareVersions } from '../../../src/cluster/client/leaderless/compare-versions.ts';
-import { noRepairCounts } from '../../../src/replication/leaderless/repair-counts.ts';
+import { noRepairCounts } from '../../../src/replication/repair-counts.ts';
 import { buildSnapshot } from '../../../src/cluster/supervisor/snapshot.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';

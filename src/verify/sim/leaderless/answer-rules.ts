@@ -1,6 +1,6 @@
 import { parseContext } from '../../../replication/leaderless/context.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
-import { levelOf } from '../../../replication/leaderless/levels.ts';
+import { levelOf } from '../../../replication/levels.ts';
 import {
   covers,
   includesClock,

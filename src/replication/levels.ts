@@ -1,5 +1,5 @@
-import { nodeList, type NodeId } from '../node-id.ts';
-import { majorityOf } from '../quorum.ts';
+import { nodeList, type NodeId } from './node-id.ts';
+import { majorityOf } from './quorum.ts';
 
 /** The condition that an operation waits for: in each group, `need` of its homes. */
 export type Quorum = readonly { readonly among: readonly NodeId[]; readonly need: number }[];
