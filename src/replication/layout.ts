@@ -18,6 +18,12 @@ export interface Layout {
   readonly change: { readonly to: readonly NodeId[]; readonly phase: ChangePhase } | null;
 }
 
+/** All that the host of such a mode tells its replicas. */
+export interface Configuration {
+  readonly options: Readonly<Record<string, string>>;
+  readonly layout: Layout;
+}
+
 export function firstLayout(nodes: readonly NodeId[], regions: NodeRegions = {}): Layout {
   return { number: 1, nodes, regions, change: null };
 }

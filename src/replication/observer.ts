@@ -1,6 +1,7 @@
 import type { ValueShape } from '../lib/shape.ts';
 import type { DiskId, NodeId } from './node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from './protocol.ts';
+import type { Configuration } from './layout.ts';
 
 /**
  * Judges the health of a cluster for the supervisor, once for each round of probes. Each mode has its own observer. The
@@ -55,6 +56,8 @@ export interface ObservedCluster {
   readonly shards: number;
   /** The options that `up` got. */
   readonly options: ModeOptions;
+  /** The settings and the layout in force, in modes whose host keeps them. */
+  readConfiguration?(): Configuration | undefined;
   /** Disks that nodes lost before `up`, and that other disks replaced. */
   readonly replaced: readonly DiskId[];
 }

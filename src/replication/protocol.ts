@@ -1,6 +1,6 @@
 import type { Rng } from '../lib/rng.ts';
 import type { Entry } from './entry.ts';
-import type { Layout } from './layout.ts';
+import type { Configuration, Layout } from './layout.ts';
 import type { MessageClass, Lane } from './message-class.ts';
 import type { DiskId, NodeId } from './node-id.ts';
 import type { Epoch, Position } from './position.ts';
@@ -64,7 +64,7 @@ export type OperatorCommand =
   /** For every replica: the cluster should have these nodes from now on. It replaces `Boot.members`. */
   | { readonly kind: 'members'; readonly nodes: readonly NodeId[] }
   /** For every replica of a mode without a log. It replaces `Boot.options` and `Boot.layout`. */
-  | { readonly kind: 'configure'; readonly options: ModeOptions; readonly layout: Layout }
+  | ({ readonly kind: 'configure' } & Configuration)
   /**
    * Begin to copy what these nodes have and this one lacks; the status shows the progress under `id`. `collect`: then
    * remove the tombstones that are no longer needed.

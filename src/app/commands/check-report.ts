@@ -13,6 +13,7 @@ import type { Operation, OperationOutcome } from '../../verify/history/operation
 import { readHistory, type HistoryFormat } from '../../verify/history/read-history.ts';
 import type { Value } from '../../verify/history/value.ts';
 import { writeElle } from '../../verify/history/write-elle.ts';
+import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
 export interface CheckRequest {
   /** The name of the history in the report. */
@@ -75,6 +76,8 @@ export interface CheckReport {
   readonly keyed: boolean;
   /** The last line is incomplete, because the process that wrote it was killed. */
   readonly torn: boolean;
+  /** As the load measured it; empty in other histories. */
+  readonly visibleAt: readonly ReplicaVisibility[];
   readonly operations: Readonly<Record<OperationOutcome, number>>;
   readonly keys: number;
   /** Keys that fit no kind, such as one that was both written and counted. They are not checked. */
@@ -134,6 +137,7 @@ export function checkHistory(
     model: subjects.length === 1 ? subjects[0]!.kind : null,
     transactions: subjects.some(({ transactional }) => transactional),
     keyed: history.keyed,
+    visibleAt: readVisibility(history.happened ?? []),
     torn: history.torn ?? false,
     operations: outcomes,
     keys: unjudged.length + new Set(subjects.flatMap(({ steps }) => steps.flat().map(({ key }) => key))).size,

@@ -5,6 +5,7 @@ import { isUnpromised, standingOf, type CheckedClaim, type CheckReport } from '.
 import { count } from '../../lib/text.ts';
 import type { Style } from './style.ts';
 import { table } from './table.ts';
+import { listVisibility } from './visibility-text.ts';
 
 const paints = {
   valid: 'good',
@@ -62,6 +63,7 @@ export function checkText(report: CheckReport, style: Style): string {
     ...torn,
     ...unjudged,
     ...(report.claims.length === 0 ? none : ['', ...claims]),
+    ...(report.visibleAt.length === 0 ? [] : ['', ...listVisibility(report.visibleAt, style)]),
     ...several,
     ...apart,
     ...allowed,
@@ -136,7 +138,7 @@ function claimLines(claim: CheckedClaim, width: number, style: Style): readonly 
   const first =
     `${style[paints[standing]](standing.padEnd(8))}  ${nameOf(claim).padEnd(width)}  ${short}`.trimEnd();
   const lines = [`${first}${time}`];
-  if (figures !== null) lines.push(style.dim(`          ${figuresText(figures)}`));
+  if (figures !== null) lines.push(style.dim(`          ${figuresText(figures, verdict)}`));
   lines.push(...listLostWrites(claim, style).map((line) => `          ${line}`));
   if (witness === null || standing === 'allowed') return lines;
   const all = witness.operations.length;
@@ -173,10 +175,13 @@ function listLostWrites({ lost }: CheckedClaim, style: Style): readonly string[]
   ];
 }
 
-/** Writes `neverRead` as `never read`. */
-function figuresText(figures: NonNullable<CheckedClaim['figures']>): string {
+/** Writes `neverRead` as `never read`. Without a verdict, `lost 0` is not known. */
+function figuresText(
+  figures: NonNullable<CheckedClaim['figures']>,
+  verdict: CheckedClaim['verdict'],
+): string {
   return Object.entries(figures)
-    .filter(([, value]) => value !== null)
+    .filter(([name, value]) => value !== null && !(verdict === 'unknown' && name === 'lost' && value === 0))
     .map(
       ([name, value]) =>
         `${name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)} ${Math.round(value!)}`,

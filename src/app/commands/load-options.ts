@@ -18,8 +18,9 @@ import type { Option } from './command.ts';
 import { completesRead } from './completes.ts';
 import { regionOption } from './key-value.ts';
 import { parseIdentity, sessionOptions } from './session-options.ts';
-import { completing, duration, integer, integerOr, lasting, text, UsageError } from './params.ts';
+import { completing, duration, flag, integer, integerOr, lasting, text, UsageError } from './params.ts';
 import type { Chance } from '../../lib/chance.ts';
+import { refuseReplicaOptions, replicaOptions, writeLevel } from './replica-options.ts';
 
 const asPrefix: Option<string> = {
   placeholder: 'NAME',
@@ -40,6 +41,9 @@ export const loadOptions = {
     completesRead,
     text('WHERE', `${policyWords.join(', ')}, or a node; without it, where \`get\` reads`),
   ),
+  w: writeLevel,
+  r: replicaOptions.r,
+  repair: flag('run anti-entropy before the final reads, in modes that have it'),
   region: regionOption,
   guarantee: sessionOptions.guarantee,
   wait: sessionOptions.wait,
@@ -63,7 +67,7 @@ export function planOf(
   seed: number,
   endless: boolean,
 ): AskedLoad {
-  const { clients, pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min } = options;
+  const { clients, pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
   return {
     workload,
     clients,
@@ -75,6 +79,8 @@ export function planOf(
     seed,
     reads: options.reads ?? workloads[workload].reads,
     read,
+    ...((w ?? r) !== null && { levels: { ...(w !== null && { w }), ...(r !== null && { r }) } }),
+    ...(options.repair && { repair: true }),
     region,
     guarantee: options.guarantee === null ? '' : parseGuarantees(options.guarantee).join(','),
     waitMs: options.wait,
@@ -96,6 +102,7 @@ export async function planFor(
 ): Promise<LoadPlan> {
   const { region, workload, guarantee } = asked;
   refuseWorkload(workloads[workload as WorkloadName], cluster);
+  refuseLevels(asked, cluster);
   const read = asked.read ?? defaultPolicy(modeRules(cluster.spec)).kind;
   const policy = parseReadPolicy(read);
   refusePolicy(policy, cluster);
@@ -107,7 +114,17 @@ export async function planFor(
       'The workload `set` reads with a scan, which covers only one shard. In a cluster with several shards, use `append`.';
     throw new ReplabError('usage', { command: 'load', message });
   }
-  return { ...asked, read };
+  // A scan shows one node, so it would miss the elements that belong to others. Only the final reads show such a set.
+  const isSpread = workload === 'set' && modeRules(cluster.spec).replicas < cluster.spec.nodes.length;
+  return { ...asked, read, ...(isSpread && { reads: 0 }) };
+}
+
+function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
+  if (levels === undefined) return;
+  refuseReplicaOptions(levels, cluster);
+  const { mode, options, nodes, regions } = cluster.spec;
+  const message = findMode(mode)!.findOptionsMistake({ ...options, ...levels }, nodes, regions?.of ?? {});
+  if (message !== null) throw new ReplabError('usage', { command: 'load', message });
 }
 
 /** Throws `unsupported` if the mode lacks an operation that the workload is made of. */

@@ -5,6 +5,7 @@ import { msText } from '../../cluster/load/live.ts';
 import type { LoadReport, Side } from '../../cluster/load/report.ts';
 import { count } from '../../lib/text.ts';
 import type { Style } from './style.ts';
+import { listVisibility } from './visibility-text.ts';
 
 export function loadText(report: LoadReport, style: Style): string {
   const { id, workload, plan, mode, tookMs, ok, refused, unknown, okPerS, readsAt, errors, thin } = report;
@@ -20,6 +21,7 @@ export function loadText(report: LoadReport, style: Style): string {
     ...costLines(report),
     ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
     ...anomalyLines(report, style),
+    ...stalenessLines(report, style),
     ...undecidedLine(report, style),
     ...(report.doubt === null ? [] : [style.caution(`  in the end ${report.doubt}`)]),
     ...(report.notBegun > 0
@@ -85,4 +87,23 @@ function anomalyLines(report: LoadReport, style: Style): readonly string[] {
     line,
     `  time until all reads see a write: ${quantiles}; the oldest value read was ${count(versionsBehindMax ?? 0, 'write')} behind`,
   ];
+}
+
+function stalenessLines(
+  { staleMs, readsWithSiblings, siblingsMax, visibleAt }: LoadReport,
+  style: Style,
+): readonly string[] {
+  return [
+    ...(staleMs.max === null
+      ? []
+      : [
+          `stale reads were behind by p50 ${msText(staleMs.p50)}  p99 ${msText(staleMs.p99)}  max ${msText(staleMs.max)}`,
+        ]),
+    ...(readsWithSiblings === null
+      ? []
+      : [
+          `${count(readsWithSiblings, 'read')} showed siblings; a read showed at most ${count(siblingsMax!, 'value')}`,
+        ]),
+    ...listVisibility(visibleAt, style),
+  ].map((line) => `  ${line}`);
 }

@@ -15,7 +15,7 @@ export const setCommand = defineCommand({
   name: 'set',
   summary: 'list or change the settings of a running cluster',
   notes: [
-    'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. A leaderless cluster has no log, and its settings cannot change.',
+    'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. A leaderless cluster has no log: replab tells each node, and no fault affects that.',
     ...modePresetNotes,
     ...settingsNote((option) => option.live),
   ],
@@ -64,7 +64,9 @@ export const setCommand = defineCommand({
             ...(mode.listWarnings?.(settings, cluster.spec.nodes.length) ?? []).map((line) =>
               style.caution(line),
             ),
-            style.dim(`valid from ${answer.positions.join(', ')} · event ${answer.event}`),
+            style.dim(
+              `${answer.at === null ? '' : `valid from ${answer.positions.join(', ')} · `}event ${answer.event}`,
+            ),
           ].join('\n'),
       };
     });

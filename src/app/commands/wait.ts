@@ -127,15 +127,10 @@ function wayOut(
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
-  if (name === 'converged' && needsReads(snapshot, missing))
-    return { remedy: `replab diff -c ${asked.cluster}` };
+  if (name === 'converged' && clientRules(snapshot.mode).needsRepair?.(missing) === true)
+    return { remedy: `replab repair -c ${asked.cluster}` };
   const awaited = nodeMissing(missing, snapshot);
   return awaited === null ? {} : { awaited };
-}
-
-/** True if nodes that hear each other have different data, and only reads make them equal. */
-function needsReads({ mode, health }: Snapshot, missing: string): boolean {
-  return clientRules(mode).onlyReadsRepair && health.shards.some(({ difference }) => difference === missing);
 }
 
 function parseCondition(text: string): ConditionName {

@@ -171,6 +171,11 @@ export class Cluster implements AsyncDisposable {
     return this.run(['set', ...optionWords(settings).map((word) => word.replace(/^--/, ''))]);
   }
 
+  /** Runs anti-entropy between these nodes, or all, and all others. */
+  repair(...nodes: readonly string[]): Promise<Ran> {
+    return this.run(['repair', ...nodes]);
+  }
+
   /** Separates groups of nodes, such as `n1,n2/n3`. Nodes that are not named form one more group. */
   partition(groups: string, options: FaultOptions = {}): Promise<Fault> {
     return this.#fault(['partition', groups], options);

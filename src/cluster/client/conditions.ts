@@ -11,6 +11,7 @@ import {
 } from './condition.ts';
 import { isDown } from './cluster-view.ts';
 import { leaderConditions } from './single-leader/conditions.ts';
+import { leaderlessConditions } from './leaderless/conditions.ts';
 
 /** The conditions that `wait` knows. */
 export const conditions = {
@@ -24,6 +25,7 @@ export const conditions = {
     summary: 'every node that others cannot hear is suspected by them, and no other node is',
     create: () => inEveryShard(() => suspects),
   },
+  ...leaderlessConditions,
 } as const satisfies Record<string, ConditionRow>;
 
 export type ConditionName = keyof typeof conditions;

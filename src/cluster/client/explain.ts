@@ -82,7 +82,9 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
   if (code === 'no-quorum' && typeof node === 'string') return (snapshot) => quorumFacts(node, snapshot);
   // `wait` and `node` name the node that they waited for.
   if (
-    ['timeout', 'too-few-left', 'member-absent', 'not-joined'].includes(code) &&
+    ['timeout', 'too-few-left', 'member-absent', 'not-joined', 'keys-not-moved', 'not-repaired'].includes(
+      code,
+    ) &&
     typeof awaited === 'string'
   )
     return (snapshot, from) => ({ ...troubleOf(awaited, snapshot, otherThan(awaited, snapshot) ?? from) });

@@ -20,8 +20,8 @@ import type { WriterSearch } from './single-leader/find-writer.ts';
 export interface ClientRules {
   /** Nodes keep a log of all writes. Only then do positions say what a session has seen, and which writes are lost. */
   readonly hasLog: boolean;
-  /** A node that lacks a write may lack it until a client reads the key. */
-  readonly onlyReadsRepair: boolean;
+  /** For modes whose nodes do not catch up by themselves: true if `repair` ends this difference between them. */
+  needsRepair?(difference: string): boolean;
   /**
    * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
    */

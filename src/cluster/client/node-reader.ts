@@ -5,7 +5,7 @@ import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position } from '../../replication/position.ts';
-import type { Result } from '../../replication/request.ts';
+import type { HeldHint, Result } from '../../replication/request.ts';
 import { openNodeSpeech, type Told } from './node-speech.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from './speech.ts';
 
@@ -24,6 +24,8 @@ export interface NodeReader {
   versions(after: string | null, limit: number): Promise<VersionPage>;
   /** Entries after `index`, at least one if there is one, up to `maxBytes`. Throws `log-trimmed` if they are gone. */
   log(index: number, maxBytes: number): Promise<readonly Entry[]>;
+  /** The oldest hints that the node holds. */
+  hints(): Promise<readonly HeldHint[]>;
   discarded(): Promise<readonly DiscardedEntry[]>;
   /** The positions that its log contains; null while no replica runs on the node. */
   contents(): Promise<LogRecord['log']>;
@@ -75,6 +77,11 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
       const exchange = await speech.ask({ kind: 'scan-versions', after, limit }, { shard }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
       return resultAs('version-page', exchange.outcome);
+    },
+    async hints() {
+      const exchange = await speech.ask({ kind: 'hints' }, { shard }, answerMs);
+      if (!isDone(exchange)) throw errorOf(exchange);
+      return resultAs('hints', exchange.outcome).hints;
     },
     log: (index, maxBytes) => told(speech.log(shard, index, maxBytes, answerMs)),
     discarded: () => told(speech.discarded(shard, answerMs)),

@@ -6,6 +6,7 @@ import type { ActiveFault } from '../../faults/fault.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { stateFileError } from './errors.ts';
 import type { ProcessIdentity } from './process-identity.ts';
+import type { Configuration } from '../../replication/layout.ts';
 
 export const recordSchema = 'replab.cluster/1';
 
@@ -36,6 +37,8 @@ export interface ClusterRecord {
   readonly nodes: readonly NodeRecord[];
   /** The nodes that `node rm` has removed. Their names, and so the ids of their disks, are never used again. */
   readonly removed?: readonly NodeId[];
+  /** The settings and the layout in force, in modes that have no log for them. */
+  readonly configuration?: Configuration;
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
 }
@@ -179,6 +182,8 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
         (node.process === null || isIdentity(node.process)),
     ),
   removed: (value) => value === undefined || isList(value, isText),
+  configuration: (value) =>
+    value === undefined || (isObject(value) && isObject(value.options) && isObject(value.layout)),
   loads: (value) => value === undefined || isList(value, isIdentity),
 };
 

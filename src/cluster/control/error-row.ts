@@ -69,7 +69,7 @@ const verbs: Readonly<Record<string, string>> = {
   promote: 'Make it lead',
   set: 'Change the setting',
   kill: 'Kill the leader',
-  diff: 'Only reads repair old replicas. Read the keys that differ with `get KEY --r all`. This lists them',
+  repair: 'Copy what the replicas lack',
 };
 
 /** Advice such as `Resume it: replab resume -c c1 n1` if the cause is known; else `otherwise`. */

@@ -16,6 +16,10 @@ export interface LoadPlan {
   readonly reads: number;
   /** Where to read: the value of `--read`. */
   readonly read: string;
+  /** The levels of its writes and reads, if they differ from the settings. */
+  readonly levels?: { readonly w?: string; readonly r?: string };
+  /** Runs anti-entropy before the final reads. */
+  readonly repair?: true;
   /** The region of its clients; null: next to the nodes. */
   readonly region: string | null;
   /** The guarantees for sessions: the value of `--guarantee`, or empty. */

@@ -5,12 +5,26 @@ const { refused, timeout } = exitCodes;
 
 /** Errors of `node add` and `node rm`, and of logs that a snapshot has replaced. */
 export const memberErrors = {
-  'nodes-fixed': row(
+  'replicas-needed': row(
     refused,
-    (f) => `The mode ${f.mode} cannot add or remove nodes yet.`,
-    'Its nodes cannot move keys to other nodes.',
+    (f) => `The cluster would have too few nodes without ${f.node}.`,
+    (f) => detail(f, 'Each replica of a key needs a node of its own.'),
     (f) =>
-      `Start another cluster with the size that you need: \`replab up -c resized --mode ${f.mode} --nodes ${f.wanted}\`.`,
+      `Add another node first: \`replab node${c(f)} add${typeof f.region === 'string' ? ` --region ${f.region}` : ''}\`.`,
+  ),
+  'keys-not-moved': row(
+    timeout,
+    (f) => `${f.node} was added, but has not got its keys.`,
+    (f) => `${detail(f, 'A node that has them does not answer.')} ${because(f, '')}`.trim(),
+    (f) =>
+      `Let it go on: ${[remedy(f), `\`replab wait${c(f)} moved\``].filter((step) => step !== null).join(', then ')}.`,
+    false,
+  ),
+  'keys-moving': row(
+    refused,
+    'Keys are moving to other nodes.',
+    'A repair would interrupt their copies.',
+    (f) => `Wait for the end: \`replab wait${c(f)} moved\`.`,
   ),
   'too-many-nodes': row(
     refused,

@@ -4,6 +4,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { FaultParams } from '../../faults/fault.ts';
 import type { LoadPlan } from './load-plan.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { RepairCounts } from '../../replication/repair-counts.ts';
 
 /**
  * A request on the control socket: newline-delimited JSON over a unix socket that only the user can open. Each request
@@ -131,11 +132,27 @@ export interface Methods {
     result: NodesChanged & { readonly region: string | null; readonly fault: string | null };
     item: { readonly progress: string };
   };
+  /** Waits until a new node has its share of the keys. Null: in this mode, each node has all keys. */
+  'node-keys': {
+    params: { readonly node: NodeId };
+    result: { readonly moved: MovedKeys | null };
+    item: { readonly progress: string };
+  };
+  /** Anti-entropy between these nodes, or all, and all others. `skipped`: the nodes that do not run. */
+  repair: {
+    params: { readonly nodes: readonly NodeId[] };
+    result: Changed & {
+      readonly nodes: readonly (RepairCounts & { readonly id: NodeId })[];
+      readonly skipped: readonly NodeId[];
+    };
+    item: { readonly progress: string };
+  };
   'node-rm': {
     params: { readonly node: NodeId };
     result: NodesChanged & {
       /** The shards that the node led, with the nodes that lead them now. */
       readonly handedOver: Methods['reset']['result']['led'];
+      readonly moved: MovedKeys | null;
       /** The faults that ended with the node. */
       readonly healed: readonly EndedFault[];
     };
@@ -198,8 +215,8 @@ export interface Methods {
     result: Changed & {
       readonly settings: Readonly<Record<string, string>>;
       readonly before: Readonly<Record<string, string>>;
-      /** The position of the change in the log of the first shard (`at`), and of every shard (`positions`). */
-      readonly at: string;
+      /** The position of the change in the log of the first shard (`at`), and of every shard; none without a log. */
+      readonly at: string | null;
       readonly positions: readonly string[];
     };
     item: never;
@@ -249,3 +266,10 @@ export interface Methods {
 export type Method = keyof Methods;
 
 export const maxControlLineBytes = 4 * 1024 * 1024;
+
+/** The data that a change of the nodes has copied to new replicas. */
+export interface MovedKeys {
+  readonly partitions: number;
+  readonly keys: number;
+  readonly bytes: number;
+}

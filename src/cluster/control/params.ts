@@ -35,6 +35,8 @@ const shapes: { readonly [M in Method]: { readonly [F in keyof Methods[M]['param
     forMs: isDurationIfAny,
   },
   'node-add': { region: isTextOrNull, bandwidth: isTextOrNull },
+  'node-keys': { node: isText },
+  repair: { nodes: (value) => Array.isArray(value) && value.every(isText) },
   'node-rm': { node: isText },
   disk: {
     action: isOneOf(diskActions),

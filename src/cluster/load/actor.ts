@@ -15,6 +15,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { formatPlace } from '../../replication/token.ts';
 import type { Answer, Call } from '../../verify/workloads/workload.ts';
+import type { WriteWatch } from './modes.ts';
 
 /** One client of a load, which runs the calls of its workload. */
 export interface Actor {
@@ -38,7 +39,8 @@ interface CallResult {
 export interface ActorOptions {
   /** The name of the session. */
   readonly as: string;
-  readonly plan: Pick<LoadPlan, 'read' | 'region' | 'guarantee' | 'waitMs' | 'withinMs'>;
+  readonly plan: Pick<LoadPlan, 'read' | 'region' | 'guarantee' | 'waitMs' | 'withinMs' | 'levels'>;
+  readonly watch: WriteWatch | null;
   /** The seed for its choice of nodes. */
   readonly seed: number;
 }
@@ -46,8 +48,8 @@ export interface ActorOptions {
 /** An append fails after it lost against other clients so often in a row. Nothing was written then. */
 const maxTries = 20;
 
-export function createActor(cluster: ClusterConnection, { as, plan, seed }: ActorOptions): Actor {
-  const { read, region, guarantee, waitMs, withinMs } = plan;
+export function createActor(cluster: ClusterConnection, { as, plan, seed, watch }: ActorOptions): Actor {
+  const { read, region, guarantee, waitMs, withinMs, levels: { w, r } = {} } = plan;
   // Only sessions with a name have guarantees, and say what they have read with each write. All others save the command
   // that tells nodes the name.
   const named = guarantee.length > 0 || modeRules(cluster.spec).hasContexts;
@@ -61,7 +63,7 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed }: Acto
     state: named ? null : { ...firstState(null), client: as },
   });
   const sendWrite = (op: WriteOp, ms = withinMs): Promise<SessionWrite> =>
-    session.write(op, { withinMs: ms });
+    session.write(op, { withinMs: ms, parts: partsOf(w) });
   const lists = new Map<string, string>();
 
   /**
@@ -88,7 +90,7 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed }: Acto
     async call(call) {
       switch (call.kind) {
         case 'get': {
-          const shown = await session.read({ kind: 'get', key: call.key }, { withinMs });
+          const shown = await session.read({ kind: 'get', key: call.key }, { withinMs, parts: partsOf(r) });
           const values = siblingsIn(shown);
           const answer = values === null ? valueIn(shown) : registerValue(values);
           return { node: shown.node, role: shown.role, answer, at: null };
@@ -104,8 +106,11 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed }: Acto
             at: null,
           };
         }
-        case 'put':
-          return writeResult(await sendWrite({ kind: 'put', key: call.key, value: call.value }));
+        case 'put': {
+          const written = await sendWrite({ kind: 'put', key: call.key, value: call.value });
+          watch?.onAcknowledged(call.key, written.at);
+          return writeResult(written);
+        }
         case 'incr':
           return writeResult(await sendWrite({ kind: 'incr', key: call.key, by: String(call.by) }));
         case 'append':
@@ -119,6 +124,10 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed }: Acto
     },
     close: () => session.close(),
   };
+}
+
+function partsOf(level: string | undefined): { readonly level?: string } {
+  return level === undefined ? {} : { level };
 }
 
 function writeResult(written: SessionWrite): CallResult {

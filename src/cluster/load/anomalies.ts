@@ -11,6 +11,7 @@ import type { History } from '../../verify/history/operation.ts';
 import type { Workload } from '../../verify/workloads/workload.ts';
 import { claimsOf } from './claims.ts';
 import { quantilesOf, type Quantiles } from './quantiles.ts';
+import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
 /**
  * The anomalies that clients saw, counted as `check` counts them. Null: this workload cannot show the anomaly, or too
@@ -41,6 +42,11 @@ export interface Anomalies {
   readonly staleMs: Quantiles;
   /** For acknowledged writes: the time until the last read that missed them; 0 if none did. */
   readonly visibleMs: Quantiles;
+  /** Empty in modes that do not measure it. */
+  readonly visibleAt: readonly ReplicaVisibility[];
+  /** The reads that showed several values, and the most values in one read. Null: a key has one value. */
+  readonly readsWithSiblings: number | null;
+  readonly siblingsMax: number | null;
 }
 
 export interface Found {
@@ -94,6 +100,9 @@ export function findAnomalies(
     versionsBehindMax: of(staleness, 'versionsMax'),
     staleMs: quantilesOf(stale.flatMap(({ ms }) => ms ?? [])),
     visibleMs: quantilesOf(visibilityTimes(subject, never) ?? []),
+    visibleAt: readVisibility(history.happened ?? []),
+    readsWithSiblings: of(staleness, 'readsWithSiblings'),
+    siblingsMax: of(staleness, 'siblingsMax'),
   };
   return {
     anomalies,

@@ -9,8 +9,11 @@ import type { FinalPage, Generator, Workload } from '../../verify/workloads/work
 import type { FinalPlan, FinalReading } from './final-reading.ts';
 import type { HistoryFile } from './history-file.ts';
 import { loadRules } from './modes.ts';
+import type { LoadPlan } from '../control/load-plan.ts';
 
 export interface Finals {
+  /** A complete repair came before the reads. */
+  readonly isRepaired: boolean;
   /** Nodes whose data were final, and were read. */
   readonly nodes: readonly string[];
   readonly operations: readonly Operation[];
@@ -27,7 +30,7 @@ export interface FinalsOptions {
   readonly history: HistoryFile;
   /** The first process number that no client has used. */
   readonly process: number;
-  readonly settleMs: number;
+  readonly plan: Pick<LoadPlan, 'settleMs' | 'levels' | 'repair'>;
 }
 
 const pauseMs = 20;
@@ -38,9 +41,15 @@ const pageKeys = 1000;
  * Data that may still change are left out, because they are not final.
  */
 export async function finalReads(options: FinalsOptions): Promise<Finals> {
-  const { cluster, settleMs } = options;
+  const {
+    cluster,
+    plan: { settleMs, levels, repair },
+  } = options;
+  const rules = loadRules(cluster.spec.mode);
+  const isRepaired = repair === true && (await rules?.repairAtEnd(cluster, settleMs)) === true;
   const settled = await settle(cluster, settleMs);
-  const { readings, doubt } = loadRules(settled.mode)?.planFinals(settled) ?? planByNode(settled);
+  const { readings, doubt } =
+    rules?.planFinals({ ...settled, options: { ...settled.options, ...levels } }) ?? planByNode(settled);
   const keys = options.generator.keys();
   const operations: Operation[] = [];
   const nodes: string[] = [];
@@ -54,7 +63,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
   const logs = await readLogRecords(await cluster.freshSnapshot(), cluster.name);
   options.history.endWith(logs);
   const isBlind = nodes.length === 0 && logs.every(({ log }) => log === null);
-  return { nodes, operations, logs, doubt: doubt ?? (isBlind ? noneRead(settled) : null) };
+  return { nodes, operations, logs, isRepaired, doubt: doubt ?? (isBlind ? noneRead(settled) : null) };
 }
 
 /** Without final reads and logs, nothing is known of lost writes. */

@@ -19,6 +19,8 @@ import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
 import { type Pace, createPace } from './pace.ts';
 import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } from './report.ts';
 import { happenedSince, setupOf } from './setup.ts';
+import { loadRules } from './modes.ts';
+import { finalRepair, recordVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 
 export interface LoadRunOptions {
   readonly id: string;
@@ -59,11 +61,10 @@ export async function runLoad(
     const recorded: Recorded[] = [];
     const pace = createPace(plan, nowMs, AbortSignal.any([options.signal, live.gone]), mostOperations);
     const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs };
-    const sessions = await runClients(dependencies, (one) => {
+    const { sessions, visibility, tookMs } = await runClients(dependencies, (one) => {
       recorded.push(one);
       options.onDone(one, nowMs());
     });
-    const tookMs = nowMs();
     const finals = await finalReads({
       cluster,
       prefix: id,
@@ -71,9 +72,13 @@ export async function runLoad(
       generator,
       history,
       process: (recorded.length + 1) * plan.clients * plan.pipeline,
-      settleMs: plan.settleMs,
+      plan,
     });
-    const happened = await happenedSince(cluster, opening.events);
+    const happened = [
+      ...(await happenedSince(cluster, opening.events)),
+      ...visibility.map(recordVisibility),
+      ...(finals.isRepaired ? [finalRepair] : []),
+    ];
     history.endWithHappened(happened);
     const operations = renumber([...recorded.map(({ operation }) => operation), ...finals.operations]);
     const found = findAnomalies(
@@ -144,19 +149,22 @@ function renumber(operations: readonly Operation[]): readonly Operation[] {
   return operations.toSorted((a, b) => a.start - b.start).map((operation, id) => ({ ...operation, id }));
 }
 
-/** Runs all clients. Returns the costs of their sessions together. */
+/** Runs all clients. `sessions`: the costs of their sessions together. */
 async function runClients(
   dependencies: LoadDependencies,
   onDone: (recorded: Recorded) => void,
-): Promise<SessionCosts> {
-  const { plan } = dependencies;
+): Promise<{ sessions: SessionCosts; visibility: readonly ReplicaVisibility[]; tookMs: number }> {
+  const { plan, live, nowMs } = dependencies;
+  const { spec, recentSnapshot } = live.connectionOf(0);
+  const watch = loadRules(spec.mode)?.watchWrites(recentSnapshot) ?? null;
   const { clients, pipeline, seed, asPrefix } = plan;
   const slots = clients * pipeline;
   const actors = Array.from({ length: clients }, (_, client) =>
-    createActor(dependencies.live.connectionOf(client), {
+    createActor(live.connectionOf(client), {
       as: `${asPrefix}${client + 1}`,
       plan,
       seed: seed + client,
+      watch,
     }),
   );
   try {
@@ -173,9 +181,11 @@ async function runClients(
         return runSlot(dependencies, slotClient, onDone);
       }),
     );
-    return costsOf(actors.map(({ counts }) => counts));
+    const sessions = costsOf(actors.map(({ counts }) => counts));
+    return { sessions, tookMs: nowMs(), visibility: (await watch?.end()) ?? [] };
   } finally {
     for (const actor of actors) actor.close();
+    await watch?.end();
   }
 }
 

@@ -9,7 +9,7 @@ import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
 export function setupOf(
   { mode, options, health, nodes }: Snapshot,
   shards: number,
-  { read, guarantee }: LoadPlan,
+  { read, guarantee, levels }: LoadPlan,
 ): ClusterSetup {
   const troubles = nodes.flatMap(({ replicas }) => replicas.flatMap((one) => one.troubles ?? []));
   const taken = health.shards.flatMap(({ roles }) =>
@@ -18,7 +18,7 @@ export function setupOf(
   return {
     mode,
     shards,
-    options,
+    options: { ...options, ...levels },
     writers: health.shards.map(({ writers }) => writers),
     roles: [...new Set(taken)],
     down: nodes.filter(({ state }) => state !== 'running').map(({ id }) => id),

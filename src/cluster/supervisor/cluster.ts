@@ -84,7 +84,12 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   const { spec, nodes, ports } = roster;
   const mode = findMode(spec.mode)!;
   const { shards, options } = spec;
-  const observer = mode.observe({ shards, options, replaced: replacedDisks(events.after(0), nodes) });
+  const observer = mode.observe({
+    shards,
+    options,
+    replaced: replacedDisks(events.after(0), nodes),
+    readConfiguration: () => record.now.configuration,
+  });
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards, mode, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
@@ -98,7 +103,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     events,
     nowMs,
   });
-  const operator = createOperator({ spec, nodes, sampler, record, events, faults });
+  const operator = createOperator({ spec, nodes, roster, sampler, record, events, faults });
   const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(token) });
   return {
     spec,

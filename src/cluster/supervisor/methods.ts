@@ -8,7 +8,7 @@ import type { RunningCluster } from './cluster.ts';
 import type { ManagedNode } from './node.ts';
 import { refuseTooManyClients } from './machine-limits.ts';
 import type { Acted } from './node-dependencies.ts';
-import { addNode, removeNode } from './node-changes.ts';
+import { addNode, changeCallOf, removeNode } from './node-changes.ts';
 import { resetCluster } from './reset.ts';
 import { takeSnapshot, type StatusDependencies } from './status.ts';
 import { watchCluster } from './watch.ts';
@@ -67,8 +67,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       if (['start', 'restart', 'resume', 'pause'].includes(params.action)) await cluster.sampler.fresh();
       return done;
     },
-    'node-add': (params, call) => changeNodes(() => addNode(cluster, params, call)),
-    'node-rm': ({ node }, call) => changeNodes(() => removeNode(cluster, find(cluster, node), call)),
+    ...createChangeHandlers(cluster, changeNodes),
     async disk({ action, node: id, name }) {
       await whileUp();
       const node = find(cluster, id);
@@ -98,6 +97,28 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     'load-stop': ({ id }) => loads.stop(id),
     loads: () => Promise.resolve({ loads: loads.running() }),
     down: ({ keep }, { item }) => life.down(keep, (progress) => item({ progress })),
+  };
+}
+
+/** `inTurn` runs these methods one after the other. */
+function createChangeHandlers(
+  cluster: RunningCluster,
+  inTurn: <T>(change: () => Promise<T>) => Promise<T>,
+): Pick<Handlers, 'node-add' | 'node-keys' | 'node-rm' | 'repair'> {
+  const { operator, spec } = cluster;
+  return {
+    'node-add': (params, call) => inTurn(() => addNode(cluster, params, call)),
+    'node-keys': async ({ node }, call) => ({
+      moved: (await operator.members.awaitKeys?.(node, changeCallOf(cluster, call))) ?? null,
+    }),
+    'node-rm': ({ node }, call) => inTurn(() => removeNode(cluster, find(cluster, node), call)),
+    repair: ({ nodes }, call) =>
+      inTurn(() => {
+        const named = nodes.map((id) => find(cluster, id).id);
+        if (operator.repair !== undefined) return operator.repair(named, changeCallOf(cluster, call));
+        const detail = `The mode ${spec.mode} needs no repair: its nodes catch up from the log`;
+        throw new ReplabError('unsupported', { cluster: spec.name, detail });
+      }),
   };
 }
 

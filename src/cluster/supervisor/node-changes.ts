@@ -12,7 +12,7 @@ import type { RunningCluster } from './cluster.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
 import { removeNodeHome } from './node-disk.ts';
 import type { ManagedNode } from './node.ts';
-import type { MemberOperator } from './operator.ts';
+import type { ChangeCall } from './operator.ts';
 
 /** Adds a node with an empty disk and starts it. The replicas do the rest. A node that cannot start is removed again. */
 export async function addNode(
@@ -21,7 +21,7 @@ export async function addNode(
   { item, signal }: MethodCall<'node-add'>,
 ): Promise<Methods['node-add']['result']> {
   const { spec, roster, faults, events, dir } = cluster;
-  const members = findMemberOperator(cluster, spec.nodes.length + 1);
+  const { members } = cluster.operator;
   const id = chooseName(cluster);
   const regions = regionNames(spec.regions);
   if (asked.region !== null && !regions.includes(asked.region))
@@ -64,18 +64,20 @@ export async function removeNode(
   { item, signal }: MethodCall<'node-rm'>,
 ): Promise<Methods['node-rm']['result']> {
   const { spec, roster } = cluster;
-  const members = findMemberOperator(cluster, Math.max(1, spec.nodes.length - 1));
+  const { members } = cluster.operator;
   try {
-    const { handedOver, options } = await members.release(node.id, {
-      item,
-      signal,
+    const {
+      handedOver,
+      options,
+      moved = null,
+    } = await members.release(node.id, {
+      ...changeCallOf(cluster, { item, signal }),
       announce: () => roster.announce(node.id),
-      refuseIfEnded: () => refuseIfEnded(cluster, signal),
     });
     item({ progress: `stopping ${node.id}` });
     await node.stop();
     const deleted = await deleteNode(cluster, node, options);
-    return { changed: true, node: node.id, nodes: spec.nodes, handedOver, ...deleted };
+    return { changed: true, node: node.id, nodes: spec.nodes, handedOver, moved, ...deleted };
   } catch (error) {
     roster.announce(null);
     throw error;
@@ -95,9 +97,11 @@ async function deleteNode(
   return { event, healed };
 }
 
-function findMemberOperator({ operator, spec }: RunningCluster, wanted: number): MemberOperator {
-  if (operator.members !== null) return operator.members;
-  throw new ReplabError('nodes-fixed', { cluster: spec.name, mode: spec.mode, wanted });
+export function changeCallOf(
+  cluster: RunningCluster,
+  { item, signal }: Pick<ChangeCall, 'item' | 'signal'>,
+): ChangeCall {
+  return { item, signal, refuseIfEnded: () => refuseIfEnded(cluster, signal) };
 }
 
 function chooseName({ spec, record }: RunningCluster): NodeId {

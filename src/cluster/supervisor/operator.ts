@@ -1,6 +1,7 @@
-import type { Methods } from '../control/message.ts';
+import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
-import { ReplabError } from '../control/errors.ts';
+import { createLeaderlessOperator } from './leaderless/operator.ts';
+import type { Roster } from './roster.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultControl } from './fault-control.ts';
 import type { ManagedNode } from './node.ts';
@@ -22,27 +23,34 @@ export interface ClusterOperator {
     call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>,
   ): Promise<Methods['promote']['result']>;
   set(settings: SettingTexts): Promise<Methods['set']['result']>;
-  /** Null: the mode cannot change its nodes. */
-  readonly members: MemberOperator | null;
+  /** For modes whose replicas do not catch up by themselves. */
+  repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
+  readonly members: MemberOperator;
 }
 
 /** The part of `node add` and `node rm` that depends on the mode. */
 export interface MemberOperator {
   /** The node from which a new node gets its data. Throws if there is none now. */
   findSource(): Promise<NodeId>;
+  /** For modes in which a new node takes over some keys. Throws if it cannot get them now. */
+  awaitKeys?(node: NodeId, call: ChangeCall): Promise<MovedKeys>;
   /** Returns when the replicas no longer count on this node. Throws if they cannot do without it. */
   release(node: NodeId, removal: Removal): Promise<Released>;
 }
 
-export interface Removal extends Pick<MethodCall<'node-rm'>, 'item' | 'signal'> {
-  /** Tells all replicas that the node shall leave. */
-  announce(): void;
+export interface ChangeCall extends Pick<MethodCall<'node-rm'>, 'item' | 'signal'> {
   /** Throws if the command has ended or the cluster goes down. */
   refuseIfEnded(): void;
 }
 
+export interface Removal extends ChangeCall {
+  /** Tells all replicas that the node shall leave. */
+  announce(): void;
+}
+
 export interface Released {
   readonly handedOver: readonly Led[];
+  readonly moved?: MovedKeys;
   /** The options for a later `reset`: those of `up`, as far as they fit the remaining nodes. */
   readonly options: SettingTexts;
 }
@@ -55,31 +63,18 @@ export type SettingTexts = Readonly<Record<string, string>>;
 export interface OperatorDependencies {
   readonly spec: ClusterSpec;
   readonly nodes: readonly ManagedNode[];
+  readonly roster: Pick<Roster, 'announce' | 'changes'>;
   readonly sampler: Sampler;
   readonly record: RecordFile;
   readonly events: EventLog;
   readonly faults: Pick<FaultControl, 'views'>;
 }
 
-/** Null: the replicas of the mode serve as soon as they run, and their settings do not change. */
-const operators: Readonly<
-  Record<ModeName, ((dependencies: OperatorDependencies) => ClusterOperator) | null>
-> = {
+const operators: Readonly<Record<ModeName, (dependencies: OperatorDependencies) => ClusterOperator>> = {
   'single-leader': createLeadership,
-  leaderless: null,
+  leaderless: createLeaderlessOperator,
 };
 
 export function createOperator(dependencies: OperatorDependencies): ClusterOperator {
-  const { name: cluster, mode } = dependencies.spec;
-  const refuse = (detail: string): Promise<never> =>
-    Promise.reject(new ReplabError('unsupported', { cluster, detail }));
-  return (
-    operators[mode as ModeName]?.(dependencies) ?? {
-      setUp: () => Promise.resolve([]),
-      members: null,
-      finishEarlier: () => Promise.resolve(),
-      promote: () => refuse(`The mode ${mode} has no leaders: there is nothing to promote`),
-      set: () => refuse(`In the mode ${mode}, only \`up\` sets options`),
-    }
-  );
+  return operators[dependencies.spec.mode as ModeName](dependencies);
 }

@@ -49,6 +49,7 @@ export class Roster {
       );
     return {
       members: nodes.filter((node) => node !== this.#leaving),
+      configuration: this.#world.record.now.configuration,
       peers: portsFrom(self),
       clientPorts: portsFrom(clientPlace),
       listeners: Object.fromEntries(regionNames(regions).map((name) => [name, portsFrom(clientAt(name))])),

@@ -40,6 +40,8 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
   const fallbacks = Object.fromEntries(mode.options.map((option) => [option.name, defaultOf(option, nodes)]));
   const options = { ...fallbacks, ...spec.options };
   throwMistake(checkOptions(mode, options, nodes), mode);
+  const misfit = mode.findOptionsMistake(options, nodes, spec.regions?.of ?? {});
+  if (misfit !== null) throw usage(misfit);
   return { ...spec, options };
 }
 
@@ -57,6 +59,8 @@ export function refuseSettings(spec: ClusterSpec, settings: ModeOptions, inForce
     throw new ReplabError('settings-conflict', { cluster: spec.name, detail: mistake.detail, fitting });
   }
   throwMistake(mistake, mode, spec);
+  const detail = mode.findOptionsMistake({ ...current, ...settings }, spec.nodes, spec.regions?.of ?? {});
+  if (detail !== null) throwMistake({ kind: 'together', detail }, mode, spec);
 }
 
 function throwMistake(mistake: OptionsMistake | null, { options }: Mode, running?: ClusterSpec): void {

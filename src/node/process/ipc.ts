@@ -11,6 +11,7 @@ import type {
 import type { Outcome } from '../../replication/request.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { StoreErrorCode } from '../store/store-error.ts';
+import type { Configuration } from '../../replication/layout.ts';
 
 /** Messages from the supervisor to a node process, over its IPC channel. The node ends when the channel closes. */
 export type ToNode =
@@ -37,6 +38,8 @@ export interface NodeInit {
   readonly token: string;
   readonly self: NodeId;
   readonly members: readonly NodeId[];
+  /** For modes without a log. Its options replace `options`. */
+  readonly configuration?: Configuration | undefined;
   readonly disk: DiskId;
   /** The number of shards. The node has a replica of each. */
   readonly shards: number;
@@ -66,7 +69,10 @@ export interface NodeInit {
  * The part of a node's configuration that changes when nodes are added or removed. While a node leaves, it has ports but
  * is not among `members`.
  */
-export type MemberAddresses = Pick<NodeInit, 'members' | 'peers' | 'clientPorts' | 'listeners'>;
+export type MemberAddresses = Pick<
+  NodeInit,
+  'members' | 'configuration' | 'peers' | 'clientPorts' | 'listeners'
+>;
 
 export type FromNode =
   | { readonly type: 'loaded' }

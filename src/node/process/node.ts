@@ -128,13 +128,13 @@ export class RunningNode {
     this.#hosts[shard]!.operate(command, answer);
   }
 
-  changeMembers({ members, peers, clientPorts, listeners = {} }: MemberAddresses): void {
+  changeMembers({ members, configuration, peers, clientPorts, listeners = {} }: MemberAddresses): void {
     // Open connections of clients refer to these tables. The port of a node never changes.
     Object.assign(this.#init.clientPorts, clientPorts);
     for (const [name, ports] of Object.entries(this.#init.listeners ?? {}))
       Object.assign(ports, listeners[name]);
     this.#transport.changePeers(peers);
-    for (const host of this.#hosts) host.changeMembers(members);
+    for (const host of this.#hosts) host.changeMembers({ members, configuration });
   }
 
   /** Answers the open requests, gives clients time to read the replies, and closes the disk. */

@@ -20,6 +20,8 @@ import { TurnLoop } from './turn-loop.ts';
 import { Fifo } from './fifo.ts';
 import type { Source, TakenInput } from './source.ts';
 
+type Announced = Pick<NodeInit, 'members' | 'configuration'>;
+
 export interface ReplicaHostOptions {
   readonly shard: number;
   readonly init: NodeInit;
@@ -41,12 +43,12 @@ export class ReplicaHost {
   readonly #host: TurnHost;
   readonly #loop: TurnLoop;
   #status: ReplicaStatus | null = null;
-  #members: NodeInit['members'];
+  #announced: Announced;
 
   constructor(options: ReplicaHostOptions) {
     const { shard, store, clock, transport, requests, rng } = options;
     this.#options = options;
-    this.#members = options.init.members;
+    this.#announced = options.init;
     this.#host = new TurnHost({
       store,
       create: () => this.#createReplica(rng),
@@ -87,9 +89,13 @@ export class ReplicaHost {
   }
 
   /** The answer does not matter: after a turn that fails, a new replica starts with these members. */
-  changeMembers(nodes: NodeInit['members']): void {
-    this.#members = nodes;
-    this.operate({ kind: 'members', nodes }, () => {});
+  changeMembers(announced: Announced): void {
+    this.#announced = announced;
+    const { members: nodes, configuration } = announced;
+    this.operate(
+      configuration === undefined ? { kind: 'members', nodes } : { kind: 'configure', ...configuration },
+      () => {},
+    );
   }
 
   stop(): void {
@@ -124,10 +130,18 @@ export class ReplicaHost {
   #createReplica(rng: Rng) {
     const { mode, store, init } = this.#options;
     const { self, options, token } = init;
-    const members = this.#members;
+    const { members, configuration } = this.#announced;
     // Clients see this id, so it is far too short to reveal the token.
     const clusterId = formatHash(hash48(token)).slice(-6);
-    return mode.create({ clusterId, self, members, options, store, rng: rng.fork('replica') });
+    return mode.create({
+      clusterId,
+      self,
+      members,
+      options,
+      ...configuration,
+      store,
+      rng: rng.fork('replica'),
+    });
   }
 
   #applyEffects(effects: readonly Effect[]): void {

@@ -28,7 +28,7 @@ export class AntiEntropy {
   }
 
   order(order: RoundOrder): void {
-    this.#ordered = this.#begin(order);
+    if (this.#ordered?.report.id !== order.id) this.#ordered = this.#begin(order);
   }
 
   onTick(): void {

@@ -1,10 +1,26 @@
-import { scalar } from '../../lib/shape.ts';
+import { objectShape, scalar } from '../../lib/shape.ts';
 import type { ModeFields, ShownReplica } from '../observer.ts';
+import { noRepairCounts } from '../repair-counts.ts';
 import type { LeaderlessReplicaReport } from './observer.ts';
+
+const hintTotals = ['held', 'delivered', 'expired'];
+const repairTotals = [...Object.keys(noRepairCounts), 'rounds'];
+
+function fill<T>(names: readonly string[], value: T): Readonly<Record<string, T>> {
+  return Object.fromEntries(names.map((name) => [name, value]));
+}
 
 /** The fields of snapshots for a cluster without a leader, and their form in tables. */
 export const leaderlessFields: ModeFields = {
-  cluster: {},
+  cluster: {
+    layout: objectShape({
+      number: scalar('number'),
+      nodes: scalar('string'),
+      regions: { kind: 'record', of: scalar('string') },
+      change: objectShape({ to: scalar('string'), phase: scalar('string') }),
+    }),
+    hints: objectShape(fill(hintTotals, scalar('number'))),
+  },
   replica: [
     {
       name: 'suspects',
@@ -30,8 +46,30 @@ export const leaderlessFields: ModeFields = {
       name: 'repairs',
       shape: scalar('number'),
       title: 'REPAIRS',
-      means: 'how often a read has brought this node versions that it lacked, since the node started',
-      cell: (replica) => String(reportOf(replica).repairs),
+      means:
+        'how often a read or anti-entropy has brought this node versions that it lacked, since the node started',
+      cell: (replica) => String(reportOf(replica).repairs + reportOf(replica).antiEntropy.keysCopied),
+    },
+    {
+      name: 'hints',
+      shape: objectShape({
+        ...fill(hintTotals, scalar('number')),
+        homes: { kind: 'record', of: scalar('number') },
+      }),
+      unknown: fill([...hintTotals, 'homes'], null),
+      title: 'HINTS',
+      means: 'writes that this node holds for replicas that have missed them',
+      cell: (replica) => {
+        const { held } = reportOf(replica).hints;
+        return held === 0 ? '-' : { text: String(held), paint: 'caution' };
+      },
+    },
+    { name: 'tombstones', shape: scalar('number'), cell: (replica) => String(reportOf(replica).tombstones) },
+    { name: 'leftover', shape: scalar('number') },
+    {
+      name: 'antiEntropy',
+      shape: objectShape(fill(repairTotals, scalar('number'))),
+      unknown: fill(repairTotals, null),
     },
   ],
 };

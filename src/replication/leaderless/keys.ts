@@ -4,7 +4,6 @@ import { pageOf, type Pair } from '../read-answer.ts';
 import type { Result } from '../request.ts';
 import { emptyPartition } from '../versions-core.ts';
 import type { VersionPartition, VersionRow } from '../versions.ts';
-import { takeWithin } from './batch.ts';
 import type { LeaderlessCore } from './core.ts';
 import { partitionOf } from './ring.ts';
 import {
@@ -19,8 +18,6 @@ import {
 
 /** The number of rows that a scan reads at once. It is small, because values may be large. */
 const rowsAtOnce = 64;
-/** The number of rows that one turn drops, so that it stays short. */
-const droppedAtOnce = 5000;
 
 /** The keys of this node, in its store. */
 export class Keys {
@@ -32,7 +29,6 @@ export class Keys {
   #shared = new Map<NodeId, Hash48>();
   /** The same as an object for the status. It is kept, because the status is read far more often than keys change. */
   #shown: Readonly<Record<NodeId, Hash48>> | null = null;
-  #leftover: readonly number[] = [];
   #rows = 0;
   #size = 0;
   #repairs = 0;
@@ -50,7 +46,6 @@ export class Keys {
     this.#rows = 0;
     this.#size = 0;
     for (const partition of used) this.#count(partition, emptyPartition);
-    this.#leftover = used.filter((partition) => !core.keeps(partition) && core.hasData(partition));
   }
 
   get shared(): Readonly<Record<NodeId, Hash48>> {
@@ -68,10 +63,6 @@ export class Keys {
 
   get tombstones(): number {
     return this.#rows - this.#size;
-  }
-
-  get leftover(): number {
-    return this.#leftover.length;
   }
 
   get(key: string): KeyVersions {
@@ -112,17 +103,10 @@ export class Keys {
     return 'changed';
   }
 
-  /** Drops some of the partitions that have moved to other nodes, each together with its clock. */
-  dropLeftover(): void {
-    const { store, clocks } = this.#core;
-    if (this.#leftover.length === 0 || store.local.isFull()) return;
-    const dropped = takeWithin(this.#leftover, droppedAtOnce, (id) => store.versions.partition(id).rows);
-    for (const partition of dropped) {
-      this.#change(partition, () => store.versions.drop(partition));
-      clocks.noteDropped(partition);
-    }
-    this.#leftover = this.#leftover.slice(dropped.length);
-    this.#core.trace('partitions-dropped', { count: dropped.length });
+  /** The clock of a partition must go together with its keys. */
+  drop(partition: number): void {
+    this.#change(partition, () => this.#core.store.versions.drop(partition));
+    this.#core.clocks.noteDropped(partition);
   }
 
   /** The keys of this node in order, each with the value that a client of Redis would read. */

@@ -1,9 +1,8 @@
-import { someOf } from '../../lib/text.ts';
+import { firstLayout } from '../layout.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
 import type {
   ProbeAnswer,
   Agreement,
-  HealthFinding,
   ClusterReport,
   ObservedCluster,
   Observer,
@@ -11,28 +10,39 @@ import type {
   SeenNode,
   ShardReport,
 } from '../observer.ts';
-import { tabulateHomes, type HomeTable } from './ring.ts';
-import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
-import type { LeaderlessStatus } from './status.ts';
+import { listFindings, showLevel, type AnsweredReplica, type PlacedCluster } from './findings.ts';
+import { Ring } from './ring.ts';
+import { leaderlessSettings, quorumsOverlap, type LeaderlessSettings } from './settings.ts';
+import type { HintCounts, LeaderlessStatus } from './status.ts';
 
 /** The facts about a replica that answered, as snapshots contain them. */
-export interface LeaderlessReplicaReport extends ReplicaReport {
+export interface LeaderlessReplicaReport
+  extends ReplicaReport, Pick<LeaderlessStatus, 'repairs' | 'tombstones' | 'leftover' | 'antiEntropy'> {
   /** Nodes whose versions of the shared keys differ from those of this node. */
   readonly differsFrom: readonly NodeId[];
-  readonly repairs: number;
+  readonly hints: HintsView;
 }
 
-interface AnsweredReplica {
-  readonly id: NodeId;
-  readonly status: LeaderlessStatus;
+export interface HintTotals {
+  readonly held: number;
+  readonly delivered: number;
+  readonly expired: number;
 }
+
+interface HintsView extends HintTotals {
+  /** The held hints by their home. */
+  readonly homes: HintCounts['held'];
+}
+
+/** The end of the one difference that waiting does not end, unless anti-entropy runs. */
+export const differentVersions = 'have different versions of some keys';
 
 /** Judges a cluster by comparing each two nodes on the keys that both keep. No node is the reference for the others. */
 export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   readonly #cluster: ObservedCluster;
   #fingerprint = '';
   #isMoving = false;
-  #homes: HomeTable | null = null;
+  #ring: Ring | null = null;
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
@@ -41,7 +51,9 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   note(answers: readonly ProbeAnswer<LeaderlessStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const fingerprint = fingerprintOf(answered);
-    this.#isMoving = fingerprint !== this.#fingerprint || answered.some(({ status }) => status.pending > 0);
+    this.#isMoving =
+      fingerprint !== this.#fingerprint ||
+      answered.some(({ status }) => status.pending > 0 || status.round?.running === true);
     this.#fingerprint = fingerprint;
   }
 
@@ -55,40 +67,40 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
 
   report(nodes: readonly SeenNode<LeaderlessStatus>[]): ClusterReport {
     const members = nodes.map(({ id }) => id);
-    const settings = leaderlessSettings(this.#cluster.options, members);
-    this.#homes ??= tabulateHomes(members, settings.n);
-    const shard = reportShard(nodes, settings, this.#homes);
-    return {
-      cluster: {},
+    const { options, layout } = this.#cluster.readConfiguration?.() ?? {
       options: this.#cluster.options,
+      layout: firstLayout(members),
+    };
+    const settings = leaderlessSettings(options, layout.nodes);
+    if (this.#ring?.layout !== layout) this.#ring = new Ring(layout, settings);
+    const shard = reportShard(nodes, { settings, ring: this.#ring });
+    const hints = sumHints(
+      nodes.flatMap(({ replicas }) => (replicas === null ? [] : [viewHints(replicas[0]!.hints)])),
+    );
+    return {
+      cluster: { layout, hints },
+      options,
       summary: shard.summary,
       facts: {},
-      notes:
-        settings.w + settings.r > settings.n
-          ? []
-          : ['w + r is not larger than n, so a read can miss an acknowledged write'],
+      notes: listNotes(settings, hints),
       shards: [shard],
     };
   }
 }
 
-function reportShard(
-  nodes: readonly SeenNode<LeaderlessStatus>[],
-  settings: LeaderlessSettings,
-  homes: HomeTable,
-): ShardReport {
+function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: PlacedCluster): ShardReport {
   const answered = nodes.flatMap(({ id, replicas }): readonly AnsweredReplica[] =>
     replicas === null ? [] : [{ id, status: replicas[0]! }],
   );
   const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
   const differing = new Map(answered.map((one) => [one.id, differencesOf(one, answered)]));
-  const { contents, difference, clause } = compareContents(nodes, differing);
+  const { contents, difference, clause } = compareContents(nodes, differing, findUndelivered(answered));
   const working = answered.filter(({ status }) => status.stopped === null).map(({ id }) => id);
   const minority = Math.floor((ids.length - 1) / 2);
-  const { n, w, r } = settings;
+  const { n, w, r, writeLevel, readLevel } = cluster.settings;
   return {
-    summary: `each key is on ${n} of ${nodes.length} nodes (w ${w}, r ${r}), and ${clause}`,
-    findings: findingsOf(answered, ids, settings, homes),
+    summary: `each key is on ${n} of ${nodes.length} nodes (w ${showLevel(writeLevel, w)}, r ${showLevel(readLevel, r)}), and ${clause}`,
+    findings: listFindings(answered, cluster),
     missing: missingIn(nodes, answered),
     contents,
     difference,
@@ -105,12 +117,18 @@ function reportShard(
     replicas: Object.fromEntries(
       answered.map(({ id, status }): [NodeId, LeaderlessReplicaReport] => {
         const differsFrom = differing.get(id)!;
-        const { keys, suspects, stopped, pending, repairs } = status;
-        const behind = differsFrom.length === 0 ? 0 : null;
-        return [
-          id,
-          { role: 'replica', behind, troubles: [], keys, suspects, stopped, pending, differsFrom, repairs },
-        ];
+        const { keys, suspects, stopped, pending, repairs, tombstones, leftover, antiEntropy } = status;
+        const own = {
+          differsFrom,
+          repairs,
+          hints: viewHints(status.hints),
+          tombstones,
+          leftover,
+          antiEntropy,
+        };
+        const behind =
+          differsFrom.length === 0 && !answered.some((one) => id in one.status.hints.held) ? 0 : null;
+        return [id, { role: 'replica', behind, troubles: [], keys, suspects, stopped, pending, ...own }];
       }),
     ),
   };
@@ -120,6 +138,7 @@ function reportShard(
 function compareContents(
   nodes: readonly SeenNode[],
   differing: ReadonlyMap<NodeId, readonly NodeId[]>,
+  undelivered: string | null,
 ): { readonly contents: Agreement; readonly difference: string; readonly clause: string } {
   // Before this check, a digest only says what the data should be.
   const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
@@ -129,10 +148,10 @@ function compareContents(
   }
   const first = [...differing].find(([, others]) => others.length > 0);
   const difference =
-    first === undefined ? '' : `${first[0]} and ${first[1][0]} have different versions of some keys`;
+    undelivered ?? (first === undefined ? '' : `${first[0]} and ${first[1][0]} ${differentVersions}`);
   if (differing.size < nodes.length)
     return { contents: 'unknown', difference, clause: 'not all of them answer' };
-  return first === undefined
+  return difference === ''
     ? { contents: 'equal', difference, clause: 'all of them agree' }
     : { contents: 'behind', difference, clause: 'some nodes lack versions' };
 }
@@ -148,47 +167,36 @@ function fingerprintOf(answered: readonly AnsweredReplica[]): string {
   return answered.map(({ id, status }) => `${id} ${Object.values(status.shared).join(' ')}`).join();
 }
 
-/** Finds the nodes that suspect others, and those that refuse operations because too few replicas are left. */
-function findingsOf(
-  answered: readonly AnsweredReplica[],
-  ids: readonly NodeId[],
-  settings: LeaderlessSettings,
-  homes: HomeTable,
-): readonly HealthFinding[] {
-  const found: HealthFinding[] = [];
-  const { n, w, r } = settings;
-  const reach = answered.map(({ id, status }) => ({ id, fewest: fewestHomes(homes, status.suspects) }));
-  const needs =
-    w === r
-      ? [{ what: 'reads and writes', need: w, why: `w and r are ${w}` }]
-      : [
-          { what: 'writes', need: w, why: `w is ${w}` },
-          { what: 'reads', need: r, why: `r is ${r}` },
-        ];
-  for (const { what, need, why } of needs) {
-    const refusing = reach.filter(({ fewest }) => fewest < need).toSorted((a, b) => a.fewest - b.fewest);
-    if (refusing.length === 0) continue;
-    const most = refusing.at(-1)!.fewest;
-    const names = refusing.length === ids.length ? 'every node' : someOf(refusing.map(({ id }) => id));
-    const verb = refusing.length > 1 && refusing.length < ids.length ? 'refuse' : 'refuses';
-    found.push({
-      level: refusing.length === answered.length ? 'bad' : 'caution',
-      node: null,
-      text: `${names} ${verb} ${what}${n === ids.length ? '' : ' of some keys'}: ${most === refusing[0]!.fewest ? '' : 'at most '}${most} of ${n} replicas can be reached, and ${why}`,
-      next: null,
-    });
-  }
-  for (const { id } of answered) {
-    const by = answered.flatMap(({ id: one, status }) => (status.suspects.includes(id) ? [one] : []));
-    if (by.length > 0)
-      found.push({ level: 'caution', node: id, text: `is suspected by ${someOf(by)}`, next: null });
-  }
-  return found;
+function viewHints({ held: homes, delivered, expired }: HintCounts): HintsView {
+  return { held: Object.values(homes).reduce((sum, count) => sum + count, 0), homes, delivered, expired };
 }
 
-/** The number of homes that are not suspected, for the key that has the fewest. */
-function fewestHomes(homes: HomeTable, suspects: readonly NodeId[]): number {
-  return Math.min(...homes.map((ofKey) => ofKey.filter((home) => !suspects.includes(home)).length));
+export function sumHints(all: readonly HintTotals[]): HintTotals {
+  const sum = (name: keyof HintTotals): number => all.reduce((total, one) => total + one[name], 0);
+  return { held: sum('held'), delivered: sum('delivered'), expired: sum('expired') };
+}
+
+export function describeHints({ held, delivered, expired }: HintTotals): string {
+  return `hints: ${held} held, ${delivered} delivered, ${expired} expired`;
+}
+
+function listNotes(settings: LeaderlessSettings, hints: HintTotals): readonly string[] {
+  const isLocal = settings.writeLevel === 'local-quorum' && settings.readLevel === 'local-quorum';
+  const apart = isLocal
+    ? 'quorums are local, so a read can miss an acknowledged write from another region'
+    : 'w + r is not larger than n, so a read can miss an acknowledged write';
+  const hasHints = settings.sloppy || Object.values(hints).some((count) => count > 0);
+  return [...(quorumsOverlap(settings) ? [] : [apart]), ...(hasHints ? [describeHints(hints)] : [])];
+}
+
+/** Homes can be equal and still lack a write that is only in hints, or in a partition that has moved. */
+function findUndelivered(answered: readonly AnsweredReplica[]): string | null {
+  for (const { id, status } of answered) {
+    const home = answered.find((one) => one.id in status.hints.held);
+    if (home !== undefined) return `${home.id} has yet to get hints from ${id}`;
+    if (status.leftover > 0) return `${id} still has keys that have moved`;
+  }
+  return null;
 }
 
 /**

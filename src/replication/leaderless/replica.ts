@@ -19,6 +19,7 @@ import { Forwards } from './forwards.ts';
 import { Handoff } from './handoff.ts';
 import { Hints } from './hints.ts';
 import { Keys } from './keys.ts';
+import { Leftovers } from './leftovers.ts';
 import type { Asker, LeaderlessMessage } from './message.ts';
 import type { LeaderlessParts } from './parts.ts';
 import { Reads } from './reads.ts';
@@ -38,6 +39,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   readonly #forwards: Forwards;
   readonly #handoff: Handoff;
   readonly #antiEntropy: AntiEntropy;
+  readonly #leftovers: Leftovers;
   readonly #expiry: TombstoneExpiry;
 
   constructor(boot: Boot) {
@@ -51,6 +53,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     this.#forwards = new Forwards(core, parts.detector);
     this.#handoff = new Handoff(parts);
     this.#antiEntropy = new AntiEntropy(parts);
+    this.#leftovers = new Leftovers(parts);
     this.#expiry = new TombstoneExpiry(parts);
   }
 
@@ -96,7 +99,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
       shared: keys.shared,
       layout: core.ring.layout.number,
       tombstones: keys.tombstones,
-      leftover: keys.leftover,
+      leftover: this.#leftovers.size,
       hints: hints.counts,
       ...this.#antiEntropy.status,
     };
@@ -117,7 +120,8 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     core.configure(options, layout);
     detector.onConfigured();
     if (layout.number === before) return;
-    for (const part of [keys, this.#handoff, this.#antiEntropy, this.#copies]) part.onLayout();
+    for (const part of [keys, this.#leftovers, this.#handoff, this.#antiEntropy, this.#copies])
+      part.onLayout();
     for (const { asker, request, untilMs } of this.#reads.takeOpen()) this.#begin(asker, request, untilMs);
   }
 
@@ -195,7 +199,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
   }
 
   #onTick(): void {
-    const { core, keys, detector } = this.#parts;
+    const { core, detector } = this.#parts;
     if (detector.onTimer()) this.#reads.onSuspicion();
     core.large.forgetArrived(core.now);
     this.#reads.repeat();
@@ -203,7 +207,7 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     this.#handoff.onTick();
     this.#antiEntropy.onTick();
     this.#expiry.onTick();
-    keys.dropLeftover();
+    this.#leftovers.onTick();
   }
 
   #onDeadline(): void {

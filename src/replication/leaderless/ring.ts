@@ -1,7 +1,7 @@
 import { hash48 } from '../../lib/hash.ts';
 import { nodesOfLayout, type Layout } from '../layout.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
-import { partitionOfHash, versionPartitions } from '../versions-core.ts';
+import { partitionOfHash } from '../versions-core.ts';
 import type { LeaderlessSettings } from './settings.ts';
 
 /** From 0 to 255: the top 8 bits of the key's hash. */
@@ -19,13 +19,6 @@ export function homesOf(partition: number, members: readonly NodeId[], n: number
     .toSorted((a, b) => b.draw - a.draw || compareNodes(a.node, b.node))
     .slice(0, n)
     .map(({ node }) => node);
-}
-
-/** The homes of each partition. */
-export type HomeTable = readonly (readonly NodeId[])[];
-
-export function tabulateHomes(members: readonly NodeId[], n: number): HomeTable {
-  return Array.from({ length: versionPartitions }, (_, partition) => homesOf(partition, members, n));
 }
 
 /** The nodes of one partition. Unless the members change, the first four fields name the same homes. */

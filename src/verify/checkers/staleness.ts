@@ -22,7 +22,7 @@ export const staleness: Checker = {
   check(subject, outOfTime) {
     const looks = judgeReads(subject, outOfTime);
     if (looks === null) return unknown(timeIsUp);
-    const figures = figuresOf(looks);
+    const figures = { ...figuresOf(looks), ...countSiblings(subject) };
     let worst: JudgedRead | null = null;
     for (const one of looks) if (one.missed > (worst?.missed ?? 0)) worst = one;
     if (worst === null) return { verdict: 'valid', seen: looks.length, figures };
@@ -179,6 +179,17 @@ function figuresOf(looks: readonly JudgedRead[]): Figures {
     staleMsMedian: at(0.5),
     staleMsP99: at(0.99),
     visibleMs: timed ? (at(1) ?? 0) : null,
+  };
+}
+
+function countSiblings({ kind, operations }: Subject): Figures {
+  if (kind !== 'multi-value-register') return {};
+  const counts = operations.flatMap(({ f, outcome, final, output }) =>
+    f === 'read' && outcome === 'ok' && !final ? [valuesIn(output).length] : [],
+  );
+  return {
+    readsWithSiblings: counts.filter((count) => count > 1).length,
+    siblingsMax: counts.reduce((most, count) => Math.max(most, count), 0),
   };
 }
 

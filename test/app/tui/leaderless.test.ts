@@ -9,6 +9,7 @@ import type { LeaderlessStatus } from '../../../src/replication/leaderless/statu
 import { noVersions, writeVersion, type KeyVersions } from '../../../src/replication/leaderless/siblings.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
+import { placeOn } from '../../replication/leaderless/placed.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -51,11 +52,11 @@ describe('a cluster without a leader', () => {
   const diff = compareVersions(
     ids.map((node) => ({
       node,
-      contents: new Map(
-        node === 'n3' ? [['cart', milk]] : Object.entries({ cart: both, x: deleted, y: milk }),
-      ),
+      contents: {
+        keys: new Map(node === 'n3' ? [['cart', milk]] : Object.entries({ cart: both, x: deleted, y: milk })),
+      },
     })),
-    { n: 3, versions: 'dotted' },
+    placeOn(ids),
   );
   const model = (): ScreenModel => {
     const size = { columns: 80, rows: 24 };

@@ -12,7 +12,9 @@ function inNewCluster(
 }
 
 export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> = {
-  'nodes-fixed': [inNewCluster('--mode leaderless --nodes 1', [], 'node add', ['put -c resized x 1'])],
+  'replicas-needed': [inNewCluster('--mode leaderless --nodes 1', [], 'node rm n1')],
+  'keys-not-moved': [inNewCluster('--mode leaderless --nodes 2 --w 1', ['kill n2'], 'node add', ['repair'])],
+  'keys-moving': { forPeople: 'whether a fault holds the keys back' },
   'log-trimmed': { forPeople: 'how much of the log is needed' },
   'too-many-nodes': { forPeople: 'what the additional node was for' },
   'not-joined': [inNewCluster('--nodes 2', ['isolate n1'], 'node add', ['get x --read n3', 'put x 1'])],

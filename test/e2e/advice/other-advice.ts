@@ -90,6 +90,7 @@ export const versionAdvice: Readonly<Record<keyof typeof versionErrors, Advice>>
   unavailable: [
     { restarts: true, before: [...leaderless, 'isolate n1', 'wait suspects'], line: 'put x 1 --at n1' },
   ],
+  'not-repaired': [{ restarts: true, before: [...leaderless, 'kill n3'], line: 'repair n3' }],
   'bad-quorum': [{ restarts: true, before: leaderless, line: 'put x 1 --w 4', then: ['put x 1 --w 3'] }],
   'too-many-siblings': [{ restarts: true, before: writeApart, line: 'put x 1 --as alice' }],
   'versions-missing': [

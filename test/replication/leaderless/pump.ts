@@ -94,7 +94,7 @@ export class Pump {
 
   /** Lets this node pull from all others. */
   repair(node: NodeId): RepairRound {
-    const command = { kind: 'repair', id: 'r', from: this.members, collect: true } as const;
+    const command = { kind: 'repair', id: `r${this.#ids}`, from: this.members, collect: true } as const;
     this.#turn(node, { type: 'operator', id: (this.#ids += 1), command });
     while (this.status(node).round!.running) this.#next();
     return this.status(node).round!;

@@ -1,7 +1,7 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { leaderless } from '../../../replication/leaderless/mode.ts';
-import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
-import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import { partitionOf } from '../../../replication/leaderless/ring.ts';
+import { readPlacement } from '../../../cluster/client/leaderless/view.ts';
 import { defineCommand } from '../command.ts';
 import { checkWord } from '../values.ts';
 import { opening } from '../opening.ts';
@@ -12,26 +12,29 @@ export const ringCommand = defineCommand({
   summary: 'show which nodes keep a key',
   notes: [
     'Without a leader, each key belongs to one of 256 partitions, and each partition to N nodes (`up --n N`). The nodes draw a number for each partition, and those with the highest numbers keep it.',
-    'If a node does not keep the key, it passes writes of the key on to a node that does. Clients can use any node.',
+    'If a node does not keep the key, it passes writes of the key on to a node that does. Clients can use any node. With `sloppy=on`, these other nodes stand in for replicas, in the order shown.',
   ],
   args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')) },
   options: {},
   examples: [{ run: 'replab ring x', does: 'show the nodes that keep x' }],
   run: (context, { args: { key } }) =>
-    withCluster(opening(context), async ({ name: cluster, spec }) => {
-      const { nodes, options } = spec;
+    withCluster(opening(context), async ({ name: cluster, spec, freshSnapshot }) => {
       const isPlaced = spec.mode === leaderless.name;
+      const placement = isPlaced ? readPlacement(await freshSnapshot()).ring.placeKey(key) : null;
       const partition = isPlaced ? partitionOf(key) : null;
-      const order = partition === null ? nodes : homesOf(partition, nodes, nodes.length);
-      const n = isPlaced ? leaderlessSettings(options, nodes).n : nodes.length;
-      const [homes, others] = [order.slice(0, n), order.slice(n)];
+      const homes = placement?.writers ?? spec.nodes;
+      const others = placement?.standIns ?? [];
+      const list = (nodes: readonly string[]): string =>
+        nodes
+          .map((node) => (spec.regions === undefined ? node : `${node}@${spec.regions.of[node]}`))
+          .join(' ');
       const why = isPlaced ? `partition ${partition}` : `${spec.mode}: every node keeps every key`;
       return {
         kind: 'document',
         json: { schema: 'replab.ring/1', cluster, key, partition, homes, others },
         text: (style) => {
-          const rest = others.length === 0 ? '' : style.dim(`  not on ${others.join(' ')}`);
-          return `${key} is on ${style.bold(homes.join(' '))}${rest}${style.dim(`  (${why})`)}`;
+          const rest = others.length === 0 ? '' : style.dim(`  not on ${list(others)}`);
+          return `${key} is on ${style.bold(list(homes))}${rest}${style.dim(`  (${why})`)}`;
         },
       };
     }),

@@ -1,5 +1,7 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
+import type { MovedKeys } from '../../../cluster/control/message.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/single-leader/join.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
@@ -32,12 +34,13 @@ const removableWords: Completes = {
 
 export const nodeCommand = defineCommand({
   name: 'node',
-  summary: 'add a follower to a running cluster, or remove a node for good',
+  summary: 'add a node to a running cluster, or remove one for good',
   notes: [
     '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact position of its log, and then the entries after that position. Writes go on meanwhile. The node counts for `sync` and for majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node goes on joining.',
     '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
+    'In a leaderless cluster, a new node takes over its share of the partitions, and a removed node gives its own to the others. Meanwhile each write waits for the old and the new replicas. Fewer than w replicas of a key may be down. Writes with `--w one` that only a removed node had while it was down are lost.',
     'If the node has kept lost writes under `--rejoin keep`, run `replab lost --restore` first. Otherwise `rm` prints them one last time (`kept` in `--json`).',
-    'Changes run one after the other, and need a leader. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
+    'Changes run one after the other. In a mode with a leader, they need one. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
     '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
   ],
   args: {
@@ -95,11 +98,15 @@ async function add(
     onItem: ({ progress }) => context.progress(progress),
   });
   const { node, nodes, region, fault, event } = answer;
-  if (waits) await awaitJoin(cluster, node, context);
+  const { hasLog } = clientRules(spec.mode);
+  const { moved } = waits
+    ? await cluster.request('node-keys', { node }, { onItem: ({ progress }) => context.progress(progress) })
+    : { moved: null };
+  if (waits && hasLog) await awaitJoin(cluster, node, context);
   const tookMs = Math.round(performance.now() - beganMs);
-  const copies = waits ? await readCopies(cluster, node, event) : null;
+  const copies = waits && hasLog ? await readCopies(cluster, node, event) : null;
   const state = waits ? `joined after ${formatDuration(tookMs)}` : 'is joining';
-  const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, tookMs };
+  const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, moved, tookMs };
   return {
     kind: 'document',
     json,
@@ -109,6 +116,7 @@ async function add(
         ...(copies ?? []).flatMap((copy) =>
           describeCopy(copy).map((line) => `  ${spec.shards > 1 ? `shard ${copy.shard}  ` : ''}${line}`),
         ),
+        ...describeMoved(moved),
         ...(copies?.length === 0 ? ['  it needed no snapshot, only the log'] : []),
         ...(fault === null
           ? []
@@ -117,8 +125,15 @@ async function add(
       ].join('\n'),
     next: waits
       ? [`replab status -c ${name}`, `replab diff -c ${name}`]
-      : [`replab watch -c ${name}`, `replab wait -c ${name} caught-up ${node}`],
+      : [`replab watch -c ${name}`, `replab wait -c ${name} ${hasLog ? `caught-up ${node}` : 'moved'}`],
   };
+}
+
+function describeMoved(moved: MovedKeys | null): readonly string[] {
+  if (moved === null) return [];
+  return [
+    `  ${count(moved.partitions, 'partition')} moved: ${count(moved.keys, 'key')}, ${describeBytes(moved.bytes)}`,
+  ];
 }
 
 function describeCopy({
@@ -158,6 +173,7 @@ async function remove(context: Context, cluster: ClusterConnection, word: string
     text: (style) =>
       [
         `${node} removed, with its data; the cluster has ${count(answer.nodes.length, 'node')}`,
+        ...describeMoved(answer.moved),
         ...answer.handedOver.map(
           ({ shard, node: heir, epoch }) =>
             `it handed ${spec.shards > 1 ? `shard ${shard} ` : ''}over to ${heir}, which leads epoch ${epoch}`,

@@ -1,3 +1,4 @@
+import { differentVersions } from '../../../replication/leaderless/observer.ts';
 import type { ClientRules } from '../modes.ts';
 import { diffVersions } from './diff-versions.ts';
 import { whyNotKept } from './guarantees.ts';
@@ -5,7 +6,7 @@ import { isOverruled, leavesValues } from './overruled.ts';
 
 export const leaderlessClient: ClientRules = {
   hasLog: false,
-  onlyReadsRepair: true,
+  needsRepair: (difference) => difference.endsWith(differentVersions),
   writer: null,
   losses: null,
   back: 'suspects',

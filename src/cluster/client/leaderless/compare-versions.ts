@@ -1,13 +1,11 @@
 import { compareText } from '../../../lib/text.ts';
-import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
-import type { LeaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import type { PlacedCluster } from '../../../replication/leaderless/findings.ts';
 import {
+  containsVersions,
   covers,
   joinVersions,
   newestPosition,
-  noVersions,
   positionOfDot,
-  sameVersions,
   valuesOf,
   type KeyVersions,
   type VersionRule,
@@ -15,7 +13,7 @@ import {
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import type { ClusterDiff, Holding, KeyDiff, NodeResult, PlacedKey } from '../diff-cluster.ts';
-import type { NodeVersions } from './read-versions.ts';
+import { findVersions, type NodeVersions } from './read-versions.ts';
 
 /** If all nodes agree on all keys, the keys are listed only if there are at most this many. */
 const mostEqualKeys = 100;
@@ -34,29 +32,26 @@ interface KnownKey {
 
 /**
  * Compares the keys of each node with the joined versions of all nodes. No single node is the reference. A home that
- * lacks a version gets it when a client reads the key, so a node can be behind, but never diverged. `read`: all nodes
+ * lacks a version gets it from a read or a repair, so a node can be behind, but never diverged. `read`: all nodes
  * of the cluster.
  */
 export function compareVersions(
   read: readonly ReadNode[],
-  { n, versions: rule }: Pick<LeaderlessSettings, 'n' | 'versions'>,
+  { ring, settings: { versions: rule } }: PlacedCluster,
 ): ClusterDiff {
-  const members = read.map(({ node }) => node);
+  const answers = read.flatMap(({ contents }) => (typeof contents === 'string' ? [] : [contents]));
   const known = new Map<string, KnownKey>();
-  for (const { contents } of read) {
-    for (const [key, versions] of typeof contents === 'string' ? [] : contents) {
-      const before = known.get(key);
-      const all = before === undefined ? versions : joinVersions(before.all, versions, rule);
-      known.set(key, { all, homes: before?.homes ?? homesOf(partitionOf(key), members, n) });
-    }
+  for (const key of new Set(answers.flatMap(({ keys }) => [...keys.keys()]))) {
+    const all = answers.map((one) => findVersions(one, key)).reduce((a, b) => joinVersions(a, b, rule));
+    known.set(key, { all, homes: ring.placeKey(key).writers });
   }
   const nodes = read.map(({ node, contents }): NodeResult => {
     if (typeof contents === 'string') return { node, state: 'unknown', reason: contents };
     const keys = [...known]
       .filter(([, { homes }]) => homes.includes(node))
-      .flatMap(([key, { all }]) => keyDiff(key, all, contents.get(key), rule))
+      .flatMap(([key, { all }]) => keyDiff(key, all, findVersions(contents, key), rule))
       .toSorted((a, b) => compareText(a.key, b.key));
-    const size = sizeOf([...contents.values()]);
+    const size = sizeOf([...contents.keys.values()]);
     return { node, state: keys.length === 0 ? 'equal' : 'behind', forked: false, keys, at: null, size };
   });
   const reference = {
@@ -103,33 +98,22 @@ function holdingsOf(
   const holdings = new Map<string, Holding>();
   for (const { node, contents } of read) {
     if (typeof contents === 'string' || !homes.includes(node)) continue;
-    const own = contents.get(key) ?? noVersions;
-    const text = JSON.stringify(own);
+    const own = findVersions(contents, key);
+    const text = JSON.stringify([own.clock, own.siblings]);
     holdings.set(text, {
       nodes: [...(holdings.get(text)?.nodes ?? []), node],
-      isBehind: isBehind(own, all, rule),
+      isBehind: !containsVersions(own, all, rule),
       versions: own.siblings.map((version) => ({ at: positionOfDot(version), value: version.value })),
     });
   }
   return [...holdings.values()].toSorted((a, b) => Number(a.isBehind) - Number(b.isBehind));
 }
 
-function isBehind(own: KeyVersions, all: KeyVersions, rule: VersionRule): boolean {
-  return !sameVersions(joinVersions(own, all, rule), own);
-}
-
-function keyDiff(
-  key: string,
-  all: KeyVersions,
-  own: KeyVersions | undefined,
-  rule: VersionRule,
-): readonly KeyDiff[] {
-  if (own !== undefined && !isBehind(own, all, rule)) return [];
-  const lacked = all.siblings.findLast((one) => !covers(own?.clock ?? [], one));
+function keyDiff(key: string, all: KeyVersions, own: KeyVersions, rule: VersionRule): readonly KeyDiff[] {
+  if (containsVersions(own, all, rule)) return [];
+  const lacked = all.siblings.findLast((one) => !covers(own.clock, one));
   const changedAt = formatPosition(lacked === undefined ? newestPosition(all) : positionOfDot(lacked));
-  return [
-    { key, state: 'behind', reference: shown(all), node: own === undefined ? null : shown(own), changedAt },
-  ];
+  return [{ key, state: 'behind', reference: shown(all), node: shown(own), changedAt }];
 }
 
 /** The value, or a list of the siblings; null for a deleted key. */

@@ -1,12 +1,31 @@
 import type { NodeView } from '../../../model/snapshot.ts';
-import type { KeyVersions } from '../../../replication/leaderless/siblings.ts';
+import { partitionOf } from '../../../replication/leaderless/ring.ts';
+import {
+  noVersions,
+  parseVersions,
+  withFloor,
+  type KeyVersions,
+  type VersionVector,
+} from '../../../replication/leaderless/siblings.ts';
 import { ReplabError } from '../../control/errors.ts';
-import { openNodeReader } from '../node-reader.ts';
+import { openNodeReader, type VersionPage } from '../node-reader.ts';
 
 const pageKeys = 1000;
 
-/** The versions of each key, including deleted keys. */
-export type NodeVersions = ReadonlyMap<string, KeyVersions>;
+export interface NodeVersions {
+  /** Includes deleted keys. */
+  readonly keys: ReadonlyMap<string, KeyVersions>;
+  /** As in a page of versions. */
+  readonly floors?: VersionPage['floors'];
+}
+
+/** The versions as the node would send them to another one. */
+export function findVersions({ keys, floors }: NodeVersions, key: string): KeyVersions {
+  return withFloor(
+    keys.get(key) ?? noVersions,
+    JSON.parse(floors?.[partitionOf(key)] ?? '[]') as VersionVector,
+  );
+}
 
 /**
  * Reads the versions of the keys on a node that begin with `prefix`. If the node cannot be read, the result is a text
@@ -21,12 +40,14 @@ export async function readVersions(
   try {
     const reader = openNodeReader(view, { cluster, shard: 0 });
     try {
-      const contents = new Map<string, KeyVersions>();
+      // A floor that is newer than the keys could cover a version that they lack.
+      const { floors } = await reader.versions(null, 1);
+      const keys = new Map<string, KeyVersions>();
       for (let after = prefix === '' ? null : prefix; ;) {
         const { rows, more } = await reader.versions(after, pageKeys);
         const own = rows.filter(([key]) => key.startsWith(prefix));
-        for (const [key, text] of own) contents.set(key, JSON.parse(text) as KeyVersions);
-        if (!more || own.length < rows.length) return contents;
+        for (const [key, text] of own) keys.set(key, parseVersions(text));
+        if (!more || own.length < rows.length) return { keys, floors };
         after = rows.at(-1)![0];
       }
     } finally {

@@ -8,7 +8,6 @@ import { writerAhead } from './writer-ahead.ts';
 
 export const singleLeaderClient: ClientRules = {
   hasLog: true,
-  onlyReadsRepair: false,
   writer: {
     noun: 'leader',
     find: findWriter,

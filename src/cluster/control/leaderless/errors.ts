@@ -1,4 +1,4 @@
-import { because, c, detail, endCause, remedy, row, wordOf, type ErrorRow } from '../error-row.ts';
+import { because, c, detail, endCause, remedy, row, seeStatus, wordOf, type ErrorRow } from '../error-row.ts';
 import { exitCodes } from '../exit-codes.ts';
 import type { Facts } from '../message.ts';
 
@@ -19,6 +19,12 @@ export const versionErrors = {
     'Too few replicas of the key can be reached.',
     (f) => `${detail(f, 'The node that was asked reaches too few of them.')} ${because(f, '')}`.trim(),
     (f) => endSuspicion(f, 'Ask a node that reaches more of them, or use fewer replicas (--w, --r).'),
+  ),
+  'not-repaired': row(
+    exitCodes.unknown,
+    'The repair is not complete, so replicas may still differ.',
+    (f) => `${detail(f, 'Two nodes could not compare their keys.')} ${because(f, '')}`.trim(),
+    (f) => endCause(f, seeStatus(f)),
   ),
   'bad-quorum': row(
     refused,

@@ -1,17 +1,16 @@
+import { count, someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { someOf } from '../../../lib/text.ts';
+import type { PlacedCluster } from '../../../replication/leaderless/findings.ts';
+import { joinVersions, valuesOf } from '../../../replication/leaderless/siblings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
-import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
-import {
-  joinVersions,
-  noVersions,
-  valuesOf,
-  type KeyVersions,
-} from '../../../replication/leaderless/siblings.ts';
 import { registerValue } from '../../../verify/history/value.ts';
 import type { FinalPage } from '../../../verify/workloads/workload.ts';
-import { readVersions, type NodeVersions } from '../../client/leaderless/read-versions.ts';
+import type { ClusterConnection } from '../../client/cluster-connection.ts';
+import { leaderlessConditions } from '../../client/leaderless/conditions.ts';
+import { findVersions, readVersions, type NodeVersions } from '../../client/leaderless/read-versions.ts';
+import { readPlacement, readReplicaReport } from '../../client/leaderless/view.ts';
+import { waitFor } from '../../client/wait-for.ts';
+import { ReplabError } from '../../control/errors.ts';
 import type { FinalPlan } from '../final-reading.ts';
 
 /**
@@ -20,65 +19,74 @@ import type { FinalPlan } from '../final-reading.ts';
  * are. Otherwise the replicas may still come to agree, so only their joined contents are final.
  */
 export function planFinals(snapshot: Snapshot): FinalPlan {
-  const { nodes, faults, health, cluster, options } = snapshot;
-  const ids = nodes.map(({ id }) => id);
-  const given = Object.entries(options).filter((one): one is [string, string] => one[1] !== null);
-  const { n, w, versions: rule } = leaderlessSettings(Object.fromEntries(given), ids);
+  const { nodes, faults, health, cluster } = snapshot;
+  const placed = readPlacement(snapshot);
+  const { n, w, sloppy } = placed.settings;
+  const hasStandIns = nodes.length > n;
+  // A sloppy write may be on a single home.
+  const copies = sloppy && hasStandIns ? 1 : w;
   const answering = nodes.filter(({ state, role }) => state === 'running' && role !== null);
-  const silent = ids.filter((id) => !answering.some((one) => one.id === id));
-  if (silent.length >= w) {
-    const doubt = `${someOf(silent)} did not answer, and may have writes that no other node has`;
-    return { readings: [], doubt };
-  }
+  const silent = nodes.flatMap((node) => (answering.includes(node) ? [] : [node.id]));
+  if (silent.length >= copies)
+    return {
+      readings: [],
+      doubt: `${someOf(silent)} did not answer, and may have writes that no other node has`,
+    };
+  const hints = answering.reduce((sum, node) => sum + readReplicaReport(node)!.hints.held, 0);
+  if (hasStandIns && hints > 0)
+    return {
+      readings: [],
+      doubt: `nodes still hold ${count(hints, 'hint')}, with writes that no replica may have`,
+    };
   const doubt = health.shards[0]!.difference || null;
   const isOver = faults.length === 0 && silent.length === 0;
   const shown = doubt === null || isOver ? answering.map(({ id }) => id) : [null];
-  return {
-    doubt,
-    readings: [
-      {
-        nodes: shown,
-        async read(prefix) {
-          const read = await Promise.all(answering.map((view) => readVersions(view, cluster, prefix)));
-          const contents = new Map<NodeId, NodeVersions>();
-          read.forEach((one, i) => {
-            if (typeof one !== 'string') contents.set(answering[i]!.id, one);
-          });
-          if (ids.length - contents.size >= w) return shown.map(() => null);
-          const together = new Map<string, KeyVersions>();
-          for (const [key, versions] of [...contents.values()].flatMap((one) => [...one]))
-            together.set(key, joinVersions(together.get(key) ?? noVersions, versions, rule));
-          return shown.map((id) => {
-            if (id === null) return pageOf(together);
-            const own = contents.get(id);
-            return own === undefined ? null : pageOf(asSeenBy(id, own, together, { ids, n }));
-          });
-        },
-      },
-    ],
+  const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
+    const all = await Promise.all(answering.map((view) => readVersions(view, cluster, prefix)));
+    const contents = new Map(
+      all.flatMap((one, i) => (typeof one === 'string' ? [] : [[answering[i]!.id, one]])),
+    );
+    const isKnown = nodes.length - contents.size < copies;
+    return shown.map((id) =>
+      isKnown && (id === null || contents.has(id)) ? pageAt(id, contents, placed) : null,
+    );
   };
+  return { doubt, readings: [{ nodes: shown, read }] };
 }
 
 /** A node that has no replica of a key asks those that have one, so it shows their joined contents. */
-function asSeenBy(
-  node: NodeId,
-  own: NodeVersions,
-  together: NodeVersions,
-  { ids, n }: { readonly ids: readonly NodeId[]; readonly n: number },
-): NodeVersions {
+function pageAt(
+  node: NodeId | null,
+  contents: ReadonlyMap<NodeId, NodeVersions>,
+  { ring, settings }: PlacedCluster,
+): FinalPage {
+  const all = [...contents.values()];
+  const keys = new Set(all.flatMap((one) => [...one.keys.keys()]));
   return new Map(
-    [...together].map(([key, all]) => {
-      const isHome = homesOf(partitionOf(key), ids, n).includes(node);
-      return [key, isHome ? (own.get(key) ?? noVersions) : all];
-    }),
-  );
-}
-
-function pageOf(contents: NodeVersions): FinalPage {
-  return new Map(
-    [...contents].flatMap(([key, versions]) => {
+    [...keys].flatMap((key) => {
+      const asked = node !== null && ring.placeKey(key).readers.includes(node) ? [contents.get(node)!] : all;
+      const versions = asked
+        .map((one) => findVersions(one, key))
+        .reduce((a, b) => joinVersions(a, b, settings.versions));
       const value = registerValue(valuesOf(versions));
       return value === null ? [] : [[key, value] as const];
     }),
   );
+}
+
+/** True if all replicas were compared, and no hint or message was left that could change one of them afterwards. */
+export async function repairAtEnd(cluster: ClusterConnection, settleMs: number): Promise<boolean> {
+  const handedOff = leaderlessConditions['handed-off'].create([]);
+  const { snapshot, missing } = await waitFor(
+    cluster.freshSnapshot,
+    (seen) => (seen.nodes.some(({ pending }) => (pending ?? 0) > 0) ? 'writes are open' : handedOff(seen)),
+    settleMs,
+  );
+  try {
+    const { skipped } = await cluster.request('repair', { nodes: [] });
+    return missing === null && snapshot.faults.length === 0 && skipped.length === 0;
+  } catch (error) {
+    if (error instanceof ReplabError && error.code !== 'internal') return false;
+    throw error;
+  }
 }

@@ -1,8 +1,13 @@
 import { diskLossBy } from '../../../replication/disk-loss.ts';
-import { leaderlessSettings, type LeaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import {
+  leaderlessSettings,
+  quorumsOverlap,
+  type LeaderlessSettings,
+} from '../../../replication/leaderless/settings.ts';
 import type { ClaimName } from '../checkers.ts';
 import { runsAfter } from '../node-events.ts';
 import { allowed, promised, type ModePromises, type Promised, type RecordedLoad } from '../promise.ts';
+import { finalRepair } from '../../history/replica-facts.ts';
 
 /** The facts that the promises depend on. Each is a clause that says why there is no promise; null: there is one. */
 interface Facts {
@@ -15,6 +20,7 @@ interface Facts {
   readonly loses: string | null;
   /** The guarantees that sessions asked for, and that reads follow. */
   readonly guarantees: readonly string[];
+  readonly isRepaired: boolean;
 }
 
 /** The nodes whose disks lost writes, and those that did not run in the end. */
@@ -33,45 +39,104 @@ function courseOf({ setup, happened }: RecordedLoad): Course {
     if (diskLossBy(event) !== null) lostDisks.add(node);
     const runs = runsAfter(name);
     if (runs === false) down.add(node);
-    if (runs === true) down.delete(node);
+    if (runs === true || name === 'node-removed') down.delete(node);
   }
   return { lostDisks, down, wasReset: happened.some(({ name }) => name === 'reset') };
 }
 
+/** The settings at the start, and after each change. */
+function listSettings({ setup, nodes, happened }: RecordedLoad): readonly LeaderlessSettings[] {
+  const options: Record<string, string> = {};
+  return [setup.options, ...happened.flatMap(({ name, fields }) => (name === 'set' ? [fields] : []))].map(
+    (changes) => {
+      for (const [name, value] of Object.entries(changes))
+        if (typeof value === 'string') options[name] = value;
+      return leaderlessSettings(options, nodes);
+    },
+  );
+}
+
+const lossByVersions: Readonly<Record<LeaderlessSettings['versions'], string | null>> = {
+  dotted: null,
+  vectors: 'with plain version vectors, a write hides a concurrent one through the same node',
+  single: 'one version number does not tell concurrent writes at different nodes apart',
+  lww: 'only the version with the newest time stays, and a later write can have an older time',
+};
+
+/** The first reason that applies. */
+function findReason(...reasons: readonly (readonly [applies: boolean, why: string | null])[]): string | null {
+  return reasons.find(([applies, why]) => applies && why !== null)?.[1] ?? null;
+}
+
+/** A write under any of the settings can meet a read under any other, so the weakest ones count. */
 function factsOf(load: RecordedLoad): Facts {
-  const { setup, nodes, model } = load;
-  const given = Object.entries(setup.options).filter((one): one is [string, string] => one[1] !== null);
-  const settings = leaderlessSettings(Object.fromEntries(given), nodes);
-  const { n, w, r, versions, readRepair } = settings;
+  const { setup, nodes, model, happened } = load;
+  const hasHappened = (name: string): boolean => happened.some((one) => one.name === name);
+  const all = listSettings(load);
+  const settings = {
+    ...all[0]!,
+    w: Math.min(...all.map(({ w }) => w)),
+    r: Math.min(...all.map(({ r }) => r)),
+  };
+  const { n, w, r, versions } = settings;
   const { lostDisks, down, wasReset } = courseOf(load);
+  const hasLost = lostDisks.size > 0;
   const lost = `the disk of ${[...lostDisks].join(' and ')} lost writes`;
-  const reset = wasReset ? 'the cluster began anew' : null;
+  const hasStandIns = nodes.length > n || hasHappened('node-added');
+  const writesSloppily = hasStandIns && all.some(({ sloppy }) => sloppy);
+  const readsSloppily = hasStandIns && all.some(({ sloppyReads }) => sloppyReads);
+  const sloppy = 'a sloppy quorum can consist of nodes that the next read does not ask';
   // Each element of a set is a key of its own that is written once, so no write competes with another.
-  const isSet = model === 'set';
-  const byTime =
-    versions === 'lww' && !isSet
-      ? 'only the version with the newest time stays, and a later write can have an older time'
-      : null;
-  const byScan = isSet ? 'a set is read with a scan, which shows what one node has' : null;
-  const ofReads = reset ?? byTime ?? byScan;
-  const guarantees = ofReads === null ? setup.guarantees : [];
-  const isTooFew = r + w <= n ? `r + w is ${r + w}, so a read can miss all replicas that have a write` : null;
-  const isMet = r + w - lostDisks.size > n;
+  const ofAll = findReason([wasReset, 'the cluster began anew'], [model !== 'set', lossByVersions[versions]]);
+  const ofReads = findReason(
+    [true, ofAll],
+    [model === 'set', 'a set is read with a scan, which shows what one node has'],
+  );
+  const overlaps = all.every((a) =>
+    all.every((b) => quorumsOverlap({ ...a, r: b.r, readLevel: b.readLevel })),
+  );
+  const staysShown =
+    r === n ||
+    all.every(
+      (one) =>
+        one.readRepair === 'sync' && one.readLevel === settings.readLevel && one.readLevel !== 'local-quorum',
+    );
   // A node can be both, and has one copy of a write all the same.
   const absent = new Set([...lostDisks, ...down]);
-  const staysShown = r === n || readRepair === 'sync';
+  const hasLastCopy = absent.size >= (writesSloppily ? 1 : w);
   return {
     settings,
-    guarantees,
-    misses: ofReads ?? isTooFew ?? (isMet ? null : lost),
-    forgets:
-      ofReads ??
-      (staysShown
-        ? null
-        : 'a read can show a write that has not reached w replicas, and the next read misses it') ??
-      (lostDisks.size === 0 ? null : lost),
-    // A node that is down may have the only copy that the lost disks left.
-    loses: reset ?? byTime ?? (lostDisks.size === 0 || absent.size < w ? null : lost),
+    guarantees: ofReads === null ? setup.guarantees : [],
+    isRepaired: hasHappened(finalRepair.name) && !wasReset,
+    misses: findReason(
+      [true, ofReads],
+      [!overlaps, `r + w is ${r + w}, so a read can miss all replicas that have a write`],
+      [writesSloppily || readsSloppily, sloppy],
+      [hasLost && r + w - lostDisks.size <= n, lost],
+    ),
+    forgets: findReason(
+      [true, ofReads],
+      [
+        !staysShown || (hasHappened('layout') && all.some(({ readRepair }) => readRepair !== 'sync')),
+        'a read can show a write that has not reached w replicas, and the next read misses it',
+      ],
+      [readsSloppily, sloppy],
+      [hasLost, lost],
+    ),
+    loses: findReason(
+      [true, ofAll],
+      // A node that is down may have the only copy that the lost disks left.
+      [hasLost && hasLastCopy, lost],
+      [
+        writesSloppily && hasHappened('hints-expired'),
+        'hints have expired, and a sloppy write may have been in hints alone',
+      ],
+      // The final reads go by the newest settings.
+      [
+        all.length > 1 && hasLastCopy,
+        'under earlier settings, a node that is down may have got the only copy of a write',
+      ],
+    ),
   };
 }
 
@@ -86,7 +151,13 @@ const noOrderOfKeys: Rule = () =>
 const noTransactions: Rule = () => allowed('there are no transactions');
 
 const showsWrites: Rule = ({ misses, settings: { n, w, r } }) =>
-  misses === null ? promised(`r + w is more than n (${r} + ${w} > ${n})`) : allowed(misses);
+  misses === null
+    ? promised(
+        r + w > n
+          ? `r + w is more than n (${r} + ${w} > ${n})`
+          : 'reads and writes have a majority in a common region',
+      )
+    : allowed(misses);
 
 /** A session compares each answer with what it has seen, and asks all replicas if the answer lacks some of that. */
 function ofSession(guarantee: ClaimName, otherwise: Rule): Rule {
@@ -119,15 +190,20 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
       ? promised(`an acknowledged write is on ${w} disks until a client that has seen it replaces it`)
       : allowed(loses),
   'lost-updates': () => allowed('no operation reads a key and changes it in one step'),
-  convergence: () =>
-    allowed('a replica that missed a write gets it only by a later read or write of the key'),
+  convergence: ({ isRepaired }) =>
+    isRepaired
+      ? promised('a repair compared all replicas after the last write')
+      : allowed('no complete repair followed the last write (load --repair)'),
   staleness: showsWrites,
 };
 
 /** The promises of leaderless replication. They follow from n, w and r, and from the disks that were lost. */
 export const leaderlessPromises: ModePromises = {
   permanent: [],
-  isEnding: (event) => event.name === 'reset' || runsAfter(event.name) !== null || diskLossBy(event) !== null,
+  isEnding: (event) =>
+    ['reset', 'set', 'hints-expired', 'node-added', 'node-removed', 'layout'].includes(event.name) ||
+    runsAfter(event.name) !== null ||
+    diskLossBy(event) !== null,
   of(load) {
     const facts = factsOf(load);
     return (claim) => rules[claim](facts);

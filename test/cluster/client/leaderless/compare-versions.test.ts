@@ -11,6 +11,7 @@ import {
 } from '../../../../src/replication/leaderless/siblings.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
 import { formatPosition } from '../../../../src/replication/position.ts';
+import { placeOn } from '../../../replication/leaderless/placed.ts';
 
 /** A write that n1 made. */
 function written(old: KeyVersions, counter: number, value: string | null, context: VersionVector = []) {
@@ -23,7 +24,13 @@ const deleted = written(both, 3, null, both.clock);
 
 /** The lines that a screen shows: key, nodes, and their versions. */
 function linesOf(read: readonly ReadNode[], n = 3): readonly string[] {
-  const { placed = [] } = compareVersions(read, { n, versions: 'dotted' });
+  const { placed = [] } = compareVersions(
+    read,
+    placeOn(
+      read.map(({ node }) => node),
+      n,
+    ),
+  );
   return placed.flatMap(({ key, holdings }) =>
     holdings.map(({ nodes, isBehind, versions }) => {
       const shown = versions.map(({ at, value }) => `${formatPosition(at)}=${value ?? 'deleted'}`);
@@ -35,7 +42,7 @@ function linesOf(read: readonly ReadNode[], n = 3): readonly string[] {
 const read = (contents: Readonly<Record<string, Readonly<Record<string, KeyVersions>> | string>>) =>
   Object.entries(contents).map(([node, keys]): ReadNode => ({
     node,
-    contents: typeof keys === 'string' ? keys : new Map(Object.entries(keys)),
+    contents: typeof keys === 'string' ? keys : { keys: new Map(Object.entries(keys)) },
   }));
 
 test('keys that differ are listed with what each node has of them, and no others', () => {

@@ -1,0 +1,48 @@
+import type { Configuration } from '../../../replication/layout.ts';
+import type { LivingNode } from '../../../replication/leaderless/move-plan.ts';
+import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { OperatorCommand } from '../../../replication/protocol.ts';
+import type { OperatorDependencies } from '../operator.ts';
+
+const answerMs = 5000;
+
+export function readConfiguration({ record }: OperatorDependencies): Configuration {
+  return record.now.configuration!;
+}
+
+/**
+ * Records a change, or throws at once. Only then does it tell the nodes, so no node ever starts with an older
+ * configuration than another one has. Settles when the running nodes use it.
+ */
+export function announceConfiguration(
+  world: OperatorDependencies,
+  changes: Partial<Configuration>,
+): Promise<unknown> {
+  const configuration = { ...readConfiguration(world), ...changes };
+  world.record.change({ configuration });
+  world.roster.announce(null);
+  // An announcement has no answer, so the same change follows as a command.
+  return Promise.all(
+    world.nodes.map(({ id }) => orderReplica(world, id, { kind: 'configure', ...configuration })),
+  );
+}
+
+/** False: the node does not run, or did not answer. */
+export async function orderReplica(
+  { nodes }: OperatorDependencies,
+  id: NodeId,
+  command: OperatorCommand,
+): Promise<boolean> {
+  const node = nodes.find((one) => one.id === id && one.state === 'running');
+  return (await node?.process?.operate(command, 0, answerMs))?.type === 'ok';
+}
+
+export async function probeLiving({ nodes, sampler }: OperatorDependencies): Promise<readonly LivingNode[]> {
+  const { reports } = await sampler.fresh();
+  return nodes.flatMap(({ id, disk, process }) => {
+    const report = reports.get(id);
+    const status = report?.disk === disk ? (report.replicas[0] as LeaderlessStatus) : null;
+    return process === null ? [] : [{ id, disk, status }];
+  });
+}

@@ -1,0 +1,128 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
+import { MovePlan, type MoveStep, type MoveWait } from '../../../replication/leaderless/move-plan.ts';
+import { findOptionsMistake, leaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { ReplabError } from '../../control/errors.ts';
+import type { MovedKeys } from '../../control/message.ts';
+import type { ChangeCall, MemberOperator, OperatorDependencies, Released, Removal } from '../operator.ts';
+import { announceConfiguration, orderReplica, probeLiving, readConfiguration } from './configuration.ts';
+
+const pollMs = 25;
+
+/** Moves keys until the layout has the nodes of the cluster. If no command waits for that, it goes on after each probe. */
+export class KeyMover implements MemberOperator {
+  readonly #world: OperatorDependencies;
+  readonly #plan = new MovePlan();
+  /** The record does not have it, so after the death of the supervisor this node gets its keys back. */
+  #leaving: NodeId | null = null;
+  #running: Promise<MoveWait | null> | null = null;
+
+  constructor(world: OperatorDependencies) {
+    this.#world = world;
+    world.sampler.onRound(() => {
+      const isDue = this.#running === null && world.record.now.phase === 'ready' && !this.#isPlaced();
+      if (isDue) this.#advance().catch((error: unknown) => console.error(error));
+    });
+  }
+
+  findSource(): Promise<NodeId> {
+    const { nodes } = this.#world;
+    return Promise.resolve((nodes.find(({ state }) => state === 'running') ?? nodes[0]!).id);
+  }
+
+  awaitKeys(node: NodeId, call: ChangeCall): Promise<MovedKeys> {
+    return this.#awaitPlaced('keys-not-moved', node, call);
+  }
+
+  async release(node: NodeId, removal: Removal): Promise<Released> {
+    const { name: cluster, nodes, regions, options } = this.#world.spec;
+    const detail = findOptionsMistake(
+      options,
+      nodes.filter((id) => id !== node),
+      regions?.of ?? {},
+    );
+    if (detail !== null)
+      throw new ReplabError('replicas-needed', { cluster, node, detail, region: regions?.of[node] ?? null });
+    this.#leaving = node;
+    try {
+      return { handedOver: [], options, moved: await this.#awaitPlaced('too-few-left', node, removal) };
+    } catch (error) {
+      this.#leaving = null;
+      await this.#advance().catch(() => {});
+      throw error;
+    }
+  }
+
+  async #awaitPlaced(
+    code: 'keys-not-moved' | 'too-few-left',
+    node: NodeId,
+    call: ChangeCall,
+  ): Promise<MovedKeys> {
+    const { spec, nodes } = this.#world;
+    // Steps that are under way may be for other nodes.
+    await this.#running;
+    for (; ; await wait(pollMs)) {
+      call.refuseIfEnded();
+      const waits = await this.#advance();
+      const { partitions, keysCopied: keys, bytesCopied: bytes } = this.#plan.moved;
+      const isPaused = nodes.some(({ id, state }) => id === waits?.node && state === 'paused');
+      if (waits === null || (isPaused && this.#isPlaced())) return { partitions, keys, bytes };
+      if (waits.isStuck || isPaused)
+        throw new ReplabError(code, { cluster: spec.name, node, detail: waits.why, awaited: waits.node });
+      call.item({ progress: `${waits.why}: ${count(keys, 'key')} and ${describeBytes(bytes)} so far` });
+    }
+  }
+
+  get #wanted(): readonly NodeId[] {
+    return this.#world.spec.nodes.filter((id) => id !== this.#leaving);
+  }
+
+  #isPlaced(): boolean {
+    const { nodes, change } = readConfiguration(this.#world).layout;
+    return change === null && nodes.toSorted().join() === this.#wanted.toSorted().join();
+  }
+
+  /** Takes all steps that are possible now. Null: no step is left. */
+  #advance(): Promise<MoveWait | null> {
+    return (this.#running ??= this.#takeSteps().finally(() => (this.#running = null)));
+  }
+
+  async #takeSteps(): Promise<MoveWait | null> {
+    const world = this.#world;
+    for (;;) {
+      const step = await this.#chooseStep();
+      if (step.do === 'nothing') return null;
+      if (step.do === 'wait') return step;
+      if (step.do === 'order' && !(await orderReplica(world, step.node, step.command)))
+        return { do: 'wait', node: step.node, why: `${step.node} does not answer`, isStuck: false };
+    }
+  }
+
+  /** Records a new layout in the same turn in which it is chosen, so that no `reset` comes between the two. */
+  async #chooseStep(): Promise<MoveStep> {
+    const world = this.#world;
+    const living = await probeLiving(world);
+    world.roster.changes.refuseIfClosed();
+    const { options, layout } = readConfiguration(world);
+    const settings = leaderlessSettings(options, layout.nodes);
+    const step = this.#plan.next({
+      layout,
+      settings,
+      wanted: this.#wanted,
+      regions: world.spec.regions?.of ?? {},
+      living,
+    });
+    if (step.do === 'announce') {
+      const { nodes, change } = step.layout;
+      const told = announceConfiguration(world, { layout: step.layout });
+      world.events.append(null, 'layout', {
+        phase: change?.phase ?? 'done',
+        nodes: (change?.to ?? nodes).join(),
+      });
+      await told;
+    }
+    return step;
+  }
+}
