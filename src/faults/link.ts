@@ -11,6 +11,7 @@ import { receiverOf, senderOf } from './flow.ts';
 import { formatRate, parsePercent, parseRate } from './measures.ts';
 import { formatEnds, readEnds } from './places.ts';
 import { parseFaultWords, type Words } from './words.ts';
+import { measuredNames } from '../model/measured-latency.ts';
 
 type Params = ParamsOf<'link'>;
 type Measures = Pick<Params, 'delayMs' | 'jitterMs' | 'bytesPerSecond' | 'loss' | 'duplicate' | 'reorder'>;
@@ -19,6 +20,8 @@ const maxDelayMs = 60_000;
 const flags = [
   '--delay',
   '--jitter',
+  '--latency',
+  '--scale',
   '--bandwidth',
   '--loss',
   '--duplicate',
@@ -46,9 +49,18 @@ export const link: FlowFaultKind<'link'> = {
     if (typeof ends === 'string') return ends;
     const measures = readMeasures(words);
     if (typeof measures === 'string') return measures;
+    const latency = readLatency(words);
+    if (typeof latency === 'string') return latency;
     const only = readFilter(words);
     if (typeof only === 'string') return only;
-    const params: Params = { kind: 'link', ...ends, both: words.flags.has('--both'), ...measures, ...only };
+    const params: Params = {
+      kind: 'link',
+      ...ends,
+      both: words.flags.has('--both'),
+      ...measures,
+      ...latency,
+      ...only,
+    };
     return faultOf(params) ?? params;
   },
 
@@ -61,6 +73,9 @@ export const link: FlowFaultKind<'link'> = {
       ...(params.both ? ['--both'] : []),
       ...(delayMs === 0 ? [] : [`--delay ${exactDuration(delayMs)}`]),
       ...(jitterMs === 0 ? [] : [`--jitter ${exactDuration(jitterMs)}`]),
+      ...(params.latency === undefined
+        ? []
+        : [`--latency ${params.latency.name} --scale ${params.latency.scale}`]),
       ...(bytesPerSecond === null ? [] : [`--bandwidth ${formatRate(bytesPerSecond)}`]),
       ...percent('--loss', loss),
       ...percent('--duplicate', duplicate),
@@ -76,7 +91,16 @@ export const link: FlowFaultKind<'link'> = {
     const goes = (a: Params['from'], b: Params['to']): boolean => a.includes(sender) && b.includes(receiver);
     const { from, to, both, delayMs, jitterMs, bytesPerSecond, loss, duplicate, reorder } = params;
     if (sender === receiver || !(goes(from, to) || (both && goes(to, from)))) return 'pass';
-    return { delayMs, jitterMs, bytesPerSecond, loss, duplicate, reorder, only: onlyOf(params) };
+    return {
+      delayMs,
+      jitterMs,
+      bytesPerSecond,
+      loss,
+      duplicate,
+      reorder,
+      ...(params.latency && { latency: params.latency }),
+      only: onlyOf(params),
+    };
   },
 };
 
@@ -130,6 +154,16 @@ function readMeasures({ values }: Words): Measures | string {
   };
 }
 
+function readLatency({ values }: Words): Pick<Params, 'latency'> | string {
+  if (!values.has('--latency')) return values.has('--scale') ? '--scale needs --latency' : {};
+  const name = measuredNames.find((one) => one === values.get('--latency'));
+  if (name === undefined) return `--latency takes ${measuredNames.join(', ')}; for a fixed time, use --delay`;
+  const scale = Number(values.get('--scale') ?? 1);
+  return scale >= 1 && scale <= 1000
+    ? { latency: { name, scale } }
+    : '--scale must be a number from 1 to 1000';
+}
+
 function readFilter({ values }: Words): Pick<Params, 'lanes' | 'classes'> | string {
   const lanes = values.get('--lane')?.split(',') ?? [];
   const classes = values.get('--class')?.split(',') ?? [];
@@ -144,7 +178,11 @@ function readFilter({ values }: Words): Pick<Params, 'lanes' | 'classes'> | stri
 /** The reason why these parameters are not valid together; null when they are. */
 function faultOf(params: Params): string | null {
   const { delayMs, jitterMs, bytesPerSecond, loss, duplicate, reorder, lanes, classes } = params;
-  if (delayMs + jitterMs + loss + duplicate + reorder === 0 && bytesPerSecond === null) {
+  if (
+    delayMs + jitterMs + loss + duplicate + reorder === 0 &&
+    bytesPerSecond === null &&
+    params.latency === undefined
+  ) {
     return 'it needs an effect, such as --delay 50ms or --bandwidth 1MB/s';
   }
   if (jitterMs > delayMs)
@@ -154,6 +192,7 @@ function faultOf(params: Params): string | null {
   const ours = [
     ...(duplicate > 0 ? ['--duplicate'] : []),
     ...(reorder > 0 ? ['--reorder'] : []),
+    ...(params.latency === undefined ? [] : ['--latency']),
     ...(lanes.length > 0 ? ['--lane'] : []),
     ...(classes.length > 0 ? ['--class'] : []),
   ];

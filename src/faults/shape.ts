@@ -1,5 +1,6 @@
 import { messageClasses, type MessageClass } from '../replication/message-class.ts';
 import type { Rng } from '../lib/rng.ts';
+import { drawLatencyMs, measuredLatencies, type MeasuredName } from '../model/measured-latency.ts';
 
 /** The delay, bandwidth, loss and so on that a fault gives to a flow. */
 export interface LinkConditions {
@@ -7,6 +8,8 @@ export interface LinkConditions {
   readonly delayMs: number;
   /** The delay of each frame or chunk is `delayMs` plus or minus a random part of this. */
   readonly jitterMs: number;
+  /** Each frame gets a delay of its own from this distribution, so frames overtake each other. */
+  readonly latency?: { readonly name: MeasuredName; readonly scale: number };
   readonly bytesPerSecond: number | null;
   /**
    * The probabilities for each frame. In a stream that does not use our protocol, `loss` applies to each TCP segment,
@@ -86,7 +89,10 @@ export function isFor(part: LinkConditions, messageClass: MessageClass | null): 
 
 /** True when the shape treats frames differently, so that the stream must be cut into frames. */
 export function needsFrames(shape: FlowShape): boolean {
-  return shape.some((part) => part.only !== null || part.loss + part.duplicate + part.reorder > 0);
+  return shape.some(
+    (part) =>
+      part.only !== null || part.latency !== undefined || part.loss + part.duplicate + part.reorder > 0,
+  );
 }
 
 function delayOf(
@@ -138,7 +144,34 @@ export function drawOutcome(shape: FlowShape, traffic: Traffic, rng: Rng): Frame
       strays.push(drawStray(by, 'reorder', jitterMs, rng));
     }
   }
-  return { ...plain, line: inLine ? line : null, strays };
+  const outcome: FrameOutcome = { ...plain, line: inLine ? line : null, strays };
+  return traffic.isWholeMessage
+    ? parts.reduce((sum, part) => addLatency(sum, part, traffic, rng), outcome)
+    : outcome;
+}
+
+/** The distributions have no upper limit. */
+const longestLatencyMs = 60_000;
+
+function addLatency(
+  outcome: FrameOutcome,
+  { by, latency }: ShapePart,
+  traffic: Traffic,
+  rng: Rng,
+): FrameOutcome {
+  if (latency === undefined) return outcome;
+  const { write, other } = measuredLatencies[latency.name];
+  const mixture = traffic.class === 'store' || traffic.class === 'append' ? write : other;
+  const copies = [
+    ...outcome.strays,
+    ...(outcome.line === null ? [] : [{ ...outcome.line, by, why: 'reorder' } as const]),
+  ];
+  const drawMs = (): number => Math.min(longestLatencyMs, latency.scale * drawLatencyMs(mixture, rng));
+  return {
+    ...outcome,
+    line: null,
+    strays: copies.map((copy) => ({ ...copy, extraMs: copy.extraMs + drawMs() })),
+  };
 }
 
 function drawStray(by: string, why: OutOfOrderFrame['why'], jitterMs: number, rng: Rng): OutOfOrderFrame {

@@ -179,6 +179,7 @@ function contextIn(root: string): Context {
     ...{ cluster: 'c1', root, timeoutMs: 10_000, chance: createChance(1), last: null, bound: false },
     signal: new AbortController().signal,
     progress: () => {},
+    announce: () => {},
     stdin: () => Promise.resolve(Buffer.alloc(0)),
     invoke: () => Promise.reject(new Error('it runs no other')),
   };

@@ -144,6 +144,7 @@ class Line {
         bound: this.host.bound ?? false,
         signal,
         progress: progress.say,
+        announce: progress.announce,
         stdin: this.host.stdin,
         invoke: (line, how) => this.invoke(line, signal, how),
       }),

@@ -3,6 +3,8 @@ const quietMs = 1000;
 
 export interface ProgressLine {
   say(line: string): void;
+  /** Prints lines that stay, at once. */
+  announce(text: string): void;
   /** Ends the progress; on a terminal, clears its line. */
   end(): void;
 }
@@ -33,6 +35,9 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
     say(line) {
       latest = line;
       show();
+    },
+    announce(text) {
+      if (enabled) stream.write(`${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${text}\n\n`);
     },
     end() {
       clearTimeout(timer);

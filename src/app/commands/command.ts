@@ -108,6 +108,8 @@ export interface Context {
   readonly signal: AbortSignal;
   /** Reports in one line what the command does now. It is shown if that takes long. */
   progress(line: string): void;
+  /** Prints text on standard error at once, for facts that the user needs before the result. */
+  announce(text: string): void;
   /** Reads all of standard input, and refuses more than the limit. */
   stdin(limit: InputLimit): Promise<Buffer>;
   /** Runs another command line in this process, for this command's cluster unless it names another. */

@@ -117,8 +117,8 @@ function doneText(fault: FaultParams, answer: Methods['fault']['result']): strin
 }
 
 /** A fault that only loses, copies or reorders messages does not make the link slower. */
-function linkVerb({ delayMs, jitterMs, bytesPerSecond }: ParamsOf<'link'>): string {
-  return delayMs + jitterMs > 0 || bytesPerSecond !== null ? 'slows' : 'impairs';
+function linkVerb({ delayMs, jitterMs, bytesPerSecond, latency }: ParamsOf<'link'>): string {
+  return delayMs + jitterMs > 0 || bytesPerSecond !== null || latency !== undefined ? 'slows' : 'impairs';
 }
 
 function lowerFirst(sentence: string): string {

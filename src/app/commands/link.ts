@@ -1,7 +1,8 @@
 import { lanes, messageClasses } from '../../replication/message-class.ts';
-import { listOf } from './completes.ts';
+import { fixed, listOf } from './completes.ts';
 import { faultCommand } from './fault-command.ts';
 import { completing, flag, required, text } from './params.ts';
+import { measuredNames } from '../../model/measured-latency.ts';
 
 export const linkCommand = faultCommand({
   kind: 'link',
@@ -10,6 +11,14 @@ export const linkCommand = faultCommand({
     both: flag('affect both directions'),
     delay: text('DURATION', 'delay each message in this direction; the order is kept'),
     jitter: text('DURATION', 'vary the delay by up to this time, up or down; the order is kept'),
+    latency: completing(
+      fixed(...measuredNames),
+      text(
+        measuredNames.join('|'),
+        'draw a delay for each message, as measured in production; messages overtake',
+      ),
+    ),
+    scale: text('FACTOR', 'multiply the delays of --latency'),
     bandwidth: text('RATE', 'limit the bytes per second, shared by all connections: 1MB/s, 50KB/s'),
     loss: text(
       'PERCENT',
@@ -30,6 +39,7 @@ export const linkCommand = faultCommand({
   notes: [
     'Messages between nodes can be lost, duplicated and reordered. Clients use TCP, which sends lost data again: there, a loss is a pause of 200 ms, 400 ms and so on.',
     'A new link fault replaces an earlier one between the same two places if `--both`, `--lane` and `--class` are the same. With --add both stay in force: their delays add up, and the smaller bandwidth counts. The delay is added to the distance of the regions. After `heal`, messages in flight arrive at once, in order.',
+    '`--latency` has the distributions of `replab pbs`: a slow one for writes (the types store and append), and a fast one for all other messages.',
     'Which messages are lost depends on the id of the fault and on the messages, not on time: the same script loses the same messages.',
   ],
   examples: [

@@ -30,6 +30,8 @@ export interface ClientRules {
   readonly losses: LossRules | null;
   /** The condition that is true once nodes that were down or cut off take part again. */
   readonly back: ConditionName;
+  /** The commands of an operator that `chaos` mixes with its faults. */
+  readonly chaosCommands: readonly string[];
   /** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
   diff(snapshot: Snapshot, shard: number): Promise<ClusterDiff>;
   /** The reason why a cluster with these options cannot give this guarantee to a session, as a clause; null: it can. */

@@ -30,6 +30,7 @@ function start(what: Command, timeoutMs: number | null) {
       bound: false,
       signal,
       progress: () => {},
+      announce: () => {},
       chance: createChance(1),
       stdin: () => Promise.reject(new Error('none')),
       invoke: () => Promise.reject(new Error('none')),

@@ -18,7 +18,7 @@ function doubtOf(snapshot: Snapshot): Promise<string | null> {
       endWith: () => {},
     } as unknown as HistoryFile,
     process: 0,
-    settleMs: 0,
+    plan: { settleMs: 0 },
   };
   return finalReads(options).then(({ doubt }) => doubt);
 }

@@ -10,6 +10,7 @@ export const leaderlessClient: ClientRules = {
   writer: null,
   losses: null,
   back: 'suspects',
+  chaosCommands: ['repair'],
   diff: diffVersions,
   whyNotKept,
   isOverruled,

@@ -21,6 +21,7 @@ export const singleLeaderClient: ClientRules = {
     ahead: writerAhead,
   },
   losses: { since: lossesSince, list: listLost },
+  chaosCommands: ['switchover'],
   back: 'caught-up',
   diff: diffLogs,
   // Nodes check the positions that a session has seen.

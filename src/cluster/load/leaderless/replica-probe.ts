@@ -58,10 +58,13 @@ export class ReplicaProbe implements WriteWatch {
   }
 
   async #follow(key: string, dot: Dot, atMs: number): Promise<void> {
-    const { readers } = readPlacement(await this.#snapshot()).ring.placeKey(key);
+    const findHomes = async (): Promise<readonly NodeId[]> =>
+      readPlacement(await this.#snapshot()).ring.placeKey(key).readers;
     await Promise.all(
-      readers.map(async (node) => {
+      (await findHomes()).map(async (node) => {
         const ms = await this.#measure(() => this.#has(node, key, dot), atMs);
+        // A node from which the key has moved away does not miss it.
+        if (ms === null && !(await findHomes()).includes(node)) return;
         if (!this.#times.has(node)) this.#times.set(node, []);
         this.#times.get(node)!.push(ms);
       }),
