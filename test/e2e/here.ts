@@ -64,7 +64,7 @@ async function carryOut(args: readonly string[], { input = '', ended }: SayOptio
     colour: false,
     interrupts,
     stdin: () => Promise.resolve(Buffer.from(input)),
-    progress: () => ({ say: () => {}, end: () => {} }),
+    progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
     show: null,
     shell: null,
     inherited: {},

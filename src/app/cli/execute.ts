@@ -273,7 +273,7 @@ const hiddenOutput = {
   stdin: refuseStdin,
   colour: false,
   suggests: false,
-  progress: () => ({ say() {}, end() {} }),
+  progress: () => ({ say() {}, announce() {}, end() {} }),
 } as const satisfies Partial<Host>;
 
 /** Imports the code of labs only when it is needed. */

@@ -167,6 +167,7 @@ function allValues(
         found: siblings.length > 0,
         value: valueIn(read),
         values: siblings,
+        context: read.context ?? null,
         copies,
         of,
       },
@@ -182,6 +183,8 @@ interface Shown {
   readonly found: boolean;
   readonly value: string | null;
   readonly values?: readonly string[];
+  /** Names the versions that the answer shows. */
+  readonly context?: string | null;
   readonly copies?: number;
   readonly of?: number;
 }

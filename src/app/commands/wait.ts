@@ -103,7 +103,9 @@ function suspectsText({ nodes }: Snapshot): string {
   const clauses = nodes.flatMap(({ id, suspects }) =>
     suspects === null || suspects.length === 0 ? [] : [`${id} suspects ${suspects.join(',')}`],
   );
-  return clauses.length === 0 ? 'no node is suspected' : someOf(clauses.map((clause, i) => (i < clauses.length - 1 ? `${clause};` : clause)));
+  return clauses.length === 0
+    ? 'no node is suspected'
+    : someOf(clauses.map((clause, i) => (i < clauses.length - 1 ? `${clause};` : clause)));
 }
 
 /** The command does not wait for nodes that are down, unless the user named them. */

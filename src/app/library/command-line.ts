@@ -52,7 +52,7 @@ export function startCommandLine(words: readonly string[], { cluster, signal, on
     colour: false,
     interrupts,
     stdin: () => Promise.resolve(Buffer.alloc(0)),
-    progress: () => ({ say: () => {}, end: () => {} }),
+    progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
     show: null,
     shell: null,
     inherited: { cluster, json: '', quiet: '' },

@@ -12,7 +12,7 @@ async function say(...argv: readonly string[]) {
     colour: false,
     interrupts: { onFirst: () => {} },
     stdin: () => Promise.reject(new Error('nobody types')),
-    progress: () => ({ say: () => {}, end: () => {} }),
+    progress: () => ({ say: () => {}, announce: () => {}, end: () => {} }),
     show: null,
     shell: null,
     inherited: {},

@@ -70,7 +70,8 @@ export async function runChaos(
   }
   const loads: CheckedLoad[] = [];
   for (const load of started) {
-    const { json } = await callCommand(checkCommand, context, [load.id]);
+    context.progress(`checking the load ${load.workload}`);
+    const { json } = await callCommand(checkCommand, { ...context, progress: () => {} }, [load.id]);
     loads.push({ ...load, ...(json as typeof json & CheckReport) });
   }
   const crashed: string[] = [];

@@ -32,8 +32,8 @@ export const pbsCommand = defineCommand({
   notes: [
     `PBS is Probabilistically Bounded Staleness (Bailis et al., 2012). Its WARS model draws four delays for each replica: the write, its acknowledgement, the read request and the response. A read is consistent if one of the first r replicas to answer had the write. replab draws ${trials.toLocaleString('en')} such pairs, and needs no cluster for that.`,
     `Latencies:\n${presetNames.map((name) => `  ${name}\n      ${describePreset(pbsPresets[name])}`).join('\n')}`,
-    '`--measure` starts a leaderless cluster of its own, whose proxy draws the same delays for each message (`link --latency`). It stretches them, so that the time of the processes matters little, and divides the results again. On a busy machine, more reads are consistent than predicted.',
-    'The time until 99.9 % of the reads are consistent is a quantile here. The paper searched for it in steps, so its figures are often up to 15 % lower.',
+    '`--measure` starts a leaderless cluster of its own, whose proxy draws the same delays for each message (`link --latency`). It stretches them, so that the time of the processes matters little, and divides the results again. On a busy machine, and with the little stretched `wan`, a few more reads are consistent than predicted.',
+    'The time until 99.9 % of the reads are consistent is a quantile here. The paper searched for it in steps, so its figures are often lower.',
   ],
   args: {},
   options: {
