@@ -1,5 +1,5 @@
 import { zeroPosition, type Position } from '../position.ts';
-import { diskOfActor, termOfActor, type ActorId } from './actor.ts';
+import { actorOf, diskOfActor, termOfActor, type ActorId } from './actor.ts';
 
 /**
  * Identifies a write by its actor and by the number of writes that this actor had made in the key's partition. It is
@@ -174,6 +174,10 @@ export function oneValueOf(versions: KeyVersions): string | null {
 
 export function positionOfDot({ actor, counter }: Dot): Position {
   return { epoch: { number: termOfActor(actor), disk: diskOfActor(actor) }, index: counter };
+}
+
+export function dotOfPosition({ epoch, index }: Position): Dot {
+  return { actor: actorOf(epoch.disk, epoch.number), counter: index };
 }
 
 /** The position of the newest version; `zeroPosition` if there is none. */

@@ -1,4 +1,4 @@
-import { latencyMs, type Regions } from '../../model/regions.ts';
+import { latencyMs } from '../../model/regions.ts';
 import { createRng, type Rng } from '../../lib/rng.ts';
 import type { ActiveFault, FaultParams, Flow } from '../../faults/fault.ts';
 import { addFault, conditionsOf, formatFault, judgeFlow, type Judgement } from '../../faults/faults.ts';
@@ -6,26 +6,17 @@ import { receiverOf, senderOf } from '../../faults/flow.ts';
 import { distanceShape } from '../../faults/shape.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Mode } from '../../replication/mode.ts';
-import type { Effect, ModeOptions, ReplicaStatus } from '../../replication/protocol.ts';
+import type { Effect, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { Sender } from './connection.ts';
-import { Network, type NetworkOptions } from './network.ts';
+import { Network } from './network.ts';
 import type { CommitFailure, MemoryStore } from './memory-store.ts';
 import { calendarStart } from './machine.ts';
 import { SimNode } from './node.ts';
-import type { NodeOptions } from './turn.ts';
 import { Scheduler } from './scheduler.ts';
 import type { Watcher } from './watcher.ts';
-
-export interface WorldOptions {
-  readonly seed: number | string;
-  readonly nodes: readonly NodeId[];
-  readonly modeOptions: ModeOptions;
-  readonly network: NetworkOptions;
-  readonly node: NodeOptions;
-  /** Null or absent: there are no distances between places. */
-  readonly regions?: Regions | null;
-}
+import type { Configuration } from '../../replication/layout.ts';
+import type { WorldOptions } from './world-options.ts';
 
 /** The parts of a world that tests can replace. */
 export interface WorldParts<S extends ReplicaStatus = ReplicaStatus> {
@@ -49,6 +40,8 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   /** The nodes that have not been removed. */
   readonly nodes: Map<NodeId, SimNode<S>>;
   readonly watchers: Watcher<S>[] = [];
+  /** For modes whose host keeps the settings and the layout. */
+  configuration: Configuration | null = null;
   readonly #parts: WorldParts<S>;
   readonly #open = new Map<string, ReplyTo>();
   readonly #removed = new Map<NodeId, SimNode<S>>();
@@ -105,7 +98,12 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
   wantMembers(nodes: readonly NodeId[]): void {
     this.note(`the nodes are to be ${nodes.join(', ')}`);
     this.#members = nodes;
-    for (const node of this.nodes.values()) node.operate((this.#requests += 1), { kind: 'members', nodes });
+    this.#tellAll({ kind: 'members', nodes });
+  }
+
+  configure(configuration: Configuration): void {
+    this.configuration = configuration;
+    this.#tellAll({ kind: 'configure', ...configuration });
   }
 
   /** Starts one more node, with a new name and an empty disk. */
@@ -238,6 +236,10 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
     if (!done()) this.clock.skipTo(at);
   }
 
+  #tellAll(command: OperatorCommand): void {
+    for (const node of this.nodes.values()) node.operate((this.#requests += 1), command);
+  }
+
   #inForce(faults: readonly ActiveFault[]): void {
     this.#faults = faults;
     this.network.verdictsChanged();
@@ -253,7 +255,8 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
       node,
       {
         accepted: mode.accepted,
-        replica: (self, store, rng) => mode.create({ self, members: this.#members, options, store, rng }),
+        replica: (self, store, rng) =>
+          mode.create({ self, members: this.#members, options, ...this.configuration, store, rng }),
         send: (sender, effect) => this.#send(sender, effect),
         reply: (from, request, outcome) => this.#reply(from, request, outcome),
         shutDown: (order) => this.clock.after(order.afterMs, () => this.#shutDown(this.node(order.node))),

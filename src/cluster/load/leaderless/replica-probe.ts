@@ -1,8 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { actorOf } from '../../../replication/leaderless/actor.ts';
 import { parseContext } from '../../../replication/leaderless/context.ts';
-import { covers, type Dot } from '../../../replication/leaderless/siblings.ts';
+import { covers, dotOfPosition, type Dot } from '../../../replication/leaderless/siblings.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import type { Position } from '../../../replication/position.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
@@ -33,11 +32,11 @@ export class ReplicaProbe implements WriteWatch {
     this.#snapshot = snapshot;
   }
 
-  onAcknowledged(key: string, { epoch, index }: Position): void {
+  onAcknowledged(key: string, at: Position): void {
     const atMs = performance.now();
     if (atMs - this.#sampledAtMs < sampleEveryMs) return;
     this.#sampledAtMs = atMs;
-    const dot = { actor: actorOf(epoch.disk, epoch.number), counter: index };
+    const dot = dotOfPosition(at);
     // Without a snapshot the cluster is gone, which the load itself reports.
     const followed = this.#follow(key, dot, atMs)
       .catch(() => {})

@@ -1,8 +1,9 @@
 import { parseContext } from '../../../replication/leaderless/context.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
-import { levelOf } from '../../../replication/levels.ts';
+import { isRegional, levelOf } from '../../../replication/levels.ts';
 import {
   covers,
+  dotOfPosition,
   includesClock,
   joinClocks,
   type VersionVector,
@@ -16,16 +17,16 @@ import type { Turn } from '../turn.ts';
 import { keyOfOp } from './client.ts';
 import type { LeaderlessFacts } from './facts.ts';
 import { nameOfVersion, writtenBy } from './tries.ts';
+import type { LevelledRequest, QuorumRules } from './quorum-rules.ts';
 
 type Answered = Extract<Outcome, { type: 'ok' | 'unknown' }>;
 
-const enoughHomes = 'a write is acknowledged when as many homes have it as its client waits for';
-
 /** A request on one key, with the clocks that the disks had when its node took it. */
-interface Asked {
-  readonly node: NodeId;
+interface Asked extends LevelledRequest {
   readonly request: Request;
-  readonly key: string;
+  readonly due: ReturnType<QuorumRules['listDue']>;
+  /** The node had the newest layout, in which no keys move. */
+  readonly wasSteady: boolean;
   /** The nodes that take part. */
   readonly replicas: readonly NodeId[];
   /** The number of these nodes for which the client waits. */
@@ -38,18 +39,31 @@ export class AnswerRules {
   readonly #facts: LeaderlessFacts;
   readonly #asked = new Map<RequestId, Asked>();
 
-  constructor(facts: LeaderlessFacts) {
+  readonly #quorums: QuorumRules;
+
+  constructor(facts: LeaderlessFacts, quorums: QuorumRules) {
+    this.#quorums = quorums;
     this.#facts = facts;
   }
 
   /** Called before the disks are read, because a read may show what they had before this turn. */
-  stepped({ node, inputs }: Turn<LeaderlessStatus>): void {
-    for (const input of inputs) if (input.type === 'request') this.#ask(node.id, input.id, input.request);
+  stepped({ node, inputs, before }: Turn<LeaderlessStatus>): void {
+    for (const input of inputs)
+      if (input.type === 'request') this.#ask(node.id, input.id, input.request, before?.layout);
   }
 
-  replied({ inputs, effects }: Turn<LeaderlessStatus>): void {
+  /** Learns the versions that only answers show. */
+  learn({ inputs, effects }: Turn<LeaderlessStatus>): void {
     for (const effect of effects) {
       if (effect.type === 'send') this.#learnForwarded(effect.message as LeaderlessMessage, inputs);
+      if (effect.type !== 'reply' || effect.outcome.type === 'refused') continue;
+      const request = this.#asked.get(effect.id)?.request;
+      if (request !== undefined && isWrite(request.op)) this.#learnVersion(request, effect.outcome);
+    }
+  }
+
+  replied({ effects }: Turn<LeaderlessStatus>): void {
+    for (const effect of effects) {
       if (effect.type !== 'reply') continue;
       const asked = this.#asked.get(effect.id);
       this.#asked.delete(effect.id);
@@ -61,21 +75,39 @@ export class AnswerRules {
     for (const [request, { node }] of this.#asked) if (node === id) this.#asked.delete(request);
   }
 
-  #ask(node: NodeId, id: RequestId, request: Request): void {
-    const { disks, tries, settings } = this.#facts;
+  #ask(node: NodeId, id: RequestId, request: Request, ownLayout = 0): void {
+    const { disks, tries, settings, layouts } = this.#facts;
     const { op } = request;
     tries.stepped(request);
     const key = keyOfOp(op);
     if (key === null) return;
-    const replicas = request.replicas ?? disks.homesOf(key);
-    const usual = isWrite(op) ? settings.w : request.replicas === undefined ? settings.r : replicas.length;
-    const need = request.level === undefined ? usual : (levelOf(request.level, replicas.length) ?? 0);
+    const replicas = request.replicas ?? layouts.newest.placeKey(key).readers;
+    const usual = isWrite(op)
+      ? settings.writeLevel
+      : request.replicas === undefined
+        ? settings.readLevel
+        : 'all';
+    const level = request.level ?? usual;
+    const need = levelOf(level, replicas.length) ?? 0;
+    const { number: layout, change } = layouts.newest.layout;
+    const wasSteady = change === null && ownLayout === layout;
     const begun = replicas.map((home) => ({
       node: home,
       disk: disks.diskOf(home).disk,
       clock: disks.clockOf(home, key),
     }));
-    this.#asked.set(id, { node, request, key, replicas, need, begun });
+    this.#asked.set(id, {
+      node,
+      request,
+      key,
+      replicas,
+      need,
+      begun,
+      level,
+      layout,
+      wasSteady,
+      due: this.#quorums.listDue(key),
+    });
   }
 
   /** The answer to a forwarded write may reach its client late or never, and other answers already depend on the write. */
@@ -93,7 +125,7 @@ export class AnswerRules {
     if (at === undefined || (result?.kind === 'count' && result.count === 0)) return;
     const { known } = this.#facts;
     const key = keyOfOp(request.op)!;
-    const dot = { actor: at.epoch.disk, counter: at.index };
+    const dot = dotOfPosition(at);
     if (known.find(key, dot) !== null) return;
     const clock = context === undefined ? [] : wholeClock(key, context);
     known.meet(key, { ...dot, ...writtenBy(request), wall: 0 }, clock);
@@ -112,18 +144,17 @@ export class AnswerRules {
   }
 
   #judgeWrite(asked: Asked, outcome: Answered): void {
-    const { request, key, need } = asked;
+    const { request, key } = asked;
     const { known, tries } = this.#facts;
-    const { at, copies = 0, result } = outcome;
+    const { at, result } = outcome;
     if (at === undefined) return;
     if (result?.kind === 'count' && result.count === 0) {
       tries.didNothing(request);
-      const found = wholeClock(key, outcome.context!);
-      const isHeld = found.length === 0 || this.#facts.disks.holdersOf(key, found).length >= need;
-      must(outcome.type !== 'ok' || isHeld, enoughHomes, () => ({ key, outcome: JSON.stringify(outcome) }));
+      const found = known.uncollected(key, wholeClock(key, outcome.context!));
+      if (at.index > 0) this.#quorums.checkWrite(asked, outcome, found);
       return;
     }
-    const dot = { actor: at.epoch.disk, counter: at.index };
+    const dot = dotOfPosition(at);
     const version = writtenBy(request);
     this.#learnVersion(request, outcome);
     const made = known.find(key, dot)!;
@@ -133,23 +164,21 @@ export class AnswerRules {
       'an answer names the version that the write made',
       facts,
     );
-    const holders = this.#facts.disks.holdersOf(key, [[dot.actor, dot.counter]]);
-    const named = outcome.type === 'unknown' ? (outcome.holders ?? []) : [];
-    must(
-      copies <= holders.length && named.every((node) => holders.includes(node)),
-      'an answer counts and names only homes that have the write',
-      facts,
-    );
-    must(outcome.type !== 'ok' || copies >= need, enoughHomes, facts);
-    if (request.op.kind === 'put' && request.client === undefined && request.context === undefined)
+    this.#quorums.checkWrite(asked, outcome, known.uncollected(key, [[dot.actor, dot.counter]]));
+    if (
+      request.op.kind === 'put' &&
+      request.client === undefined &&
+      request.context === undefined &&
+      this.#countsPlainly(asked)
+    )
       this.#replacesAll(asked, outcome);
   }
 
   /** A client that has neither a name nor a context knows one value for each key, and replaces it. */
   #replacesAll({ key, request, begun, need }: Asked, outcome: Answered): void {
-    const { settings, known, disks } = this.#facts;
+    const { settings, known, layouts } = this.#facts;
     const found = this.#sureToMeet(begun, request.level === undefined ? Math.max(settings.r, need) : need);
-    if (settings.versions === 'lww' || outcome.result?.kind !== 'siblings') return;
+    if (settings.versions !== 'dotted' || layouts.wasSloppy || outcome.result?.kind !== 'siblings') return;
     const { values } = outcome.result;
     for (const version of known.between(key, [], found)) {
       must(
@@ -159,21 +188,21 @@ export class AnswerRules {
           key,
           request: JSON.stringify(request),
           left: JSON.stringify(version),
-          homes: disks.homesOf(key).join(),
         }),
       );
     }
   }
 
-  #judgeRead({ request, key, replicas, need, begun }: Asked, outcome: Answered): void {
+  #judgeRead(asked: Asked, outcome: Answered): void {
+    const { request, key, replicas, need, begun } = asked;
     const { settings, known, disks } = this.#facts;
     const { context, result } = outcome;
     const facts = () => ({ key, request: JSON.stringify(request), outcome: JSON.stringify(outcome) });
     if (result?.kind === 'replicas') {
       for (const { node, versions } of result.replicas) {
         for (const { at, value } of versions ?? []) {
-          const dot = { actor: at.epoch.disk, counter: at.index };
-          const isThere = disks.holdersOf(key, [[dot.actor, dot.counter]]).includes(node);
+          const dot = dotOfPosition(at);
+          const isThere = covers(disks.everKnown(node, key), dot);
           const version = known.find(key, dot);
           must(
             isThere && (version === null || version.value === value),
@@ -186,18 +215,27 @@ export class AnswerRules {
     }
     if (context === undefined) return;
     const shown = parseContext(key, context)!.seen;
+    if (request.replicas === undefined) this.#quorums.checkRead(asked, outcome, shown, asked.due);
+    if (!this.#countsPlainly(asked) || outcome.standIns !== undefined) return;
     must(
       includesClock(shown, this.#sureToMeet(begun, need)),
       'a read shows what so many replicas had that it must meet one of them',
       facts,
     );
     if (settings.readRepair !== 'sync' || request.context !== undefined) return;
-    const holders = disks.holdersOf(key, shown).filter((node) => replicas.includes(node));
+    const holders = replicas.filter((node) =>
+      includesClock(disks.everKnown(node, key), known.uncollected(key, shown)),
+    );
     must(
       holders.length >= Math.min(replicas.length, settings.n - need + 1),
       'with synchronous repair, every later read meets a replica that has what a read shows',
       facts,
     );
+  }
+
+  /** True if the operation needed any `need` of the same homes from its start to its end. */
+  #countsPlainly({ wasSteady, layout, level }: Asked): boolean {
+    return wasSteady && layout === this.#facts.layouts.number && !isRegional(level);
   }
 
   /**

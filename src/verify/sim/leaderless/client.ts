@@ -1,10 +1,11 @@
 import type { Rng } from '../../../lib/rng.ts';
-import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
+import { partitionOf } from '../../../replication/leaderless/ring.ts';
+import { nodesOfLayout } from '../../../replication/layout.ts';
 import { isWrite, type Op, type Outcome, type Request } from '../../../replication/request.ts';
 import type { WorkloadOptions } from '../clients.ts';
 import type { TrialClient, TrialOperation } from '../trial.ts';
 import { uniqueValues } from '../values.ts';
+import type { Layouts } from './layouts.ts';
 
 /** The shares of clients, and of their requests, that have a habit. */
 export interface LeaderlessHabits {
@@ -16,15 +17,28 @@ export interface LeaderlessHabits {
   readonly levels: number;
   /** Reads of named replicas. */
   readonly named: number;
+  /** The keys are in at most this many partitions. With few, the clock of a partition is about several keys. */
+  readonly partitions: number;
+  /** Writes that delete their key. */
+  readonly deleting: number;
+}
+
+const keyLists = new Map<number, string[]>();
+
+function nameKey(index: number, partitions: number): string {
+  const keys = keyLists.get(partitions) ?? [];
+  keyLists.set(partitions, keys);
+  for (let i = Number(keys.at(-1)?.slice(1) ?? -1) + 1; keys.length <= index; i += 1) {
+    if (partitionOf(`k${i}`) < partitions) keys.push(`k${i}`);
+  }
+  return keys[index]!;
 }
 
 /** Writes, reads and deletes one key at a time, at any node. */
 export class LeaderlessClient implements TrialClient {
   readonly #name: string;
   readonly #rng: Rng;
-  readonly #nodes: readonly NodeId[];
-  /** The number of replicas of each key. */
-  readonly #n: number;
+  readonly #layouts: Layouts;
   readonly #options: WorkloadOptions & LeaderlessHabits;
   readonly #value: () => string;
   readonly #isIdentified: boolean;
@@ -32,16 +46,10 @@ export class LeaderlessClient implements TrialClient {
   readonly #contexts: Map<string, string> | null;
   #seq = 0;
 
-  constructor(
-    name: string,
-    rng: Rng,
-    { nodes, n }: { readonly nodes: readonly NodeId[]; readonly n: number },
-    options: WorkloadOptions & LeaderlessHabits,
-  ) {
+  constructor(name: string, rng: Rng, layouts: Layouts, options: WorkloadOptions & LeaderlessHabits) {
     this.#name = name;
     this.#rng = rng;
-    this.#nodes = nodes;
-    this.#n = n;
+    this.#layouts = layouts;
     this.#options = options;
     this.#value = uniqueValues(name, rng, options.valueChars);
     this.#isIdentified = rng.chance(options.identified);
@@ -57,7 +65,7 @@ export class LeaderlessClient implements TrialClient {
       ...(key === null ? {} : this.#drawParts(op, key)),
     };
     return {
-      ask: () => ({ to: this.#rng.pick(this.#nodes), request }),
+      ask: () => ({ to: this.#rng.pick(nodesOfLayout(this.#layouts.newest.layout)), request }),
       learn: (answer) => {
         if (key !== null) this.#learn(key, answer);
         if (answer?.type === 'ok') return false;
@@ -75,12 +83,14 @@ export class LeaderlessClient implements TrialClient {
   #drawParts(op: Op, key: string): Pick<Request, 'context' | 'level' | 'replicas'> {
     const rng = this.#rng;
     const context = this.#contexts?.get(key);
-    const homes = homesOf(partitionOf(key), this.#nodes, this.#n);
+    const homes = this.#layouts.newest.placeKey(key).readers;
     const isNamed = !isWrite(op) && rng.chance(this.#options.named);
     const named = homes.filter(() => rng.chance(0.5));
     const replicas = named.length > 0 ? named : [rng.pick(homes)];
     const most = isNamed ? replicas.length : homes.length;
-    const level = rng.pick(['one', 'quorum', 'all', String(rng.between(1, most))]);
+    const regional =
+      isNamed || this.#layouts.settings.perRegion === null ? [] : ['local-quorum', 'each-quorum'];
+    const level = rng.pick(['one', 'quorum', 'all', ...regional, String(rng.between(1, most))]);
     return {
       ...(context === undefined ? {} : { context }),
       ...(isNamed ? { replicas } : {}),
@@ -90,11 +100,11 @@ export class LeaderlessClient implements TrialClient {
 
   #drawOp(): Op {
     const rng = this.#rng;
-    const key = `k${rng.below(this.#options.keys)}`;
+    const key = nameKey(rng.below(this.#options.keys), this.#options.partitions);
     const roll = rng.below(100);
-    if (roll < 45) return { kind: 'put', key, value: this.#value() };
-    if (roll < 75) return { kind: 'get', key };
-    if (roll < 85) return { kind: 'del', keys: [key] };
+    if (roll < 55 * this.#options.deleting) return { kind: 'del', keys: [key] };
+    if (roll < 55) return { kind: 'put', key, value: this.#value() };
+    if (roll < 85) return { kind: 'get', key };
     if (roll < 89) return { kind: 'mget', keys: [key] };
     if (roll < 93) return { kind: 'exists', keys: [key] };
     if (roll < 97) return { kind: 'versions', key };

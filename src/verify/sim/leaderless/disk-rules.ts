@@ -2,15 +2,19 @@ import type { LeaderlessMessage } from '../../../replication/leaderless/message.
 import {
   covers,
   includesClock,
+  knownClock,
+  parseVersions,
   type Dot,
   type KeyVersions,
   type Sibling,
 } from '../../../replication/leaderless/siblings.ts';
 import type { Effect } from '../../../replication/protocol.ts';
 import { must } from '../must.ts';
-import type { KeyUpdate } from './disks.ts';
+import type { DiskChanges, KeyUpdate } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
 import type { KnownVersion } from './known-versions.ts';
+import { termOfActor } from '../../../replication/leaderless/actor.ts';
+import type { Ring } from '../../../replication/leaderless/ring.ts';
 
 /** Checks each change of a key on a disk. */
 export class DiskRules {
@@ -28,25 +32,67 @@ export class DiskRules {
     for (const effect of effects) {
       if (effect.type !== 'send') continue;
       const message = effect.message as LeaderlessMessage;
-      if (message.class === 'store') this.#meet(message.key, message.versions);
+      if (message.class === 'store' || message.class === 'hint') this.#meet(message.key, message.versions);
     }
   }
 
-  check(updates: readonly KeyUpdate[]): void {
-    for (const update of updates) {
-      this.#checkShape(update);
-      this.#meet(update.key, update.after);
-    }
+  learn({ keys, addedHints }: DiskChanges): void {
+    for (const { key, after } of keys) this.#meet(key, after);
+    for (const { key, text } of addedHints) this.#meet(key, parseVersions(text));
+  }
+
+  /** `rings`: the layouts under which the node may have made these changes. */
+  check(changes: DiskChanges, rings: readonly Ring[]): void {
+    const { node } = changes;
+    const updates = changes.keys.filter(({ key, after }) => {
+      const keeps = rings.map((ring) => ring.placeKey(key).keepers.includes(node));
+      if (knownClock(after).length === 0 && keeps.includes(false)) return false;
+      must(keeps.includes(true), 'only the homes of a key have it', { node, key });
+      return true;
+    });
+    for (const update of updates) this.#checkShape(update);
+    this.#checkClocks(changes, rings);
+    // The other two rules lose writes by design.
     for (const update of updates) {
       if (this.#facts.settings.versions === 'lww') this.#keepsNewest(update);
-      else this.#losesNothing(update);
+      if (this.#facts.settings.versions === 'dotted') this.#losesNothing(update);
+    }
+  }
+
+  #checkClocks({ node, clocks }: DiskChanges, rings: readonly Ring[]): void {
+    const { disks, known } = this.#facts;
+    for (const { partition, before, after } of clocks) {
+      const facts = () => ({ node, partition, before: JSON.stringify(before), after: JSON.stringify(after) });
+      const risen = after.floor.filter((entry) => !includesClock(disks.collected.get(partition), [entry]));
+      const hasHad = (home: string): boolean =>
+        includesClock(disks.everApplied.get(`${home} ${partition}`), risen);
+      must(
+        rings.some((ring) => ring.place(partition).keepers.every(hasHad)),
+        'a tombstone goes only when all homes have had it',
+        facts,
+      );
+      disks.collected.add(partition, risen);
+      for (const version of known.inPartition(partition, before.applied, after.applied)) {
+        const isThere =
+          covers(disks.clockOf(node, version.key), version) || known.isBelowFloor(version.key, version);
+        must(isThere, 'the clock of a partition covers only versions that its disk has got', facts);
+      }
     }
   }
 
   #checkShape({ node, key, before, after }: KeyUpdate): void {
     const facts = () => ({ node, key, before: JSON.stringify(before), after: JSON.stringify(after) });
-    must(this.#facts.disks.homesOf(key).includes(node), 'only the homes of a key have it', facts);
-    must(includesClock(after.clock, before.clock), 'the clock of a key on a disk never shrinks', facts);
+    const replaced = this.#facts.settings.versions === 'dotted' ? knownClock(before) : (before.floor ?? []);
+    must(
+      after.siblings.every((version) => has(before, version) || !covers(replaced, version)),
+      'a replaced or deleted value never comes back to a disk',
+      facts,
+    );
+    must(
+      includesClock(knownClock(after), knownClock(before)),
+      'the clock of a key on a disk never shrinks',
+      facts,
+    );
     must(
       after.siblings.every((version) => covers(after.clock, version)),
       'the clock of a key covers its versions',
@@ -65,16 +111,20 @@ export class DiskRules {
     for (const version of before.siblings) {
       if (!has(after, version)) yield known.find(key, version)!;
     }
-    for (const version of known.between(key, before.clock, after.clock)) {
+    for (const version of known.between(key, knownClock(before), knownClock(after))) {
       if (!has(after, version)) yield version;
     }
+  }
+
+  #isCollected(version: KnownVersion): boolean {
+    return version.value === null && this.#facts.known.isBelowFloor(version.key, version);
   }
 
   #losesNothing(update: KeyUpdate): void {
     const { node, key, after } = update;
     for (const version of this.#missing(update)) {
       must(
-        this.#facts.known.isReplaced(version, after.clock),
+        this.#isCollected(version) || this.#facts.known.isReplaced(version, after.clock),
         'a version leaves a disk only for a write whose client had seen it',
         () => ({ node, key, lost: JSON.stringify(version), after: JSON.stringify(after) }),
       );
@@ -84,8 +134,14 @@ export class DiskRules {
   #keepsNewest(update: KeyUpdate): void {
     const { node, key, after } = update;
     for (const version of this.#missing(update)) {
+      // A node that keeps no copy does not know its earlier writes, so its clock entry says nothing about them.
+      if (termOfActor(version.actor) > 0 && !has(update.before, version)) continue;
+      const wins = (other: Sibling): boolean => isNewer(other, version);
+      const { known } = this.#facts;
       must(
-        after.siblings.length === 1 && isNewer(after.siblings[0]!, version),
+        after.siblings.some(wins) ||
+          this.#isCollected(version) ||
+          known.listVersions(key).some((other) => wins(other) && known.isBelowFloor(key, other)),
         'with lww, the newest version stays',
         () => ({ node, key, lost: JSON.stringify(version), after: JSON.stringify(after) }),
       );

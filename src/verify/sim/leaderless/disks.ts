@@ -1,33 +1,30 @@
-import { homesOf, partitionOf } from '../../../replication/leaderless/ring.ts';
+import { parseStoredClock, type PartitionClock } from '../../../replication/leaderless/partition-clocks.ts';
+import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import {
-  includesClock,
+  joinClocks,
+  knownClock,
   noVersions,
+  parseVersions,
+  withFloor,
   type KeyVersions,
   type VersionVector,
 } from '../../../replication/leaderless/siblings.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
-import type { VersionRow } from '../../../replication/versions.ts';
+import type { HintRow, VersionRow } from '../../../replication/versions.ts';
 import type { SimNode } from '../node.ts';
 
 /** More keys than any run has, so that one page contains all of them. */
 const allKeys = 10_000;
 
-interface Kept {
-  /**
-   * The object that the store keeps. The store replaces it at each change, so a comparison of objects shows changes.
-   */
-  readonly row: VersionRow | null;
-  readonly versions: KeyVersions;
-}
-
-/** The keys of one disk, read from its store after every turn. */
-export interface KeptDisk {
-  readonly node: NodeId;
+/** The contents of one disk, read from its store after every turn. The store replaces an object at each change. */
+interface KeptDisk {
   readonly disk: DiskId;
-  readonly keys: Map<string, Kept>;
+  readonly rows: Map<string, { readonly row: VersionRow; readonly versions: KeyVersions }>;
+  readonly clocks: Map<number, PartitionClock & { readonly text: string | null }>;
+  hints: readonly HintRow[];
 }
 
-/** One key on one disk, before and after a turn. */
+/** One key on one disk, before and after a turn, each with the floor of that time. */
 export interface KeyUpdate {
   readonly node: NodeId;
   readonly key: string;
@@ -35,98 +32,120 @@ export interface KeyUpdate {
   readonly after: KeyVersions;
 }
 
-/** The contents of all disks of a run, including those that were replaced. */
+export interface DiskChanges {
+  readonly node: NodeId;
+  readonly keys: readonly KeyUpdate[];
+  readonly clocks: readonly {
+    readonly partition: number;
+    readonly before: PartitionClock;
+    readonly after: PartitionClock;
+  }[];
+  /** A hint that has changed is in both lists. */
+  readonly addedHints: readonly HintRow[];
+  readonly removedHints: readonly HintRow[];
+}
+
+const noClock = { applied: [], floor: [], text: null };
+
+/** Clocks by name that only grow. */
+export class GrowingClocks {
+  readonly #clocks = new Map<string | number, VersionVector>();
+
+  get(name: string | number): VersionVector {
+    return this.#clocks.get(name) ?? [];
+  }
+
+  add(name: string | number, clock: VersionVector): void {
+    if (clock.length > 0) this.#clocks.set(name, joinClocks(this.get(name), clock));
+  }
+}
+
+/** The contents of all disks of a run, and all that their nodes have ever had. */
 export class KeptDisks {
   /** The number of changes of keys on disks. */
   updates = 0;
-  readonly #members: readonly NodeId[];
-  readonly #n: number;
-  readonly #homes = new Map<string, readonly NodeId[]>();
+  /** A disk was replaced, or was removed while its node was down. */
+  hasLostDisk = false;
+  /** By partition: the join of all floors. */
+  readonly collected = new GrowingClocks();
+  /** By `node partition`. */
+  readonly everApplied = new GrowingClocks();
+  /** By `node home key`. */
+  readonly everHinted = new GrowingClocks();
+  /** The keys that were ever on a disk, with their partitions. */
+  readonly keys = new Map<string, number>();
+  /** By `node key`. Replaced disks count, because no replica can know that they are gone. */
+  readonly #ever = new GrowingClocks();
   readonly #present = new Map<NodeId, KeptDisk>();
-  /** For each node, all disks that it ever had. */
-  readonly #all = new Map<NodeId, KeptDisk[]>();
 
-  constructor(nodes: Iterable<SimNode>, n: number) {
-    const all = [...nodes];
-    this.#members = all.map(({ id }) => id);
-    this.#n = n;
-    for (const node of all) this.replaced(node);
-  }
-
-  /** Called when the node has another disk. The contents of the old one are kept. */
-  replaced({ id, disk }: SimNode): void {
-    const kept: KeptDisk = { node: id, disk, keys: new Map() };
-    this.#present.set(id, kept);
-    this.#all.set(id, [...(this.#all.get(id) ?? []), kept]);
+  /** Called when the node is new, or has another disk. */
+  replace({ id, disk }: SimNode): void {
+    this.hasLostDisk ||= this.#present.has(id);
+    this.#present.set(id, { disk, rows: new Map(), clocks: new Map(), hints: [] });
   }
 
   /** Reads the changes that a turn has made on the disk of its node. */
-  sync({ id, store }: SimNode): readonly KeyUpdate[] {
-    const { keys } = this.#present.get(id)!;
-    const rows = store.versions.page(null, allKeys);
-    const updates = rows.flatMap((row) => this.#update(id, row.key, row) ?? []);
-    if (rows.length < keys.size) {
-      const there = new Set(rows.map(({ key }) => key));
-      const gone = [...keys.keys()].filter((key) => !there.has(key));
-      updates.push(...gone.flatMap((key) => this.#update(id, key, null) ?? []));
+  sync({ id: node, store: { versions: store } }: SimNode): DiskChanges {
+    const kept = this.diskOf(node);
+    const clocks = store.usedPartitions().flatMap((partition) => {
+      const [before, text] = [kept.clocks.get(partition) ?? noClock, store.partition(partition).clock];
+      return before.text === text ? [] : [{ partition, before, after: { ...parseStoredClock(text), text } }];
+    });
+    const floors = clocks.flatMap(({ partition, before, after }) =>
+      String(before.floor) === String(after.floor) ? [] : [partition],
+    );
+    const rows = new Map(store.page(null, allKeys).map((row) => [row.key, row]));
+    for (const key of rows.keys()) if (!this.keys.has(key)) this.keys.set(key, partitionOf(key));
+    const changed = [...this.keys]
+      .filter(([key, partition]) => rows.get(key) !== kept.rows.get(key)?.row || floors.includes(partition))
+      .map(([key]) => ({ key, before: this.versionsOf(node, key) }));
+    for (const { partition, after } of clocks) {
+      kept.clocks.set(partition, after);
+      this.everApplied.add(`${node} ${partition}`, after.applied);
     }
-    this.updates += updates.length;
-    return updates;
-  }
-
-  homesOf(key: string): readonly NodeId[] {
-    let homes = this.#homes.get(key);
-    if (homes === undefined) {
-      homes = homesOf(partitionOf(key), this.#members, this.#n);
-      this.#homes.set(key, homes);
-    }
-    return homes;
+    const keys = changed.map(({ key, before }) => ({
+      node,
+      key,
+      before,
+      after: this.#keep(node, key, rows.get(key)),
+    }));
+    this.updates += keys.length;
+    const hints = Object.keys(store.hints.count()).flatMap((home) => store.hints.oldest(home, allKeys));
+    const addedHints = hints.filter((row) => !kept.hints.includes(row));
+    const removedHints = kept.hints.filter((row) => !hints.includes(row));
+    kept.hints = hints;
+    return { node, keys, clocks, addedHints, removedHints };
   }
 
   diskOf(node: NodeId): KeptDisk {
     return this.#present.get(node)!;
   }
 
+  versionsOf(node: NodeId, key: string): KeyVersions {
+    const { rows, clocks } = this.diskOf(node);
+    return withFloor(rows.get(key)?.versions ?? noVersions, clocks.get(partitionOf(key))?.floor);
+  }
+
   clockOf(node: NodeId, key: string): VersionVector {
-    return this.diskOf(node).keys.get(key)?.versions.clock ?? [];
+    return knownClock(this.versionsOf(node, key));
   }
 
-  /**
-   * The homes whose disks have all that `clock` covers, or something that replaced it. A disk that was replaced since
-   * counts for its node: no replica can know that it is gone.
-   */
-  holdersOf(key: string, clock: VersionVector): readonly NodeId[] {
-    return this.homesOf(key).filter((node) =>
-      this.#all.get(node)!.some(({ keys }) => includesClock(keys.get(key)?.versions.clock ?? [], clock)),
-    );
-  }
-
-  /** A key whose versions differ between two of its homes, or null. */
-  difference(): { readonly key: string; readonly nodes: readonly [NodeId, NodeId] } | null {
-    const keys = new Set(this.#members.flatMap((node) => [...this.diskOf(node).keys.keys()]));
-    for (const key of keys) {
-      const [first, ...others] = this.homesOf(key);
-      const other = others.find((node) => !this.isEqual(key, first!, node));
-      if (other !== undefined) return { key, nodes: [first!, other] };
-    }
-    return null;
+  /** All versions of the key that the node has ever had as a home, or known as replaced. */
+  everKnown(node: NodeId, key: string): VersionVector {
+    return this.#ever.get(`${node} ${key}`);
   }
 
   /** True if both disks have the same text for the key, as digests compare it. */
   isEqual(key: string, one: NodeId, other: NodeId): boolean {
-    return this.#textOf(one, key) === this.#textOf(other, key);
+    return this.diskOf(one).rows.get(key)?.row.text === this.diskOf(other).rows.get(key)?.row.text;
   }
 
-  #textOf(node: NodeId, key: string): string | undefined {
-    return this.diskOf(node).keys.get(key)?.row?.text;
-  }
-
-  #update(node: NodeId, key: string, row: VersionRow | null): KeyUpdate | null {
-    const { keys } = this.#present.get(node)!;
-    const old = keys.get(key);
-    if (old?.row === row) return null;
-    const versions = row === null ? noVersions : (JSON.parse(row.text) as KeyVersions);
-    keys.set(key, { row, versions });
-    return { node, key, before: old?.versions ?? noVersions, after: versions };
+  #keep(node: NodeId, key: string, row: VersionRow | undefined): KeyVersions {
+    const { rows } = this.diskOf(node);
+    if (row === undefined) rows.delete(key);
+    else rows.set(key, { row, versions: parseVersions(row.text) });
+    const after = this.versionsOf(node, key);
+    this.#ever.add(`${node} ${key}`, knownClock(after));
+    return after;
   }
 }

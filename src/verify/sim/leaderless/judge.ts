@@ -1,4 +1,4 @@
-import { leaderlessSettings, type LeaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import { termOfActor } from '../../../replication/leaderless/actor.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
@@ -11,32 +11,38 @@ import { KeptDisks } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
 import { KnownVersions } from './known-versions.ts';
 import { TriedWrites } from './tries.ts';
+import { HintRules } from './hint-rules.ts';
+import { Layouts } from './layouts.ts';
+import { QuorumRules } from './quorum-rules.ts';
+import { nodesOfLayout } from '../../../replication/layout.ts';
 
 const fullCheckSteps = 200;
 
 /** The rules of replication without a leader, checked after every turn. */
 export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
-  readonly disks: KeptDisks;
-  readonly settings: LeaderlessSettings;
+  readonly layouts: Layouts;
+  /** The operator sets it while keys move. */
+  isMoving = false;
+  readonly #disks = new KeptDisks();
   readonly #world: World<LeaderlessStatus>;
   readonly #diskRules: DiskRules;
+  readonly #hints: HintRules;
+  readonly #quorums: QuorumRules;
   readonly #answers: AnswerRules;
   #steps = 0;
 
   constructor(world: World<LeaderlessStatus>) {
-    const { modeOptions, nodes } = world.options;
-    this.#world = world;
-    this.settings = leaderlessSettings(modeOptions, nodes);
-    this.disks = new KeptDisks(world.nodes.values(), this.settings.n);
+    const layouts = new Layouts(world);
     const tries = new TriedWrites();
-    const facts: LeaderlessFacts = {
-      disks: this.disks,
-      known: new KnownVersions(tries),
-      tries,
-      settings: this.settings,
-    };
+    const known = new KnownVersions(tries, this.#disks.collected);
+    const facts: LeaderlessFacts = { disks: this.#disks, known, tries, layouts, settings: layouts.settings };
+    this.layouts = layouts;
+    this.#world = world;
     this.#diskRules = new DiskRules(facts);
-    this.#answers = new AnswerRules(facts);
+    this.#hints = new HintRules(facts);
+    this.#quorums = new QuorumRules(facts);
+    this.#answers = new AnswerRules(facts, this.#quorums);
+    for (const node of world.nodes.values()) this.added(node);
   }
 
   turned(turn: Turn<LeaderlessStatus>): void {
@@ -47,7 +53,13 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
     this.#diskRules.sent(turn.effects);
     // Most turns only take a heartbeat, and write nothing. After a failed turn, `wrote` is about its recovery, so the
     // disk is always read.
-    if (turn.failed || turn.node.store.wrote()) this.#diskRules.check(this.disks.sync(turn.node));
+    if (turn.failed || turn.node.store.wrote()) {
+      const changes = this.#disks.sync(node);
+      this.#diskRules.learn(changes);
+      this.#answers.learn(turn);
+      this.#diskRules.check(changes, this.layouts.since(turn.before?.layout ?? this.layouts.number));
+      this.#hints.check(changes, turn);
+    }
     this.#answers.replied(turn);
     if (this.#steps % fullCheckSteps === 0) this.#checkStatus();
   }
@@ -56,10 +68,19 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
     this.#answers.downed(node);
   }
 
+  added(node: SimNode): void {
+    this.#disks.replace(node);
+  }
+
+  /** A node that was down while its keys moved is removed, with writes that may be on its disk alone. */
+  noteAbandoned(): void {
+    this.#disks.hasLostDisk = true;
+  }
+
   wiped(node: SimNode): void {
-    this.disks.replaced(node);
+    this.#disks.replace(node);
     // An older copy, or a disk that lost only its newest commits, is not empty.
-    this.#diskRules.check(this.disks.sync(node));
+    this.#diskRules.check(this.#disks.sync(node), this.layouts.since(1));
   }
 
   unrest(): string | null {
@@ -67,29 +88,47 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
       if (status === null) return `${id} has no replica: ${failure ?? 'down'}`;
       if (status.suspects.length > 0) return `${id} suspects ${status.suspects.join(', ')}`;
       if (status.pending > 0) return `${id} has ${status.pending} writes waiting`;
+      if (Object.keys(status.hints.held).length > 0) return `${id} holds hints`;
+      if (status.leftover > 0) return `${id} has keys that have moved`;
     }
-    const difference = this.difference();
-    return difference === null ? null : `${difference.nodes.join(' and ')} differ in ${difference.key}`;
+    return this.isMoving ? 'keys are moving' : this.findUnrepaired();
   }
 
-  /** A key whose versions differ between two of its homes although reads can repair this; null if there is none. */
-  difference(): ReturnType<KeptDisks['difference']> {
-    return this.settings.readRepair === 'off' ? null : this.disks.difference();
+  /** The work that is left for anti-entropy, or null. */
+  findUnrepaired(): string | null {
+    const { newest, number, settings } = this.layouts;
+    const collects = settings.tombstones === 'safe' && !this.#disks.hasLostDisk && number === 1;
+    for (const key of this.#disks.keys.keys()) {
+      const [first, ...others] = newest.placeKey(key).readers;
+      const other = others.find((node) => !this.#disks.isEqual(key, first!, node));
+      if (other !== undefined) return `${first} and ${other} differ in ${key}`;
+      const kept = this.#disks.diskOf(first!).rows.get(key);
+      const isDue =
+        collects &&
+        kept?.row.live === false &&
+        kept.versions.clock.every(([actor]) => termOfActor(actor) === 0);
+      if (isDue) return `the tombstone of ${key} is still there`;
+    }
+    return null;
   }
 
   restMark(): number {
-    return this.disks.updates;
+    return this.#disks.updates;
   }
 
   conclude(): void {
+    if (!this.#disks.hasLostDisk && !this.#hints.hasExpired) this.#quorums.checkSurvival();
     this.#checkStatus();
   }
 
   /** Checks what nodes report about their keys, because the supervisor compares nodes by these reports. */
   #checkStatus(): void {
-    const running = [...this.#world.nodes.values()].filter(({ status }) => status !== null);
+    const running = [...this.#world.nodes.values()].filter(
+      ({ id, status }) =>
+        status?.layout === this.layouts.number && nodesOfLayout(this.layouts.newest.layout).includes(id),
+    );
     for (const [i, node] of running.entries()) {
-      const kept = [...this.disks.diskOf(node.id).keys.values()];
+      const kept = [...this.#disks.diskOf(node.id).rows.values()];
       const living = kept.filter(({ versions }) => versions.siblings.some(({ value }) => value !== null));
       must(node.status!.keys === living.length, 'a node counts the keys that have a value', () => ({
         node: node.id,
@@ -101,12 +140,12 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   }
 
   #compare(one: SimNode<LeaderlessStatus>, other: SimNode<LeaderlessStatus>): void {
-    const keys = new Set([one, other].flatMap(({ id }) => [...this.disks.diskOf(id).keys.keys()]));
+    const keys = new Set([one, other].flatMap(({ id }) => [...this.#disks.diskOf(id).rows.keys()]));
     const shared = [...keys].filter((key) => {
-      const homes = this.disks.homesOf(key);
+      const homes = this.layouts.newest.placeKey(key).keepers;
       return homes.includes(one.id) && homes.includes(other.id);
     });
-    const areEqual = shared.every((key) => this.disks.isEqual(key, one.id, other.id));
+    const areEqual = shared.every((key) => this.#disks.isEqual(key, one.id, other.id));
     must(
       (one.status!.shared[other.id] === other.status!.shared[one.id]) === areEqual,
       'the digests of two nodes are equal exactly if both have the same versions',

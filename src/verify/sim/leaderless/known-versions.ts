@@ -7,6 +7,7 @@ import {
 } from '../../../replication/leaderless/siblings.ts';
 import { must } from '../must.ts';
 import type { TriedWrites } from './tries.ts';
+import type { GrowingClocks } from './disks.ts';
 
 /** A version that a node has made. */
 export interface KnownVersion extends Sibling {
@@ -23,13 +24,34 @@ export class KnownVersions {
   readonly #byDot = new Map<string, KnownVersion>();
   readonly #byKey = new Map<string, KnownVersion[]>();
 
-  constructor(tries: TriedWrites) {
+  readonly #collected: GrowingClocks;
+
+  constructor(tries: TriedWrites, collected: GrowingClocks) {
+    this.#collected = collected;
     this.#tries = tries;
+  }
+
+  get keys(): Iterable<string> {
+    return this.#byKey.keys();
+  }
+
+  /** True if some floor covers the version. Then all homes have had it. */
+  isBelowFloor(key: string, dot: Dot): boolean {
+    return covers(this.#collected.get(partitionOf(key)), dot);
+  }
+
+  /** Leaves out the entries that some floor covers, because they may be about other keys. */
+  uncollected(key: string, clock: VersionVector): VersionVector {
+    return clock.filter(([actor, counter]) => !this.isBelowFloor(key, { actor, counter }));
+  }
+
+  listVersions(key: string): readonly KnownVersion[] {
+    return this.#byKey.get(key) ?? [];
   }
 
   /** Null: the version is not known. */
   find(key: string, { actor, counter }: Dot): KnownVersion | null {
-    const found = this.#byDot.get(nameOf(key, actor, counter));
+    const found = this.#byDot.get(nameOf(partitionOf(key), actor, counter));
     return found?.key === key ? found : null;
   }
 
@@ -38,7 +60,7 @@ export class KnownVersions {
    * first.
    */
   meet(key: string, version: Sibling, clock: VersionVector): void {
-    const name = nameOf(key, version.actor, version.counter);
+    const name = nameOf(partitionOf(key), version.actor, version.counter);
     const known = this.#byDot.get(name);
     if (known !== undefined) {
       must(known.key === key && isSameWrite(known, version), 'no two writes have the same dot', () => ({
@@ -58,21 +80,28 @@ export class KnownVersions {
   }
 
   /** The versions of a key that `clock` covers and `old` does not. */
-  *between(key: string, old: VersionVector, clock: VersionVector): Iterable<KnownVersion> {
+  between(key: string, old: VersionVector, clock: VersionVector): readonly KnownVersion[] {
+    return this.listVersions(key).filter((version) => !covers(old, version) && covers(clock, version));
+  }
+
+  /** The same for all keys of a partition. */
+  *inPartition(partition: number, old: VersionVector, clock: VersionVector): Iterable<KnownVersion> {
     const before = new Map(old);
     for (const [actor, counter] of clock) {
       for (let one = counter; one > (before.get(actor) ?? 0); one -= 1) {
-        const known = this.find(key, { actor, counter: one });
-        if (known !== null) yield known;
+        const known = this.#byDot.get(nameOf(partition, actor, one));
+        if (known !== undefined) yield known;
       }
     }
   }
 
-  /** Whether the context of a write that `clock` covers has this version. */
+  /** Whether the context of a write that `clock` or some floor covers has this version. */
   isReplaced(version: KnownVersion, clock: VersionVector): boolean {
     const all = this.#byKey.get(version.key)!;
     const replaces = (other: KnownVersion): boolean =>
-      other !== version && covers(other.context, version) && covers(clock, other);
+      other !== version &&
+      covers(other.context, version) &&
+      (covers(clock, other) || this.isBelowFloor(other.key, other));
     // The write is usually one of the next ones. Only a version that was replaced within a turn becomes known after the
     // write that replaced it.
     for (let i = version.index + 1; i < all.length; i += 1) if (replaces(all[i]!)) return true;
@@ -81,8 +110,8 @@ export class KnownVersions {
 }
 
 /** Disks count their writes by partition, so two keys of a partition cannot share a dot either. */
-function nameOf(key: string, actor: number, counter: number): string {
-  return `${partitionOf(key)} ${actor} ${counter}`;
+function nameOf(partition: number, actor: number, counter: number): string {
+  return `${partition} ${actor} ${counter}`;
 }
 
 function isSameWrite(a: Sibling, b: Sibling): boolean {

@@ -1,27 +1,138 @@
+import type { Rng } from '../../../lib/rng.ts';
+import { MovePlan } from '../../../replication/leaderless/move-plan.ts';
+import { findOptionsMistake } from '../../../replication/leaderless/settings.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { OperatorCommand } from '../../../replication/protocol.ts';
 import { Operator } from '../operator.ts';
 import type { World } from '../world.ts';
 import type { LeaderlessJudge } from './judge.ts';
 
-/** Reads the keys that some homes lack after the heal. Nothing else repairs them, because there is no anti-entropy. */
-export class LeaderlessReader extends Operator {
+export const leaderlessActions = ['repair', 'set', 'add-node', 'remove-node'] as const;
+
+const stepMs = 30;
+const mostNodes = 8;
+
+/** Orders repairs, changes settings, and moves keys with the plan that the supervisor uses. */
+export class LeaderlessOperator extends Operator {
   readonly #world: World<LeaderlessStatus>;
   readonly #judge: LeaderlessJudge;
-  #reads = 0;
+  readonly #plan = new MovePlan();
+  readonly #regions: Record<NodeId, string>;
+  #leaving: NodeId | null = null;
+  #wasLeavingDown = false;
+  #repairs = 0;
 
   constructor(world: World<LeaderlessStatus>, judge: LeaderlessJudge) {
     super(world);
     this.#world = world;
     this.#judge = judge;
+    this.#regions = { ...world.options.regions?.of };
   }
 
+  override act(action: (typeof leaderlessActions)[number], rng: Rng): boolean {
+    if (action === 'set') return this.#changeSetting(rng);
+    if (this.#judge.isMoving) return false;
+    if (action === 'add-node') return this.#addNode(rng);
+    if (action === 'remove-node') return this.#removeNode(rng);
+    this.repair(this.victim(rng));
+    return true;
+  }
+
+  /** With anti-entropy in the background, the nodes must become equal by themselves. */
   override mend(): void {
-    const key = this.#judge.difference()?.key;
-    if (key === undefined) return;
-    const { nodes } = this.#world.options;
-    const node = nodes[this.#reads % nodes.length]!;
-    this.#reads += 1;
-    const id = this.#world.expectReply(node, () => {});
-    this.#world.node(node).request(id, { op: { kind: 'get', key }, level: 'all' });
+    const judge = this.#judge;
+    if (judge.isMoving || judge.layouts.settings.antiEntropyMs !== null || judge.findUnrepaired() === null)
+      return;
+    for (const { id, status } of this.#world.nodes.values())
+      if (status?.round?.running !== true) this.repair(id);
+  }
+
+  repair(node: NodeId): void {
+    this.#order(node, {
+      kind: 'repair',
+      id: `r${(this.#repairs += 1)}`,
+      from: this.#world.ids,
+      collect: true,
+    });
+  }
+
+  #changeSetting(rng: Rng): boolean {
+    const [name, ...values] = rng.pick([
+      ['sloppy', 'on', 'off'],
+      ['anti-entropy', 'off', '1s'],
+      ['tombstones', 'safe', 'keep'],
+    ] as const);
+    const value = rng.pick(values);
+    this.#world.note(`set ${name}=${value}`);
+    this.#judge.layouts.announce({ options: { ...this.#world.configuration!.options, [name]: value } });
+    return true;
+  }
+
+  #addNode(rng: Rng): boolean {
+    const world = this.#world;
+    if (world.ids.length >= mostNodes) return false;
+    const region = this.#regions[rng.pick(world.ids)];
+    world.add();
+    if (region !== undefined) this.#regions[world.ids.at(-1)!] = region;
+    this.#move(rng.fork(`add ${world.clock.now}`));
+    return true;
+  }
+
+  #removeNode(rng: Rng): boolean {
+    const world = this.#world;
+    const node = this.victim(rng);
+    if (
+      findOptionsMistake(
+        world.configuration!.options,
+        world.ids.filter((id) => id !== node),
+        this.#regions,
+      ) !== null
+    )
+      return false;
+    this.#leaving = node;
+    this.#wasLeavingDown = false;
+    this.#move(rng.fork(`remove ${world.clock.now}`));
+    return true;
+  }
+
+  /** Some removals are given up, in any phase or after the last one, so that the node gets its keys back. */
+  #move(rng: Rng): void {
+    const world = this.#world;
+    const { layouts } = this.#judge;
+    const living = [...world.nodes.values()].filter(({ state }) => state !== 'down');
+    this.#wasLeavingDown ||= !living.some(({ id }) => id === this.#leaving);
+    const wanted = world.ids.filter((id) => id !== this.#leaving);
+    const step = this.#plan.next({
+      layout: layouts.newest.layout,
+      settings: layouts.settings,
+      wanted,
+      regions: { ...this.#regions },
+      living,
+    });
+    if (step.do === 'order') this.#order(step.node, step.command);
+    if (step.do === 'announce') {
+      world.note(`layout ${JSON.stringify(step.layout)}`);
+      layouts.announce({ layout: step.layout });
+      if (rng.chance(0.1)) this.#leaving = null;
+    }
+    this.#judge.isMoving = step.do !== 'nothing' || this.#leaving !== null;
+    if (step.do === 'nothing' && this.#leaving !== null) this.#release(this.#leaving, rng);
+    if (this.#judge.isMoving)
+      world.clock.after(step.do === 'nothing' ? 10 * stepMs : stepMs, () => this.#move(rng));
+  }
+
+  #release(node: NodeId, rng: Rng): void {
+    this.#leaving = null;
+    if (rng.chance(0.4)) return;
+    if (this.#wasLeavingDown) this.#judge.noteAbandoned();
+    this.#world.remove(node);
+  }
+
+  #order(node: NodeId, command: OperatorCommand): void {
+    this.#world.node(node).operate(
+      this.#world.expectReply(node, () => {}),
+      command,
+    );
   }
 }

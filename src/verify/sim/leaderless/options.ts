@@ -3,32 +3,61 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { WorkloadOptions } from '../clients.ts';
 import { drawConditions, drawWorkload, type SimOptions } from '../options.ts';
 import type { LeaderlessHabits } from './client.ts';
+import type { Regions } from '../../../model/regions.ts';
+import { leaderlessActions } from './operator.ts';
 
 export interface LeaderlessSimOptions extends SimOptions {
   readonly workload: WorkloadOptions & LeaderlessHabits;
 }
 
 export function drawLeaderlessOptions(rng: Rng, nodes: readonly NodeId[]): LeaderlessSimOptions {
+  const conditions = drawConditions(rng, nodes, leaderlessActions);
   return {
-    modeOptions: drawModeOptions(rng.fork('settings'), nodes.length),
-    ...drawConditions(rng, nodes, []),
+    modeOptions: drawModeOptions(rng.fork('settings'), nodes.length, conditions.regions),
+    ...conditions,
     workload: drawWorkload(rng.fork('workload'), drawHabits),
   };
 }
 
 export function describeLeaderlessOptions({ workload }: LeaderlessSimOptions): readonly string[] {
-  const { identified, remembering, levels, named } = workload;
-  return [`habits    identified ${identified}, remembering ${remembering}, levels ${levels}, named ${named}`];
+  const { identified, remembering, levels, named, partitions, deleting } = workload;
+  return [
+    `habits    identified ${identified}, remembering ${remembering}, levels ${levels}, named ${named}, partitions ${partitions}, deleting ${deleting}`,
+  ];
 }
 
-function drawModeOptions(rng: Rng, members: number): Readonly<Record<string, string>> {
-  const n = rng.between(Math.min(members, rng.pick([1, 2, 3, 3, 3])), Math.min(5, members));
-  const level = (): string => rng.pick(['quorum', 'quorum', 'one', 'all', String(rng.between(1, n))]);
+function drawModeOptions(
+  rng: Rng,
+  members: number,
+  regions: Regions | null,
+): Readonly<Record<string, string>> {
+  const byRegion = Map.groupBy(Object.values(rng.chance(0.7) ? (regions?.of ?? {}) : {}), String);
+  const counts = Array.from(byRegion, ([name, nodes]) => ({
+    name,
+    count: rng.between(1, Math.min(3, nodes.length)),
+  }));
+  const n =
+    counts.reduce((sum, { count }) => sum + count, 0) ||
+    rng.between(Math.min(members, rng.pick([1, 2, 3, 3, 3])), Math.min(rng.pick([3, 5]), members));
+  const level = (): string =>
+    rng.pick(
+      counts.length > 0 && rng.chance(0.6)
+        ? ['local-quorum', 'each-quorum']
+        : ['quorum', 'quorum', 'one', 'all', String(rng.between(1, n))],
+    );
+  const versions = rng.chance(0.15)
+    ? rng.pick(['vectors', 'single'])
+    : rng.pick(['dotted', 'dotted', 'dotted', 'lww']);
   return {
-    n: String(n),
+    n: counts.map(({ name, count }) => `${name}:${count}`).join() || String(n),
     w: level(),
     r: level(),
-    versions: rng.pick(['dotted', 'dotted', 'dotted', 'lww']),
+    versions,
+    coordinator: versions === 'lww' ? rng.pick(['home', 'any']) : 'home',
+    'anti-entropy': rng.pick(['off', 'off', '300ms', '2s']),
+    sloppy: rng.pick(['off', 'on']),
+    'sloppy-reads': rng.pick(['off', 'off', 'on']),
+    'hint-ttl': rng.pick(['3h', '3h', '1s']),
     'read-repair': rng.pick(['async', 'async', 'sync', 'sync', 'off']),
     // A forwarded write takes six messages, each up to 110 ms between distant regions.
     'write-timeout': rng.pick(['1s', '1s', '5s']),
@@ -41,6 +70,8 @@ function drawHabits(rng: Rng): LeaderlessHabits {
     identified: rng.pick([0, 0.5, 1]),
     remembering: rng.pick([0, 0.5, 1]),
     levels: rng.pick([0, 0, 0.3]),
+    partitions: rng.pick([1, 4, 256]),
+    deleting: rng.pick([0.2, 0.2, 0.6]),
     named: rng.pick([0, 0, 0.3]),
   };
 }

@@ -41,6 +41,29 @@ const scenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'a-hint-and-a-tombstone',
+    nodes: [...three, 'n4'],
+    options: { sloppy: 'on', w: 'all' },
+    play(stage) {
+      stage.begin();
+      stage.request('n1', { op: { kind: 'put', key: 'basket', value: 'milk' }, client: 'ann' });
+      stage.run(30);
+      stage.say(
+        'n3 is down when the key is deleted. n4 stands in for it, and keeps the tombstone as a hint.',
+      );
+      stage.kill('n3');
+      stage.runUntil('n1', ({ suspects }) => suspects.length > 0);
+      stage.request('n1', { op: { kind: 'del', keys: ['basket'] } });
+      stage.run(1000);
+      stage.say('n4 hands the hint over when it hears n3 again.');
+      stage.start('n3');
+      stage.runUntil('n4', ({ hints }) => hints.delivered > 0);
+      stage.say('Equal roots show n1 that all homes have the deletion, so it collects the tombstone.');
+      stage.operator.repair('n1');
+      stage.runUntil('n1', ({ tombstones }) => tombstones === 0);
+    },
+  },
+  {
     name: 'two-clients-write-at-once',
     nodes: three,
     options: {},

@@ -3,7 +3,7 @@ import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts
 import type { Trial } from '../trial.ts';
 import { LeaderlessClient } from './client.ts';
 import { LeaderlessJudge } from './judge.ts';
-import { LeaderlessReader } from './operator.ts';
+import { LeaderlessOperator } from './operator.ts';
 import { describeLeaderlessOptions, drawLeaderlessOptions, type LeaderlessSimOptions } from './options.ts';
 import { leaderlessScenarios } from './scenarios.ts';
 import { leaderlessWords } from './words.ts';
@@ -21,13 +21,12 @@ export const leaderlessTrial: Trial<LeaderlessStatus, LeaderlessSimOptions> = {
     if (outcome.type === 'refused') return outcome.code;
     return outcome.result?.kind === 'siblings' && outcome.result.values.length > 1 ? 'siblings' : null;
   },
-  enter(world, { nodes, workload }) {
+  enter(world, { workload }) {
     const judge = new LeaderlessJudge(world);
-    const { n } = judge.settings;
     return {
       judge,
-      operator: new LeaderlessReader(world, judge),
-      createClient: (name, rng) => new LeaderlessClient(name, rng, { nodes, n }, workload),
+      operator: new LeaderlessOperator(world, judge),
+      createClient: (name, rng) => new LeaderlessClient(name, rng, judge.layouts, workload),
     };
   },
 };

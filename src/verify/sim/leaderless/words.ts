@@ -1,6 +1,6 @@
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
 import type { KeyVersions, VersionVector } from '../../../replication/leaderless/siblings.ts';
-import { diskName } from '../../../replication/node-id.ts';
+import { formatActor } from '../../../replication/leaderless/actor.ts';
 import type { Message } from '../../../replication/protocol.ts';
 import type { Outcome, Result } from '../../../replication/request.ts';
 import { excerpt, operationWords, SimWords } from '../words.ts';
@@ -11,6 +11,14 @@ class LeaderlessWords extends SimWords {
     switch (known.class) {
       case 'store':
         return `store ${known.key} = ${versionWords(known.versions)}`;
+      case 'hint':
+        return `hint for ${known.home}: ${known.key} = ${versionWords(known.versions)}`;
+      case 'handoff':
+        return `handoff of ${known.rows.map(([key]) => key).join(', ')}`;
+      case 'repair':
+        return `compare ${known.question.about}`;
+      case 'repaired':
+        return `answer about ${known.answer?.about ?? 'another layout'}`;
       case 'fetch':
         return `fetch ${known.key}`;
       case 'fetched':
@@ -47,7 +55,7 @@ function versionWords({ siblings, clock }: KeyVersions): string {
 }
 
 function clockWords(clock: VersionVector): string {
-  return clock.map(([disk, counter]) => `${diskName(disk)}:${counter}`).join(' ');
+  return clock.map(([actor, counter]) => `${formatActor(actor)}:${counter}`).join(' ');
 }
 
 function resultWords(result: Result): string {

@@ -3,7 +3,7 @@ import { nodeOfDisk, type DiskId, type NodeId } from '../../../replication/node-
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { readMembership, type Membership } from '../../../replication/single-leader/membership.ts';
 import { readSettings, type SingleLeaderSettings } from '../../../replication/single-leader/settings.ts';
-import type { WorldOptions } from '../world.ts';
+import type { WorldOptions } from '../world-options.ts';
 
 /** The settings and members that a log on a disk names. Only the parsers are the replica's. */
 export interface DiskConfig extends Membership {

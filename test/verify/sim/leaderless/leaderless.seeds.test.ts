@@ -1,8 +1,7 @@
-import { expect, test } from 'vitest';
 import type { TraceName } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
-import { runSeed } from '../../../../src/verify/sim/run.ts';
 import { testSeeds } from '../seeds.ts';
+import { leaderlessActions } from '../../../../src/verify/sim/leaderless/operator.ts';
 
 const marks: readonly (TraceName | RefusedCode | 'siblings')[] = [
   'suspected',
@@ -12,14 +11,14 @@ const marks: readonly (TraceName | RefusedCode | 'siblings')[] = [
   'siblings',
   'unavailable',
   'turn-failed',
+  'hints-delivered',
+  'hints-expired',
+  'repaired',
+  'tombstones-collected',
+  'partitions-dropped',
 ];
 
 /** Clients ask for nothing that this mode cannot do, and nothing ends a replica. */
-const never: readonly (TraceName | RefusedCode)[] = ['stopped', 'unsupported', 'bad-quorum'];
+const never: readonly (TraceName | RefusedCode)[] = ['stopped', 'unsupported'];
 
-testSeeds('leaderless', { marks, never, actions: [], share: 0.25 });
-
-test('the judge knows a forwarded write that its only home replaced in the same turn', () => {
-  const seed = 12_925;
-  expect(runSeed({ mode: 'leaderless', seed }, seed).failure).toBeNull();
-});
+testSeeds('leaderless', { marks, never, actions: leaderlessActions, share: 0.5 });

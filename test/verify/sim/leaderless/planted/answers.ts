@@ -1,9 +1,5 @@
 import type { Planted } from '../../planted/planted.ts';
-import { crowd, failing, only, straying } from './conditions.ts';
-
-const replica = 'replication/leaderless/replica.ts';
-const writes = 'replication/leaderless/writes.ts';
-const reads = 'replication/leaderless/reads.ts';
+import { crowd, failing, only, straying, inMode } from './conditions.ts';
 
 const counts = 'an answer counts and names only homes that have the write';
 const enough = 'a write is acknowledged when as many homes have it as its client waits for';
@@ -16,7 +12,7 @@ export const answers: readonly Planted[] = [
     bug: 'a home that answers twice counts as two copies',
     edits: [
       [
-        writes,
+        inMode('copies'),
         'write.holders.add(from);',
         'write.holders.add(write.holders.has(from) ? `${from} again` : from);',
       ],
@@ -26,35 +22,51 @@ export const answers: readonly Planted[] = [
   },
   {
     bug: 'an unknown outcome names all homes',
-    edits: [[writes, 'holders: [...holders], ...this', 'holders: task.replicas, ...this']],
+    edits: [
+      [
+        inMode('copies'),
+        "'not-replicated', ...known }",
+        "'not-replicated', ...known, holders: write.task.replicas }",
+      ],
+    ],
     caughtBy: [counts],
   },
   {
     bug: 'a write is acknowledged one copy too early',
-    edits: [[writes, 'write.holders.size < write.task.need', 'write.holders.size < write.task.need - 1']],
+    edits: [
+      [
+        inMode('copies'),
+        'isMet(task.need, (home)',
+        'isMet(task.need.map((one) => ({ ...one, need: Math.max(1, one.need - 1) })), (home)',
+      ],
+    ],
     caughtBy: [enough],
   },
   {
     bug: 'a write is acknowledged by the home that makes it',
-    edits: [[writes, 'if (task.need === 1) this', 'if (task.need > 0) this']],
+    edits: [
+      [
+        inMode('copies'),
+        'isMet(task.need, (home) => holders.has(home) || standIns.covers(home))',
+        'holders.has(core.self)',
+      ],
+    ],
     caughtBy: [enough],
   },
   {
     bug: 'a deletion that finds only tombstones copies none of them',
     edits: [
-      [writes, 'if (newest === undefined) {', 'if (newest === undefined || valuesOf(seen).length === 0) {'],
+      [
+        inMode('copies'),
+        'if (!isMet(task.need, (home) => holders.has(home) || standIns.covers(home)))',
+        'if (write.answer.result.count !== 0 && !isMet(task.need, (home) => holders.has(home) || standIns.covers(home)))',
+      ],
     ],
     caughtBy: [enough],
   },
   {
     bug: 'an answer names the newest version, not the one that the write made',
-    edits: [
-      [
-        writes,
-        "{ type: 'ok', at, copies: holders.size,",
-        "{ type: 'ok', at: positionOfDot(write.written.siblings.at(-1)!), copies: holders.size,",
-      ],
-    ],
+    edits: [[inMode('writes'), 'at: positionOfDot(dot)', 'at: positionOfDot(written.siblings.at(-1)!)']],
     caughtBy: ['an answer names the version that the write made'],
     options: { ...crowd, ...only('skew') },
   },
@@ -62,7 +74,7 @@ export const answers: readonly Planted[] = [
     bug: 'the answer to a put has the context of all siblings, and only one value',
     edits: [
       [
-        writes,
+        inMode('writes'),
         "return { result: { kind: 'siblings', values }, context };",
         "return { result: { kind: 'siblings', values: values.slice(-1) }, context };",
       ],
@@ -71,14 +83,20 @@ export const answers: readonly Planted[] = [
   },
   {
     bug: 'a read that does not show all values answers with a context',
-    edits: [[reads, "const showsAll = op.kind === 'get' ||", "const showsAll = op.kind !== 'versions' ||"]],
+    edits: [
+      [
+        inMode('read-result'),
+        "const showsAll = op.kind === 'get' ||",
+        "const showsAll = op.kind !== 'versions' ||",
+      ],
+    ],
     caughtBy: [unseen],
   },
   {
     bug: 'a write whose time is up is called refused',
     edits: [
       [
-        writes,
+        inMode('copies'),
         "{ type: 'unknown', code: 'not-replicated', ...known }",
         "{ type: 'refused', code: 'unavailable', ...known }",
       ],
@@ -87,7 +105,7 @@ export const answers: readonly Planted[] = [
   },
   {
     bug: 'a forwarded write that arrives twice is carried out twice',
-    edits: [[replica, 'if (this.#forwards.isNew(input, message)) this', 'this']],
+    edits: [[inMode('replica'), 'if (!this.#forwards.isNew(input, message)) return;', '']],
     caughtBy: ['a write that was sent once is carried out once'],
     options: straying,
   },
@@ -95,7 +113,7 @@ export const answers: readonly Planted[] = [
     bug: 'a replica carries out writes that were forwarded to the one before',
     edits: [
       [
-        'replication/leaderless/forwards.ts',
+        inMode('forwards'),
         'if (!this.#core.isSameProcess(life) || life.startedAt !== this.#core.startedAt) return false;',
         '',
       ],
@@ -105,33 +123,26 @@ export const answers: readonly Planted[] = [
   },
   {
     bug: 'a read shows the first answer',
-    edits: [[reads, '} else if (held.size >= read.need) {', '} else if (held.size > 0) {']],
+    edits: [
+      [inMode('reads'), '    return read.joined;', '    return [...read.held.values()][0] ?? read.joined;'],
+    ],
     caughtBy: [mustMeet],
   },
   {
     bug: 'synchronous repair waits for r replicas',
-    edits: [
-      [reads, 'Math.min(task.replicas.length, n - need + 1)', 'Math.min(task.replicas.length, need, n)'],
-    ],
+    edits: [[inMode('task'), 'overlapOf(quorum(readLevel, homes))', 'quorum(readLevel, homes)']],
     caughtBy: ['with synchronous repair, every later read meets a replica that has what a read shows'],
   },
   {
     bug: 'a write without a context does not read what it replaces',
-    edits: [
-      [writes, "return isBlind && this.#core.settings.versions === 'dotted';", 'return isBlind && need < 0;'],
-      [
-        writes,
-        'needsRead({ op, request, context }: Task)',
-        'needsRead({ op, request, context, need }: Task)',
-      ],
-    ],
+    edits: [[inMode('writes'), "return isBlind && settings.versions !== 'lww';", 'return false;']],
     caughtBy: ['a write without a context replaces what a read would have shown'],
   },
   {
     bug: 'all replicas are shown with what the key has in sum',
     edits: [
       [
-        reads,
+        inMode('read-result'),
         'versions: versionsAt(held.get(node))',
         'versions: versionsAt(held.has(node) ? shown : undefined)',
       ],
