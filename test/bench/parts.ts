@@ -14,6 +14,7 @@ import { resp } from './resp.ts';
 import { stores } from './stores.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
+import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
 
 type Part = (bench: Bench, runs: number) => Promise<readonly Figure[]>;
 
@@ -32,6 +33,9 @@ export const parts = {
   delay,
   watch,
   checkers,
+  quorums: quorumLevels,
+  'anti-entropy': antiEntropyCost,
+  siblings: siblingGrowth,
   'join-10mb': joinAt(10),
   'join-100mb': joinAt(100),
   'join-1gb': joinAt(1000),

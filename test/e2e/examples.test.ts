@@ -38,7 +38,7 @@ const before: Readonly<Record<string, readonly string[]>> = {
 function otherFlags(run: string): readonly string[] | null {
   if (run.startsWith('replab node ')) return ['--nodes', '3'];
   if (run.includes('--shard ')) return ['--shards', '2'];
-  return / --(w|r|all)\b/.test(run) ? ['--mode', 'leaderless'] : null;
+  return / (--w|--r|--all|hints|repair)\b/.test(run) ? ['--mode', 'leaderless'] : null;
 }
 
 /** Those that go on until they are interrupted. */

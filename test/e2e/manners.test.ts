@@ -25,6 +25,9 @@ const asking = {
   put: 'x 1',
   get: 'x',
   ring: 'x',
+  hints: '',
+  repair: '',
+  chaos: '',
   del: 'x',
   incr: 'x',
   cas: 'x 1 2',
@@ -58,6 +61,7 @@ const asking = {
 /** Those that look at files, or at nothing, or have a test of their own (`up`, `down`). */
 const others: readonly CommandName[] = [
   'lab',
+  'pbs',
   'up',
   'down',
   'ls',
@@ -155,6 +159,7 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
     ...['modes', 'errors', 'errors behind', 'doctor', 'completion bash', 'version'],
     'check test/verify/checkers/histories/register.ndjson --as linearizable',
     'sim --seeds 1',
+    ...['pbs --w 1 --r 1', 'chaos --plan', 'down', 'up --mode leaderless', 'hints', 'repair'],
   ].filter((line) => !withoutText.includes(line.split(' ')[0]!));
   const seen = new Set<string>();
   for (const line of lines) {

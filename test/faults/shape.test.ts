@@ -88,3 +88,13 @@ test('delays of several faults add up', () => {
   expect(latenessMs(shape, null, { jitter: -1, extraMs: 0 })).toBe(65);
   expect(longestDelayMs(shape)).toBe(70);
 });
+
+test('a measured latency delays each frame by itself, and writes more than others', () => {
+  const shape = shapeOf({ latency: { name: 'ymmr', scale: 10 } });
+  const medians = (['store', 'stored'] as const).map((name) => {
+    const fates = draw(shape, { ...append, class: name });
+    expect(share(fates, ({ line, strays }) => line === null && strays.length === 1)).toBe(1);
+    return fates.map(({ strays }) => latenessMs(shape, name, strays[0]!)).toSorted((a, b) => a - b)[2000];
+  });
+  expect(medians).toEqual([expect.closeTo(37, -0.5), expect.closeTo(18, -0.5)]);
+});

@@ -83,13 +83,8 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   });
   const { spec, nodes, ports } = roster;
   const mode = findMode(spec.mode)!;
-  const { shards, options } = spec;
-  const observer = mode.observe({
-    shards,
-    options,
-    replaced: replacedDisks(events.after(0), nodes),
-    readConfiguration: () => record.now.configuration,
-  });
+  const { shards } = spec;
+  const observer = observeCluster(record, replacedDisks(events.after(0), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards, mode, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
@@ -123,6 +118,16 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     loads,
     nowMs,
   };
+}
+
+function observeCluster(record: RecordFile, replaced: readonly DiskId[]): Observer {
+  const { mode, shards, options } = record.now.spec;
+  return findMode(mode)!.observe({
+    shards,
+    options,
+    replaced,
+    readConfiguration: () => record.now.configuration,
+  });
 }
 
 interface InitFacts extends Pick<ClusterRecord, 'spec' | 'token' | 'faults' | 'phase'> {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { commandNames, commands, groups, type CommandName } from '../../../src/app/commands/commands.ts';
 import { timeoutOf } from '../../../src/app/cli/global-values.ts';
 import { longestTimerMs } from '../../../src/lib/duration.ts';
-import { changing, others, writing } from './changing.ts';
+import { changing, changingApart, others, writing } from './changing.ts';
 
 describe.for(commandNames)('%s', (name) => {
   test('is the command its row says, in a group there is', async () => {
@@ -49,7 +49,12 @@ describe.for(commandNames)('%s', (name) => {
 });
 
 test('test/app/commands/changing.ts says of every command whether it changes a cluster, or keys, or nothing', () => {
-  const named = new Set<string>([...changing.map(([line]) => line.split(' ')[0]!), ...writing, ...others]);
+  const named = new Set<string>([
+    ...changing.map(([line]) => line.split(' ')[0]!),
+    ...changingApart,
+    ...writing,
+    ...others,
+  ]);
   const missing = commandNames.filter((name) => !named.has(name));
   expect(missing, 'commands to add to a list in test/app/commands/changing.ts').toEqual([]);
 });
@@ -57,6 +62,7 @@ test('test/app/commands/changing.ts says of every command whether it changes a c
 test('what changes something says how to find out whether it was done', async () => {
   const named = new Set<CommandName>([
     ...writing,
+    ...changingApart,
     ...changing.map(([line]) => line.split(' ')[0] as CommandName),
   ]);
   for (const name of commandNames) {

@@ -60,7 +60,12 @@ test.for<readonly [ClientOp, RequestParts, Result]>([
     },
   ],
 ])('the node gets the request as it was made, and the client the result: %j', async ([op, parts, result]) => {
-  const outcome: Outcome = { ...okOf(result, 7, 2), context: 'seen' } as Outcome;
+  const outcome: Outcome = {
+    ...okOf(result, 7, 2),
+    context: 'seen',
+    holders: ['n1'],
+    standIns: [{ node: 'n4', home: 'n2' }],
+  } as Outcome;
   const node = await scriptedNode(() => outcome);
   const exchange = await speakTo(node.clientPort).ask(op, parts, withinMs);
   expect(exchange).toEqual({ type: 'answer', outcome, writerAddress: null });

@@ -9,7 +9,11 @@ import { sample } from '../client/sample.ts';
 /** No node of the sample has an address, so none can be read. */
 function doubtOf(snapshot: Snapshot): Promise<string | null> {
   const options = {
-    cluster: { name: 't1', freshSnapshot: () => Promise.resolve(snapshot) } as ClusterConnection,
+    cluster: {
+      name: 't1',
+      spec: { mode: snapshot.mode },
+      freshSnapshot: () => Promise.resolve(snapshot),
+    } as ClusterConnection,
     prefix: 'load/1',
     workload: {} as Workload,
     generator: { keys: () => ['x'] } as unknown as Generator,

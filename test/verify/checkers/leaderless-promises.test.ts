@@ -19,6 +19,7 @@ function setupWith(options: ClusterSetup['options'], guarantees: readonly string
 /** `wiped n2`: as an event. */
 function happeningOf(text: string): Happening {
   const [name = '', node = null] = text.split(' ');
+  if (name === 'set') return { name, node: null, fields: Object.fromEntries([node!.split('=')]) };
   return { name, node, fields: {} };
 }
 
@@ -63,6 +64,25 @@ test.for([
     [...seen, 'lost-writes'],
   ],
   ['two disks are lost', 'register', sound, ['wiped n1', 'disk-restored n2'], []],
+  ['a lower w for some time', 'register', sound, ['set w=1', 'set w=2'], ['lost-writes']],
+  ['plain vectors', 'register', { ...sound, versions: 'vectors' }, [], []],
+  [
+    'sloppy writes without a spare node',
+    'register',
+    { ...sound, sloppy: 'on' },
+    [],
+    [...seen, 'lost-writes'],
+  ],
+  ['sloppy writes', 'register', { n: '2', r: '1' }, ['set sloppy=on'], ['lost-writes']],
+  ['expired hints', 'register', { n: '2', r: '1', sloppy: 'on' }, ['hints-expired n3'], []],
+  ['local quorums', 'register', { n: 'a:3,b:3', w: 'local-quorum', r: 'local-quorum' }, [], ['lost-writes']],
+  [
+    'writes in each region',
+    'register',
+    { n: 'a:3,b:3', w: 'each-quorum', r: 'local-quorum' },
+    [],
+    [...seen, 'lost-writes'],
+  ],
   ['the cluster begins anew', 'register', sound, ['reset'], []],
 ] as const)('promised with %s', ([, model, options, happened, expected]) => {
   const events = happened.map(happeningOf);

@@ -62,7 +62,11 @@ export async function runChaos(
       const { json } = await callCommand(loadCommand, forCleanup(context), [workload], options);
       started.push({ id: (json as typeof json & { id: string }).id, workload });
     }
-    steps = await runSteps(context, cluster.name, plan, forMs).finally(() => healAll(cluster, signal));
+    try {
+      steps = await runSteps(context, cluster.name, plan, forMs);
+    } finally {
+      await healAll(cluster, signal);
+    }
     notRecovered = await awaitRecovery(context, cluster.spec);
   } finally {
     context.progress('ending the loads');

@@ -33,7 +33,7 @@ test('commands', async () => {
   expect(await offered([''])).toEqual([...commandNames, 'help']);
   expect(await offered(['expe'])).toEqual(['expect', 'expect-exit']);
   expect(await offered(['-c', 't1', '--json', 'ki'])).toEqual(['kill']);
-  expect(await offered(['help', 're'])).toEqual(['reset', 'restart', 'resume', 'redis', 'regions']);
+  expect(await offered(['help', 're'])).toEqual(['reset', 'repair', 'restart', 'resume', 'redis', 'regions']);
   expect(await offered(['nonsense', ''])).toEqual([]);
 });
 

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { wordsOf } from './advice/ways-out.ts';
+import { cluster } from './replab.ts';
+
+async function startLeaderless(flags: string) {
+  const shell = await cluster('--mode', 'leaderless', ...wordsOf(flags));
+  const type = async (...lines: readonly string[]): Promise<void> => {
+    for (const line of lines) await shell.ok(...wordsOf(line));
+  };
+  return { ...shell, type };
+}
+
+test('hints and settings outlive their node and the supervisor, and a reset ends both', async () => {
+  const { type, ok, json } = await startLeaderless('--nodes 4 --read-repair off');
+  await type('set sloppy=on', 'kill n3', 'wait suspects');
+  expect(await ok('put', 'basket', 'milk', '--w', 'all')).toContain('(n1 and n2) and n4 in place of n3');
+  await type('kill n4', 'start n4');
+  expect(await json('hints', '--keys')).toMatchObject({
+    held: 1,
+    silent: ['n3'],
+    keys: [{ node: 'n4', home: 'n3', values: ['milk'] }],
+  });
+  await type('down --keep', 'up', 'wait handed-off');
+  expect(await ok('get', 'basket', '--replicas', 'n3')).toBe('milk\n');
+  expect(await json('set')).toMatchObject({ settings: { sloppy: 'on' } });
+  await type('reset');
+  expect(await json('set')).toMatchObject({ settings: { sloppy: 'off' } });
+});
+
+test('a repair that cannot compare two nodes says so', async () => {
+  const { type, say } = await startLeaderless('--nodes 2');
+  await type('isolate n2', 'wait suspects');
+  expect(await say(['repair'])).toMatchObject({
+    exit: 9,
+    stderr: expect.stringMatching(/n2 did not answer n1[^]*replab heal/),
+  });
+});
+
+test(
+  'all nodes are replaced under load, and clients lose and miss nothing',
+  { timeout: 180_000 },
+  async () => {
+    const { type, json } = await startLeaderless('--nodes 3');
+    for (const workload of ['set --reads 0%', 'register'])
+      await type(`load ${workload} --rate 100/s --background --repair`);
+    await type('node add', 'node rm n1', 'kill n2', 'node add', 'node rm n2', 'node add', 'wait moved');
+    const { moved } = await json<{ moved: { partitions: number } }>('node', 'rm', 'n3');
+    expect(moved.partitions).toBeGreaterThan(100);
+    await type('load stop', 'check l1 --as lost-writes', 'check l2 --as staleness', 'diff');
+  },
+);
+
+test('a write that only a dead home has moves when this home is back', async () => {
+  const { type, ok, json } = await startLeaderless('--nodes 2 --read-repair off');
+  const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
+  await type('link n1:n2 --loss 100% --class store', ...keys.map((key) => `put ${key} v --at n1 --w one`));
+  await type('kill n1', 'heal', 'node add', 'start n1', 'wait moved', 'wait handed-off', 'wait suspects');
+  expect((await json<{ delivered: number }>('hints')).delivered).toBeGreaterThan(0);
+  for (const key of keys) expect(await ok('get', key)).toBe('v\n');
+});
+
+test('a move that was stuck ends after the next start, and a removal that fails is undone', async () => {
+  const { type, ok } = await startLeaderless('--nodes 2 --n 1');
+  await type('load set --ops 60', 'kill n2', 'expect-exit 5 -- node add', 'expect-exit 8 -- repair');
+  await type(
+    'down --keep',
+    'up',
+    'wait moved',
+    'wait handed-off',
+    'kill n1',
+    'expect-exit 8 -- node rm n1',
+    'start n1',
+    'wait moved',
+  );
+  expect(await ok('expect', '$sum(nodes.keys) = 60 and $min(nodes.keys) > 0')).toMatch(/^true/);
+});

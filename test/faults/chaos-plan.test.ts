@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { chaosProfiles, planChaos } from '../../src/faults/chaos-plan.ts';
+
+test.for(chaosProfiles)('a %s plan depends only on its request, and ends all that it begins', (profile) => {
+  const plans = new Set<string>();
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const request = { seed, profile, forMs: seed * 1000, nodes: ['n1', 'n2'], operations: [] };
+    const plan = planChaos(request);
+    expect(planChaos(request)).toEqual(plan);
+    const targetsOf = (verbs: RegExp) =>
+      plan.flatMap(({ line }) => (verbs.test(line) ? [line.split(' ')[1]] : []));
+    expect(targetsOf(/^(start|resume)/)).toEqual(targetsOf(/^(kill|stop|pause)/));
+    const ends = plan.map(({ atMs, line }) => atMs + Number(/--for (\d+)ms/.exec(line)?.[1] ?? 0));
+    expect(Math.max(...ends)).toBeLessThanOrEqual(request.forMs);
+    plans.add(plan[0]!.line);
+  }
+  expect(plans.size).toBeGreaterThan(20);
+});
