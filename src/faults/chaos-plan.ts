@@ -7,6 +7,8 @@ export interface ChaosStep {
   readonly line: string;
   /** The steps of a track run one after the other, and tracks run at the same time. */
   readonly track: number;
+  /** A command of an operator can wait for a fault to end. If that makes the next one late, it is left out. */
+  readonly isOptional: boolean;
 }
 
 interface EpisodeFacts {
@@ -63,7 +65,8 @@ const profiles = {
   rough: (operations) => [
     [...ofOneProcess, killSome],
     [...ofOneNodesLinks, ...ofNetwork],
-    [...ofMachine, ...operations],
+    ofMachine,
+    ...(operations.length === 0 ? [] : [operations]),
   ],
 } as const satisfies Record<string, (operations: readonly Episode[]) => readonly (readonly Episode[])[]>;
 
@@ -99,9 +102,9 @@ export function planChaos({ seed, profile, forMs, nodes, operations }: ChaosRequ
         until: `--for ${lastsMs}ms`,
         rng,
       });
-      own.push({ atMs, line: lines[0], track });
+      own.push({ atMs, line: lines[0], track, isOptional: operations.includes(lines[0]) });
       atMs += lastsMs;
-      if (lines[1] !== undefined) own.push({ atMs, line: lines[1], track });
+      if (lines[1] !== undefined) own.push({ atMs, line: lines[1], track, isOptional: false });
     }
     return own;
   });

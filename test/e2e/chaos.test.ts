@@ -63,7 +63,7 @@ test('an interruption leaves no fault, no dead node and no load', slow, async ()
 test('pbs is within two points of the paper, and refuses a quorum above n', async () => {
   const { ok, say } = shell();
   expect(await ok('pbs', ...'--n 3 --w 1 --r 1 --latency ymmr'.split(' '))).toMatch(
-    /^1 +1 +(88|89|90)\.\d % +- +89\.3 %$/m,
+    /^1 +1 +(88|89|90)\.\d % +89\.3 % /m,
   );
   expect(await say(['pbs', '--w', '4'])).toMatchObject({ exit: 3 });
 });

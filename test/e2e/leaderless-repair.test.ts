@@ -43,7 +43,16 @@ test(
     const { type, json } = await startLeaderless('--nodes 3');
     for (const workload of ['set --reads 0%', 'register'])
       await type(`load ${workload} --rate 100/s --background --repair`);
-    await type('node add', 'node rm n1', 'kill n2', 'node add', 'node rm n2', 'node add', 'wait moved');
+    await type(
+      'node add',
+      'node rm n1',
+      'kill n2',
+      'node add',
+      'expect-exit 8 -- node rm n2',
+      'node rm n2 --force',
+      'node add',
+      'wait moved',
+    );
     const { moved } = await json<{ moved: { partitions: number } }>('node', 'rm', 'n3');
     expect(moved.partitions).toBeGreaterThan(100);
     await type('load stop', 'check l1 --as lost-writes', 'check l2 --as staleness', 'diff');
@@ -68,7 +77,7 @@ test('a move that was stuck ends after the next start, and a removal that fails 
     'wait moved',
     'wait handed-off',
     'kill n1',
-    'expect-exit 8 -- node rm n1',
+    'expect-exit 8 -- node rm n1 --force',
     'start n1',
     'wait moved',
   );

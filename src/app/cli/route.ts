@@ -42,7 +42,10 @@ function helpFor([word, ...more]: readonly string[]): CommandRoute {
     word,
     topics.map(({ name }) => name),
   );
-  throw usageError(null, `There is no command or topic ${JSON.stringify(word)}.${didYouMean(meant)}`);
+  throw usageError(
+    null,
+    `There is no command or topic ${JSON.stringify(word)}.${didYouMean(meant) || ' `replab help terms` explains single words.'}`,
+  );
 }
 
 function nameOf(word: string): CommandName {

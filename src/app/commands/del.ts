@@ -39,7 +39,7 @@ export const delCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.del/1', keys, deleted, ...json, ...(hasOthers === null ? {} : { hasOthers }) },
       text: (style) => `${writtenText(place, style)}; deleted ${deleted}${left}`,
-      note: () => lostNote(json.lost) || warnOfHints(json),
+      note: () => lostNote(json.lost) || (deleted === 0 ? '' : warnOfHints(json)),
     };
   },
 });

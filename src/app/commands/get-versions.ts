@@ -25,6 +25,8 @@ export async function showVersions(
     ]);
   });
   const silent = replicas.find(({ versions }) => versions === null);
+  const seen = answered.context?.split('/')[1] ?? '-';
+  const vector = seen === '-' ? '' : `; together they have seen the writes up to ${seen}`;
   const json = {
     schema: 'replab.versions/1',
     key,
@@ -39,6 +41,6 @@ export async function showVersions(
     json,
     text: (style) => table(['NODE', 'VERSION', 'VALUE'], rows, style),
     note: () =>
-      `${answered.node} asked the replicas${silent === undefined ? '' : `; if a fault separates them, --at ${silent.node} asks from the other side`}`,
+      `${answered.node} asked the replicas${vector}${silent === undefined ? '' : `; if ${silent.node} runs behind a fault, --at ${silent.node} asks from the other side`}`,
   };
 }

@@ -26,7 +26,9 @@ export function holderFields({ holders, standIns = [] }: Answer, spec: ClusterSp
 /** ` (n1 and n2 in eu) and n4 in place of n3`, after the number of replicas. */
 export function describeHolders({ holders = [], standIns = [], regions = [] }: HolderFields): string {
   const where = regions.length === 0 ? '' : ` in ${regions.join(', ')}`;
-  const others = standIns.map(({ node, home }) => ` and ${node} in place of ${home}`).join('');
+  const others = standIns
+    .map(({ node, home }, i) => `${i === 0 ? ' and' : ','} ${node} in place of ${home}`)
+    .join('');
   return `${holders.length === 0 ? '' : ` (${nodeList(holders)}${where})`}${others}`;
 }
 

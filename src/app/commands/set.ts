@@ -113,8 +113,14 @@ function parseSetting(
       .join(', '),
   };
   if (option === undefined) throw new ReplabError('bad-setting', facts);
-  if (!option.live) throw new ReplabError('setting-fixed', facts);
   const expected = option.check(value, nodes);
   if (expected !== null) throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${expected}` });
-  return [name, value];
+  if (option.live) return [name, value];
+  // The advice removes the data, so it must lead to a cluster that can start.
+  const detail = findMode(mode)!.findOptionsMistake({ [name]: value }, nodes, {});
+  if (detail === null) throw new ReplabError('setting-fixed', facts);
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `Only \`up\` sets ${name}, and this value needs other nodes or regions too. ${detail}`,
+  });
 }

@@ -12,7 +12,7 @@ export function listVisibility(replicas: readonly ReplicaVisibility[], style: St
     `${unseen} of ${sampled}`,
   ]);
   return [
-    'time until a replica has an acknowledged write, for a sample of the writes:',
+    'time until a replica was seen to have an acknowledged write (a sample):',
     ...table(['NODE', 'P50', 'P99', 'MAX', 'MISSING AT THE END'], rows, style)
       .split('\n')
       .map((line) => `  ${line}`),

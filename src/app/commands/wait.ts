@@ -110,7 +110,7 @@ function suspectsText({ nodes }: Snapshot): string {
 
 /** The command does not wait for nodes that are down, unless the user named them. */
 function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes }: Snapshot): string {
-  if (named.length > 0 || (condition !== 'caught-up' && condition !== 'converged')) return '';
+  if (named.length > 0 || !['caught-up', 'converged', 'handed-off', 'moved'].includes(condition)) return '';
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped');
   return down.length === 0
     ? ''

@@ -68,7 +68,7 @@ export async function explained(
 type Find = (snapshot: Snapshot, from: ClientPlace) => Facts;
 
 function finderOf(code: ErrorCode, facts: Facts): Find | null {
-  const { node, selector, remedy, awaited, ahead, holders } = facts;
+  const { node, selector, remedy, awaited, asker, ahead, holders } = facts;
   // The command has already given the remedy.
   if (typeof remedy === 'string') return null;
   if (code === 'selector-empty' && selector !== '@leader') return null;
@@ -87,7 +87,13 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
     ) &&
     typeof awaited === 'string'
   )
-    return (snapshot, from) => ({ ...troubleOf(awaited, snapshot, otherThan(awaited, snapshot) ?? from) });
+    return (snapshot, from) => ({
+      ...troubleOf(
+        awaited,
+        snapshot,
+        typeof asker === 'string' ? asker : (otherThan(awaited, snapshot) ?? from),
+      ),
+    });
   // The command waited for the whole cluster: for a writer, or for followers to catch up.
   if (code === 'timeout' && node === undefined) {
     return (snapshot, from) =>

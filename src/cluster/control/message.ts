@@ -148,7 +148,7 @@ export interface Methods {
     item: { readonly progress: string };
   };
   'node-rm': {
-    params: { readonly node: NodeId };
+    params: { readonly node: NodeId; readonly force?: boolean };
     result: NodesChanged & {
       /** The shards that the node led, with the nodes that lead them now. */
       readonly handedOver: Methods['reset']['result']['led'];

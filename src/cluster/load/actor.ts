@@ -108,7 +108,7 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed, watch 
         }
         case 'put': {
           const written = await sendWrite({ kind: 'put', key: call.key, value: call.value });
-          watch?.onAcknowledged(call.key, written.at);
+          watch?.onAcknowledged(call.key, written);
           return writeResult(written);
         }
         case 'incr':

@@ -4,7 +4,7 @@ import { logPlacesOf } from '../../verify/checkers/log-places.ts';
 import { lostWrites } from '../../verify/checkers/lost-writes.ts';
 import { monotonicReads } from '../../verify/checkers/monotonic-reads.ts';
 import { readYourWrites } from '../../verify/checkers/read-your-writes.ts';
-import { judgeReads, staleness } from '../../verify/checkers/staleness.ts';
+import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness.ts';
 import { subjectOf, type Subject, type SubjectKind } from '../../verify/checkers/subject.ts';
 import { visibilityTimes } from '../../verify/checkers/visibility.ts';
 import type { History } from '../../verify/history/operation.ts';
@@ -81,7 +81,7 @@ export function findAnomalies(
     return count === 0 && findingOf(checker)?.verdict === 'unknown' ? null : count;
   };
   const looks = claims.includes(staleness.name) ? (judgeReads(subject, never) ?? []) : [];
-  const stale = looks.filter(({ missed }) => missed > 0);
+  const stale = looks.filter(isStaleForClient);
   const anomalies = {
     staleReads: anomaliesOf(staleness, 'stale'),
     readsBackwards: anomaliesOf(monotonicReads, 'backwards'),

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { FinalPlan } from './final-reading.ts';
 import { planFinals, repairAtEnd } from './leaderless/finals.ts';
 import { ReplicaProbe } from './leaderless/replica-probe.ts';
-import type { Position } from '../../replication/position.ts';
+import type { OkAnswer } from '../client/speech.ts';
 import type { ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 
@@ -17,7 +17,7 @@ export interface LoadRules {
 
 /** Measures when the replicas have the writes of a load. */
 export interface WriteWatch {
-  onAcknowledged(key: string, at: Position): void;
+  onAcknowledged(key: string, answer: Pick<OkAnswer, 'at' | 'holders'>): void;
   end(): Promise<readonly ReplicaVisibility[]>;
 }
 

@@ -19,8 +19,8 @@ import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
 import { type Pace, createPace } from './pace.ts';
 import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } from './report.ts';
 import { happenedSince, setupOf } from './setup.ts';
-import { loadRules } from './modes.ts';
-import { finalRepair, recordVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
+import { loadRules, type WriteWatch } from './modes.ts';
+import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
 
 export interface LoadRunOptions {
   readonly id: string;
@@ -57,14 +57,16 @@ export async function runLoad(
     nowMs,
   );
   const live = await openLiveCluster(cluster);
+  const watch = loadRules(opening.mode)?.watchWrites(live.connectionOf(0).recentSnapshot) ?? null;
   try {
     const recorded: Recorded[] = [];
     const pace = createPace(plan, nowMs, AbortSignal.any([options.signal, live.gone]), mostOperations);
-    const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs };
-    const { sessions, visibility, tookMs } = await runClients(dependencies, (one) => {
+    const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs, watch };
+    const sessions = await runClients(dependencies, (one) => {
       recorded.push(one);
       options.onDone(one, nowMs());
     });
+    const tookMs = nowMs();
     const finals = await finalReads({
       cluster,
       prefix: id,
@@ -74,11 +76,7 @@ export async function runLoad(
       process: (recorded.length + 1) * plan.clients * plan.pipeline,
       plan,
     });
-    const happened = [
-      ...(await happenedSince(cluster, opening.events)),
-      ...visibility.map(recordVisibility),
-      ...(finals.isRepaired ? [finalRepair] : []),
-    ];
+    const happened = await listHappened(cluster, opening, watch, finals.isRepaired);
     history.endWithHappened(happened);
     const operations = renumber([...recorded.map(({ operation }) => operation), ...finals.operations]);
     const found = findAnomalies(
@@ -102,9 +100,24 @@ export async function runLoad(
       history: history.path,
     });
   } finally {
+    await watch?.end();
     live.close();
     history.close();
   }
+}
+
+async function listHappened(
+  cluster: ClusterConnection,
+  opening: Snapshot,
+  watch: WriteWatch | null,
+  isRepaired: boolean,
+) {
+  const visibility = (await watch?.end()) ?? [];
+  return [
+    ...(await happenedSince(cluster, opening.events)),
+    ...visibility.map(recordVisibility),
+    ...(isRepaired ? [finalRepair] : []),
+  ];
 }
 
 function createHeader(
@@ -138,6 +151,7 @@ interface LoadDependencies {
   readonly history: HistoryFile;
   readonly live: LiveCluster;
   readonly pace: Pace;
+  readonly watch: WriteWatch | null;
   readonly nowMs: () => number;
 }
 
@@ -149,14 +163,12 @@ function renumber(operations: readonly Operation[]): readonly Operation[] {
   return operations.toSorted((a, b) => a.start - b.start).map((operation, id) => ({ ...operation, id }));
 }
 
-/** Runs all clients. `sessions`: the costs of their sessions together. */
+/** Runs all clients. Returns the costs of their sessions together. */
 async function runClients(
   dependencies: LoadDependencies,
   onDone: (recorded: Recorded) => void,
-): Promise<{ sessions: SessionCosts; visibility: readonly ReplicaVisibility[]; tookMs: number }> {
-  const { plan, live, nowMs } = dependencies;
-  const { spec, recentSnapshot } = live.connectionOf(0);
-  const watch = loadRules(spec.mode)?.watchWrites(recentSnapshot) ?? null;
+): Promise<SessionCosts> {
+  const { plan, live, watch } = dependencies;
   const { clients, pipeline, seed, asPrefix } = plan;
   const slots = clients * pipeline;
   const actors = Array.from({ length: clients }, (_, client) =>
@@ -181,11 +193,9 @@ async function runClients(
         return runSlot(dependencies, slotClient, onDone);
       }),
     );
-    const sessions = costsOf(actors.map(({ counts }) => counts));
-    return { sessions, tookMs: nowMs(), visibility: (await watch?.end()) ?? [] };
+    return costsOf(actors.map(({ counts }) => counts));
   } finally {
     for (const actor of actors) actor.close();
-    await watch?.end();
   }
 }
 

@@ -111,7 +111,8 @@ function createChangeHandlers(
     'node-keys': async ({ node }, call) => ({
       moved: (await operator.members.awaitKeys?.(node, changeCallOf(cluster, call))) ?? null,
     }),
-    'node-rm': ({ node }, call) => inTurn(() => removeNode(cluster, find(cluster, node), call)),
+    'node-rm': ({ node, force = false }, call) =>
+      inTurn(() => removeNode(cluster, find(cluster, node), force, call)),
     repair: ({ nodes }, call) =>
       inTurn(() => {
         const named = nodes.map((id) => find(cluster, id).id);

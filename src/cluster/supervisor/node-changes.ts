@@ -61,6 +61,7 @@ export async function addNode(
 export async function removeNode(
   cluster: RunningCluster,
   node: ManagedNode,
+  isForced: boolean,
   { item, signal }: MethodCall<'node-rm'>,
 ): Promise<Methods['node-rm']['result']> {
   const { spec, roster } = cluster;
@@ -72,11 +73,12 @@ export async function removeNode(
       moved = null,
     } = await members.release(node.id, {
       ...changeCallOf(cluster, { item, signal }),
+      isForced,
       announce: () => roster.announce(node.id),
     });
     item({ progress: `stopping ${node.id}` });
     await node.stop();
-    const deleted = await deleteNode(cluster, node, options);
+    const deleted = await deleteNode(cluster, node, options, isForced);
     return { changed: true, node: node.id, nodes: spec.nodes, handedOver, moved, ...deleted };
   } catch (error) {
     roster.announce(null);
@@ -88,9 +90,13 @@ async function deleteNode(
   { roster, events, faults, sampler, spec, dir }: RunningCluster,
   node: ManagedNode,
   options: ModeOptions,
+  forced = false,
 ): Promise<Pick<Methods['node-rm']['result'], 'event' | 'healed'>> {
   await roster.remove(node, options);
-  const event = events.append(node.id, 'node-removed', { nodes: spec.nodes.join() });
+  const event = events.append(node.id, 'node-removed', {
+    nodes: spec.nodes.join(),
+    ...(forced && { forced }),
+  });
   const healed = await faults.fitToNodes(null);
   await removeNodeHome(dir, node.id);
   await sampler.fresh();

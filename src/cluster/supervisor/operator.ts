@@ -44,6 +44,8 @@ export interface ChangeCall extends Pick<MethodCall<'node-rm'>, 'item' | 'signal
 }
 
 export interface Removal extends ChangeCall {
+  /** The user gives up writes that only the node has, if it is down. */
+  readonly isForced: boolean;
   /** Tells all replicas that the node shall leave. */
   announce(): void;
 }

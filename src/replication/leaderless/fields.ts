@@ -1,5 +1,5 @@
 import { objectShape, scalar } from '../../lib/shape.ts';
-import type { ModeFields, ShownReplica } from '../observer.ts';
+import type { Cell, ModeFields, ShownReplica } from '../observer.ts';
 import { noRepairCounts } from '../repair-counts.ts';
 import type { LeaderlessReplicaReport } from './observer.ts';
 
@@ -57,6 +57,13 @@ export const leaderlessFields: ModeFields = {
         homes: { kind: 'record', of: scalar('number') },
       }),
       unknown: fill([...hintTotals, 'homes'], null),
+      screen: [
+        {
+          title: 'HINTS',
+          means: 'writes for replicas that have missed them: held/delivered/expired',
+          cell: showHintCounts,
+        },
+      ],
       title: 'HINTS',
       means: 'writes that this node holds for replicas that have missed them',
       cell: (replica) => {
@@ -73,6 +80,12 @@ export const leaderlessFields: ModeFields = {
     },
   ],
 };
+
+function showHintCounts(replica: ShownReplica): Cell {
+  const { held, delivered, expired } = reportOf(replica).hints;
+  if (held + delivered + expired === 0) return '-';
+  return { text: `${held}/${delivered}/${expired}`, paint: held + expired > 0 ? 'caution' : 'dim' };
+}
 
 /** Tables ask for a cell only if the replica answered. */
 function reportOf(replica: ShownReplica): LeaderlessReplicaReport {

@@ -1,6 +1,5 @@
 import type { NodeId } from '../node-id.ts';
 import type { LeaderlessMessage } from './message.ts';
-import type { KeyVersions } from './siblings.ts';
 
 /** The speed of a very slow link. */
 const charactersPerMs = 20;
@@ -16,9 +15,7 @@ export class LargeMessages {
 
   /** False if the same message was sent so recently that it need not have arrived. */
   admit(to: NodeId, message: LeaderlessMessage, now: number): boolean {
-    const carried = versionsIn(message);
-    let size = 0;
-    for (const { siblings } of carried) for (const { value } of siblings) size += value?.length ?? 0;
+    const size = estimateSize(message);
     if (size < largeCharacters || message.class === 'heartbeat') return true;
     // A message for a new life of the receiver, or with more versions of its key, is no copy.
     const clock = 'versions' in message ? message.versions.clock : null;
@@ -39,8 +36,10 @@ export class LargeMessages {
   }
 }
 
-function versionsIn(message: LeaderlessMessage): readonly KeyVersions[] {
-  if ('versions' in message) return [message.versions];
-  const batch = message.class === 'repaired' ? message.answer : message;
-  return batch !== null && 'rows' in batch ? batch.rows.map(([, versions]) => versions) : [];
+/** In a batch, keys, clocks and hashes can be most of the size. */
+function estimateSize(message: LeaderlessMessage): number {
+  if (message.class === 'repaired' || message.class === 'handoff') return JSON.stringify(message).length;
+  return 'versions' in message
+    ? message.versions.siblings.reduce((sum, { value }) => sum + (value?.length ?? 0), 0)
+    : 0;
 }

@@ -20,6 +20,8 @@ export interface MoveFacts {
   readonly settings: LeaderlessSettings;
   /** The nodes that should keep keys. */
   readonly wanted: readonly NodeId[];
+  /** A node may leave although it is down. Writes and hints that only its disk has are lost then. */
+  readonly isForced: boolean;
   readonly regions: NodeRegions;
   readonly living: readonly LivingNode[];
 }
@@ -27,6 +29,8 @@ export interface MoveFacts {
 export interface MoveWait {
   readonly do: 'wait';
   readonly node: NodeId;
+  /** The node that needs an answer from `node`, if the links may be the reason. */
+  readonly asker?: NodeId;
   readonly why: string;
   /** Time alone is not likely to help. */
   readonly isStuck: boolean;
@@ -72,6 +76,13 @@ export class MovePlan {
     const goTo = (phase: ChangePhase): MoveStep => announce(layout, { change: { ...change, phase } });
     const node = findDifference(nodes, change.to)!;
     const isWanted = wanted.includes(node) === change.to.includes(node);
+    const isAbandoned = !wanted.includes(node) && isWanted && !living.some(({ id }) => id === node);
+    if (isAbandoned && !facts.isForced)
+      return waitFor(
+        node,
+        `The disk of ${node} may have the last copy of a write; only --force gives it up unread`,
+        true,
+      );
     if (change.phase === 'reading') return goTo(isWanted ? 'leaving' : 'copying');
     if (change.phase === 'copying')
       return isWanted ? (this.#copy(facts) ?? goTo('reading')) : announce(layout, { change: null });
@@ -121,7 +132,7 @@ export class MovePlan {
       for (const peer of round.complete) copying.complete.add(peer);
       copying.id = null;
       const failure = round.failed.find(({ node }) => living.some((one) => one.id === node));
-      if (failure !== undefined) return waitFor(failure.node, failure.why, true);
+      if (failure !== undefined) return { ...waitFor(failure.node, failure.why, true), asker: id };
     }
     const missing = sources.map((homes) => homes.filter((home) => !copying.complete.has(home)));
     const from = [...new Set(missing.flat())].filter((home) => living.some((one) => one.id === home));
@@ -160,7 +171,7 @@ function waitForHints({ living }: MoveFacts, staying: readonly NodeId[]): MoveWa
   for (const { id, status } of living) {
     const [home] = Object.keys(status!.hints.held);
     if (staying.includes(id) || home === undefined) continue;
-    return waitFor(home, `${id} holds hints for ${home}`, status!.suspects.includes(home));
+    return { ...waitFor(home, `${id} holds hints for ${home}`, status!.suspects.includes(home)), asker: id };
   }
   return null;
 }

@@ -82,7 +82,11 @@ export class LeaderlessObserver implements Observer<LeaderlessStatus> {
       options,
       summary: shard.summary,
       facts: {},
-      notes: listNotes(settings, hints),
+      notes: listNotes(
+        settings,
+        hints,
+        nodes.reduce((sum, { replicas }) => sum + (replicas?.[0]!.tombstones ?? 0), 0),
+      ),
       shards: [shard],
     };
   }
@@ -180,13 +184,17 @@ export function describeHints({ held, delivered, expired }: HintTotals): string 
   return `hints: ${held} held, ${delivered} delivered, ${expired} expired`;
 }
 
-function listNotes(settings: LeaderlessSettings, hints: HintTotals): readonly string[] {
+function listNotes(settings: LeaderlessSettings, hints: HintTotals, tombstones: number): readonly string[] {
   const isLocal = settings.writeLevel === 'local-quorum' && settings.readLevel === 'local-quorum';
   const apart = isLocal
     ? 'quorums are local, so a read can miss an acknowledged write from another region'
     : 'w + r is not larger than n, so a read can miss an acknowledged write';
   const hasHints = settings.sloppy || Object.values(hints).some((count) => count > 0);
-  return [...(quorumsOverlap(settings) ? [] : [apart]), ...(hasHints ? [describeHints(hints)] : [])];
+  return [
+    ...(quorumsOverlap(settings) ? [] : [apart]),
+    ...(hasHints ? [describeHints(hints)] : []),
+    ...(tombstones > 0 ? [`tombstones: ${tombstones} on all nodes together`] : []),
+  ];
 }
 
 /** Homes can be equal and still lack a write that is only in hints, or in a partition that has moved. */

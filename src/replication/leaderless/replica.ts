@@ -194,8 +194,8 @@ export class LeaderlessReplica implements Replica<LeaderlessStatus> {
     if ('type' in task) this.#core.answer(asker, task);
     else if (!isWrite(task.op)) this.#reads.begin(task);
     else if (asker.kind === 'client' && !this.#writes.canMake(task)) this.#forwards.begin(task);
-    else if (this.#writes.needsRead(task)) this.#reads.begin(task);
-    else this.#writes.begin(task, null);
+    else if (!this.#writes.needsRead(task)) this.#writes.begin(task, null);
+    else if (!this.#writes.refuseIfHopeless(task)) this.#reads.begin(task);
   }
 
   #onTick(): void {

@@ -7,10 +7,14 @@ import { addRepairCounts, noRepairCounts, type RepairCounts } from '../repair-co
 import type { RepairRound } from './status.ts';
 import { collectCovered, removedAtOnce } from './tombstones.ts';
 import { repeatMs } from './waiting.ts';
+import { collectsByClock } from './settings.ts';
 
 /** A node that has just started is still suspected, so even a suspected peer gets this time for an answer. */
 const suspectedPatienceMs = 2000;
-const patienceMs = 20_000;
+/** The answer about keys can have large values, which take long on a slow link. */
+const patienceMs = { root: 20_000, ranges: 20_000, keys: 120_000 };
+/** The pauses before a repetition grow up to this, so that copies do not fill a slow link. */
+const longestRepeatMs = 4000;
 
 export type RoundOrder = Omit<Extract<OperatorCommand, { kind: 'repair' }>, 'kind'>;
 
@@ -66,12 +70,11 @@ export class AntiEntropyRound {
     const { core, detector } = this.#parts;
     const question = this.#question;
     if (question === null) return this.#advance(null);
-    if (
-      core.now - question.askedAtMs >=
-      (detector.isSuspected(question.to) ? suspectedPatienceMs : patienceMs)
-    )
+    const waitedMs = core.now - question.askedAtMs;
+    const { about } = question.message.question;
+    if (waitedMs >= (detector.isSuspected(question.to) ? suspectedPatienceMs : patienceMs[about]))
       return this.#skip(`${question.to} did not answer ${core.self}`);
-    if (core.now - question.sentAtMs < repeatMs) return;
+    if (core.now - question.sentAtMs < Math.min(longestRepeatMs, Math.max(repeatMs, waitedMs / 2))) return;
     question.sentAtMs = core.now;
     core.send(question.to, question.message);
   }
@@ -144,7 +147,7 @@ export class AntiEntropyRound {
 
   *#finish(collect: boolean): RepairSteps {
     const { core, keys } = this.#parts;
-    const mayCollect = collect && core.settings.tombstones === 'safe' && core.ring.layout.change === null;
+    const mayCollect = collect && collectsByClock(core.settings) && core.ring.layout.change === null;
     for (const partition of mayCollect && keys.tombstones > 0 ? core.store.versions.usedPartitions() : []) {
       if (!core.keeps(partition)) continue;
       const clocks = core.ring.place(partition).keepers.map((home) => {

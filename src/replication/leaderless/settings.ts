@@ -61,6 +61,14 @@ export function leaderlessSettings(options: ModeOptions, members: readonly NodeI
   };
 }
 
+/**
+ * With `lww` and `single`, a tombstone also wins against versions that its clock does not cover. One of these may still
+ * wait in a hint or on an old disk, so no clock can show that the tombstone has done its work.
+ */
+export function collectsByClock({ tombstones, versions }: LeaderlessSettings): boolean {
+  return tombstones === 'safe' && (versions === 'dotted' || versions === 'vectors');
+}
+
 /** True if each strict read meets a home of each strict write, in whichever regions their clients are. */
 export function quorumsOverlap({ n, w, r, writeLevel, readLevel }: LeaderlessSettings): boolean {
   const levels = [writeLevel, readLevel];
@@ -97,7 +105,7 @@ function findRegionMistake(
     const there = members.filter((node) => regions[node] === region).length;
     if (there === 0) return `No node is in the region ${region} (--n). --regions puts nodes into regions.`;
     if (there < count)
-      return `A key cannot have ${count} replicas in ${region}, which has ${nodesText(there)}.`;
+      return `A key cannot have ${count} replicas in ${region}, which has ${nodesText(there)} (--nodes).`;
   }
   const unplaced = [settings.writeLevel, settings.readLevel]
     .map((level) => whyNotRegional(level, settings, members, regions))

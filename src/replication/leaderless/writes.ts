@@ -4,7 +4,7 @@ import { nodeList } from '../node-id.ts';
 import { zeroPosition } from '../position.ts';
 import type { Result } from '../request.ts';
 import type { MadeWrite, WriteCopies } from './copies.ts';
-import { describeQuorum, unmetIn } from '../levels.ts';
+import { describeQuorum, isRegional, unmetIn } from '../levels.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { FirstRead } from './reads.ts';
 import { partitionOf } from './ring.ts';
@@ -68,7 +68,14 @@ export class Writes {
   begin(task: Task, read: FirstRead | null): void {
     const { core, keys, hints } = this.#parts;
     const { key, replicas, request, settings } = task;
-    if (this.#refuseIfHopeless(task)) return;
+    if (this.refuseIfHopeless(task)) return;
+    // Stand-ins do not know the values on the homes, so these would all stay.
+    if (task.op.kind === 'del' && task.context === null && read?.sources.copies === 0)
+      return core.refuse(
+        task.asker,
+        `a deletion must read the key at one of ${nodeList(replicas)}`,
+        replicas,
+      );
     const old = replicas.includes(core.self) ? keys.get(key) : hints.get(key);
     const repeated = old.siblings.find((one) => isOf(one, request.client, request.seq));
     if (repeated !== undefined) this.#copies.begin(this.#describe(task, repeated, old));
@@ -77,7 +84,7 @@ export class Writes {
     else this.#write(task, old, task.context ?? contextOf(read?.seen ?? null, old));
   }
 
-  #refuseIfHopeless(task: Task): boolean {
+  refuseIfHopeless(task: Task): boolean {
     const { core, detector } = this.#parts;
     const { asker, replicas, need, settings } = task;
     const suspects = replicas.filter((node) => detector.isSuspected(node));
@@ -85,10 +92,11 @@ export class Writes {
     standIns.choose(() => false);
     const unmet = unmetIn(need, (home) => !suspects.includes(home) || standIns.mayCover(home));
     if (unmet.length > 0) {
-      const others = task.isSloppy ? ', or stand-ins for them' : '';
+      const level = task.request.level ?? settings.writeLevel;
+      const others = task.isSloppy ? '; too few nodes without the key are left to stand in' : '';
       core.refuse(
         asker,
-        `the write needs ${describeQuorum(unmet)}${others}, but ${core.self} suspects ${nodeList(suspects)}`,
+        `the write needs ${describeQuorum(unmet)}${isRegional(level) ? ` for ${level}` : ''}, but ${core.self} suspects ${nodeList(suspects)}${others}`,
         suspects,
       );
       return true;

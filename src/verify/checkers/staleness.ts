@@ -53,6 +53,11 @@ export function judgeReads(subject: Subject, outOfTime: OutOfTime): readonly Jud
     : judgeRegisters(subject, outOfTime);
 }
 
+/** The final reads of a load are no reads of its clients, so figures count them separately. */
+export function isStaleForClient({ read, missed }: JudgedRead): boolean {
+  return missed > 0 && !read.final;
+}
+
 function judgedRead(read: Operation, missed: number, first: Operation | null): JudgedRead {
   const known = first !== null && first.endMs !== null && read.startMs !== null;
   return { read, missed, first, ms: known ? Math.max(0, read.startMs - first.endMs) : null };
@@ -167,14 +172,15 @@ function readsByKey({ operations, steps }: Subject) {
  * acknowledged. `visibleMs` is the longest of these times: how long it took until all later reads saw every write.
  */
 function figuresOf(looks: readonly JudgedRead[]): Figures {
-  const stale = looks.filter(({ missed }) => missed > 0);
+  const stale = looks.filter(isStaleForClient);
+  const staleFinal = looks.filter(({ read, missed }) => read.final && missed > 0).length;
   const ages = stale.flatMap(({ ms }) => (ms === null ? [] : [ms])).toSorted((a, b) => a - b);
-  const at = (share: number): number | null =>
-    ages[Math.min(ages.length - 1, Math.floor(ages.length * share))] ?? null;
+  const at = (share: number): number | null => ages[Math.ceil(ages.length * share) - 1] ?? null;
   const timed = looks.some(({ read }) => read.startMs !== null);
   return {
     reads: looks.length,
     stale: stale.length,
+    ...(staleFinal > 0 && { staleFinal }),
     versionsMax: stale.reduce((most, { missed }) => Math.max(most, missed), 0),
     staleMsMedian: at(0.5),
     staleMsP99: at(0.99),

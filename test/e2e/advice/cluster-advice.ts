@@ -55,8 +55,8 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
     {
       restarts: true,
       before: ['down', 'up --mode leaderless --nodes 1'],
-      line: 'set election-timeout=1s',
-      then: [`expect 'options."election-timeout"="1s"'`],
+      line: 'set versions=lww',
+      then: [`expect 'options.versions="lww"'`],
     },
   ],
   'bad-fault': [{ line: 'partition half', then: ['partition n1/n2,n3'] }],

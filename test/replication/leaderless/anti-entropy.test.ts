@@ -74,23 +74,49 @@ describe('tombstones', () => {
     expect(pump.run('n1', { ...get('x'), replicas: ['n1'] })).toMatchObject(siblings(...values));
   });
 
-  test.for(['dotted', 'vectors', 'single', 'lww'])(
-    '%s: an old copy brings nothing back after the collection',
-    (versions) => {
-      const pump = new Pump(3, { ...noRepair, versions, w: 'all' });
-      pump.run('n1', put('x', '1'));
-      const restore = pump.save('n3');
-      pump.run('n2', del('x'));
-      for (const node of [...pump.members, ...pump.members]) pump.repair(node);
-      expect(countTombstones(pump)).toEqual([0, 0, 0]);
-      restore();
-      pump.pass(200);
-      expect(pump.run('n3', { ...get('x'), level: 'one' })).toMatchObject(siblings('1'));
-      expect(pump.run('n3', get('x'))).toMatchObject(siblings());
-      for (const node of pump.members) pump.repair(node);
-      for (const node of pump.members) expect(pump.status(node)).toMatchObject({ keys: 0, tombstones: 0 });
-      pump.run('n1', put('x', '2'));
-      expect(pump.run('n3', get('x'))).toMatchObject(siblings('2'));
-    },
-  );
+  test.for(['dotted', 'vectors'])('%s: an old copy brings nothing back after the collection', (versions) => {
+    const pump = new Pump(3, { ...noRepair, versions, w: 'all' });
+    pump.run('n1', put('x', '1'));
+    const restore = pump.save('n3');
+    pump.run('n2', del('x'));
+    for (const node of [...pump.members, ...pump.members]) pump.repair(node);
+    expect(countTombstones(pump)).toEqual([0, 0, 0]);
+    restore();
+    pump.pass(200);
+    expect(pump.run('n3', { ...get('x'), level: 'one' })).toMatchObject(siblings('1'));
+    expect(pump.run('n3', get('x'))).toMatchObject(siblings());
+    for (const node of pump.members) pump.repair(node);
+    for (const node of pump.members) expect(pump.status(node)).toMatchObject({ keys: 0, tombstones: 0 });
+    pump.run('n1', put('x', '2'));
+    expect(pump.run('n3', get('x'))).toMatchObject(siblings('2'));
+  });
+});
+
+test('with lww, a tombstone outlasts a repair, because an older write may wait in a hint', () => {
+  const pump = new Pump(5, { versions: 'lww', sloppy: 'on', 'anti-entropy': '200ms' });
+  const { homes, others } = pump.placesOf('x');
+  pump.stop(...homes);
+  pump.run(others[0]!, put('x', 'old'));
+  expect(pump.run(others[0]!, del('x'))).toMatchObject({ type: 'refused', code: 'unavailable' });
+  pump.stop(...others);
+  for (const home of homes) pump.restart(home);
+  pump.run(homes[0]!, put('x', 'new'));
+  pump.run(homes[0]!, del('x'));
+  pump.pass(2000);
+  for (const node of others) pump.restart(node);
+  pump.pass(2000);
+  expect(pump.run(homes[0]!, get('x'))).toMatchObject(siblings());
+});
+
+test('a large answer of small keys is not sent again while it may be on its way', () => {
+  const pump = new Pump(2);
+  const wipe = pump.save('n2');
+  for (let i = 0; i < 400; i += 1) pump.run('n1', put(`k${i}`, 'v'));
+  wipe();
+  pump.copies = ({ message }) => (message.class === 'repaired' && message.answer?.about === 'keys' ? 0 : 1);
+  pump.configure({ 'anti-entropy': '100ms' });
+  pump.pass(1800);
+  expect(
+    pump.sent.filter(({ message }) => message.class === 'repaired' && message.answer?.about === 'keys'),
+  ).toHaveLength(1);
 });

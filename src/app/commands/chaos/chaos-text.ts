@@ -1,5 +1,4 @@
 import type { ChaosStep } from '../../../faults/chaos-plan.ts';
-import { count } from '../../../lib/text.ts';
 import { standingOf, type CheckedClaim } from '../check-report.ts';
 import type { Style } from '../style.ts';
 import { formatStepTime, type ChaosRun, type CheckedLoad } from './run-chaos.ts';
@@ -22,7 +21,7 @@ function classifyClaim(claim: CheckedClaim): Standing | null {
   return standing === 'violated' ? 'broken' : 'undecided';
 }
 
-/** A run is valid only if a fault took effect, the cluster recovered, and each load showed a promise that held. */
+/** A run is valid only if a fault took effect, the cluster recovered and converged, and each load showed a promise that held. */
 export function judgeChaos({ steps, loads, crashed, notRecovered }: ChaosRun): ChaosVerdict {
   const claims = loads.flatMap((load) => load.claims);
   const list = (standing: Standing): readonly string[] => [
@@ -32,9 +31,13 @@ export function judgeChaos({ steps, loads, crashed, notRecovered }: ChaosRun): C
   if (lists.broken.length > 0 || crashed.length > 0) return { verdict: 'violated', ...lists };
   const isShown =
     notRecovered === null &&
-    steps.some(({ error }) => error === null) &&
-    loads.every(({ verdict }) => verdict === 'valid');
+    steps.some(({ error, isOptional }) => error === null && !isOptional) &&
+    loads.every((load) => load.verdict === 'valid' && hasConverged(load));
   return { verdict: isShown ? 'valid' : 'unknown', ...lists };
+}
+
+function hasConverged({ claims }: CheckedLoad): boolean {
+  return claims.some(({ name, verdict }) => name === 'convergence' && verdict === 'valid');
 }
 
 export function listSteps(plan: readonly ChaosStep[]): readonly string[] {
@@ -42,10 +45,10 @@ export function listSteps(plan: readonly ChaosStep[]): readonly string[] {
 }
 
 export function describeChaos(run: ChaosRun, style: Style): readonly string[] {
-  const { verdict, held, allowed, broken } = judgeChaos(run);
+  const { verdict, allowed, broken } = judgeChaos(run);
   const endings = {
     valid: style.good(
-      `valid: ${count(held.length, 'promise')} held, and none was broken; ${count(allowed.length, 'allowed anomaly')}`,
+      `valid: no promise was broken${allowed.length === 0 ? '' : '; the violations above are allowed'}`,
     ),
     violated: style.bad(
       `violated: ${[...broken, ...run.crashed.map((node) => `${node} crashed`)].join(', ')}`,
@@ -53,14 +56,20 @@ export function describeChaos(run: ChaosRun, style: Style): readonly string[] {
     unknown: style.caution('not decided: no promise was seen broken, but the run shows too little'),
   };
   return [
-    ...run.steps.flatMap(({ line, error }) =>
-      error === null ? [] : [style.dim(`${line} failed: ${error}`)],
-    ),
+    ...run.steps.flatMap(({ line, error }) => (error === null ? [] : [style.dim(`${line}: ${error}`)])),
     ...(run.notRecovered === null ? [] : [style.caution(`The cluster did not recover: ${run.notRecovered}`)]),
     ...run.loads.flatMap((load) => describeLoad(load, style)),
     '',
+    ...(run.loads.every(hasConverged)
+      ? []
+      : [style.caution('The final reads did not show that all replicas are equal.')]),
     endings[verdict],
   ];
+}
+
+/** Some claims have the name of the anomaly that they exclude. */
+function nameHeld(claim: string): string {
+  return /^(lost-|staleness)/.test(claim) ? `no ${claim}` : claim;
 }
 
 function describeLoad(
@@ -78,7 +87,7 @@ function describeLoad(
     return Array.from(
       byWhy,
       ([why, same]) =>
-        `  ${style[paint](standing.padEnd(9))}  ${same.map(({ name }) => name).join(', ')}${why}`,
+        `  ${style[paint](standing.padEnd(9))}  ${same.map(({ name }) => (standing === 'held' ? nameHeld(name) : name)).join(', ')}${why}`,
     );
   });
   return [`${style.bold(id)} ${workload}: ${ok} ok, ${fail} failed, ${info} unknown`, ...lines];

@@ -107,6 +107,10 @@ async function runSteps(
   const errors = new Map<ChaosStep, string>();
   const runTrack = async (steps: readonly ChaosStep[]): Promise<void> => {
     for (const step of steps) {
+      if (step.isOptional && performance.now() > beganMs + step.atMs) {
+        errors.set(step, 'left out, because the command before it was still running');
+        continue;
+      }
       await waitUntil(step.atMs);
       context.progress(`${formatStepTime(step)}  ${step.line}`);
       const { exit, err } = await context.invoke(
@@ -130,8 +134,9 @@ export function formatStepTime({ atMs }: ChaosStep): string {
 /** A node runs its actions in order, so these come after a step that an interruption has left unfinished. */
 async function healAll(cluster: ClusterConnection, signal: AbortSignal): Promise<void> {
   await cluster.request('heal', { ids: null }, { signal });
+  const { nodes } = await cluster.request('snapshot', { fresh: false }, { signal });
   for (const action of ['start', 'resume'] as const)
-    await cluster.request('node', { action, nodes: cluster.spec.nodes }, { signal });
+    await cluster.request('node', { action, nodes: nodes.map(({ id }) => id) }, { signal });
 }
 
 async function awaitRecovery(context: Context, { mode }: ClusterSpec): Promise<string | null> {

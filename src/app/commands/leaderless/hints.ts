@@ -16,7 +16,7 @@ export const hintsCommand = defineCommand({
   summary: 'show the writes that nodes hold for replicas that missed them',
   notes: [
     'For leaderless clusters with `sloppy=on`. A node has one hint for each key and replica. It delivers the hint when it hears that replica again, and drops it after `hint-ttl`. Only reads and `replab repair` bring a replica the writes of expired hints.',
-    'Hints are on disk. The numbers of delivered and expired ones begin at 0 when a node starts.',
+    'Hints are on disk. The numbers of delivered and expired ones begin at 0 when a node starts; `replab events` has the earlier ones.',
   ],
   args: {},
   options: { keys: flag('also list the oldest hints of each node, with keys and values') },

@@ -35,6 +35,8 @@ export function measurePbs(
     const snapshot = await withCluster(opening(context), (cluster) => cluster.freshSnapshot());
     const meter = new PairMeter(snapshot);
     const measured = all.map((): MeasuredPair[] => []);
+    // New processes are slow until their code is compiled, which would count against the first row.
+    await meter.measure({ n, w: n, r: n }, 600, context.signal, () => {});
     // With datacenters, the reads begin in each of them in turn.
     const turns = preset.remoteMs === 0 ? 1 : n;
     for (let turn = 0; turn < turns; turn += 1) {

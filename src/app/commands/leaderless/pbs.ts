@@ -32,7 +32,7 @@ export const pbsCommand = defineCommand({
   notes: [
     `PBS is Probabilistically Bounded Staleness (Bailis et al., 2012). Its WARS model draws four delays for each replica: the write, its acknowledgement, the read request and the response. A read is consistent if one of the first r replicas to answer had the write. replab draws ${trials.toLocaleString('en')} such pairs, and needs no cluster for that.`,
     `Latencies:\n${presetNames.map((name) => `  ${name}\n      ${describePreset(pbsPresets[name])}`).join('\n')}`,
-    '`--measure` starts a leaderless cluster of its own, whose proxy draws the same delays for each message (`link --latency`). It stretches them, so that the time of the processes matters little, and divides the results again. On a busy machine, and with the little stretched `wan`, a few more reads are consistent than predicted.',
+    '`--measure` starts a leaderless cluster of its own, whose proxy draws the same delays for each message (`link --latency`). It stretches them, so that the time of the processes matters little, and divides the results again. On a busy machine, and with `wan`, which is stretched less, a few more reads are consistent than predicted.',
     'The time until 99.9 % of the reads are consistent is a quantile here. The paper searched for it in steps, so its figures are often lower.',
   ],
   args: {},
@@ -100,38 +100,40 @@ function parseSizes(option: string, given: string | null, n: number): readonly n
 }
 
 function tabulateRows(rows: readonly PbsRow[], style: Style): readonly string[] {
-  const tabulate = (titles: readonly string[], cellsOf: (row: PbsRow) => readonly string[]): string =>
-    table(
-      ['W', 'R', ...titles],
-      rows.map((row) => [String(row.w), String(row.r), ...cellsOf(row)]),
-      style,
-    );
   const pairs = rows[0]!.measured?.pairs;
+  const cells = rows.map(({ w, r, predicted, measured, paper }) => {
+    const { writeMs, readMs } = measured ?? predicted;
+    return [
+      String(w),
+      String(r),
+      ...[predicted, measured, paper].flatMap((one) => (one === null ? [] : [formatPercent(one.percent)])),
+      ...[writeMs, readMs, predicted.sureMs, paper.sureMs].map((ms) =>
+        ms === null ? '-' : `${Number(ms.toFixed(ms < 100 ? 2 : 0))}ms`,
+      ),
+    ];
+  });
+  const titles = [
+    'W',
+    'R',
+    'PREDICTED',
+    ...(pairs === undefined ? [] : ['MEASURED']),
+    'PAPER',
+    'WRITE',
+    'READ',
+    '99.9 % AFTER',
+    'PAPER',
+  ];
+  const isBlurred = rows.some(({ measured, predicted }) => (measured?.readMs ?? 0) > 1.25 * predicted.readMs);
   return [
-    '',
-    'reads that show a write right after its acknowledgement:',
-    tabulate(['PREDICTED', 'MEASURED', 'PAPER'], ({ predicted, measured, paper }) =>
-      [predicted, measured, paper].map((one) => formatPercent(one?.percent ?? null)),
-    ),
-    '',
-    'median latencies, and the time until 99.9 % of the reads show a write:',
-    tabulate(
-      ['WRITE', 'MEASURED', 'READ', 'MEASURED', '99.9 % AFTER', 'PAPER'],
-      ({ predicted, measured, paper }) =>
-        [
-          predicted.writeMs,
-          measured?.writeMs,
-          predicted.readMs,
-          measured?.readMs,
-          predicted.sureMs,
-          paper.sureMs,
-        ].map((ms) => (typeof ms === 'number' ? `${Number(ms.toFixed(ms < 100 ? 2 : 0))}ms` : '-')),
-    ),
-    '',
+    table(titles, cells, style),
+    ...(isBlurred
+      ? [style.caution('The processes added much time of their own, so the measured shares are too high.')]
+      : []),
+    style.dim('The shares are reads that show a write right after its acknowledgement.'),
     style.dim(
       pairs === undefined
-        ? '--measure fills the columns MEASURED from a real cluster'
-        : `${pairs} pairs for each row: chance alone moves a share by up to ${(98 / Math.sqrt(pairs)).toFixed(1)} points (95 %)`,
+        ? 'WRITE and READ are predicted medians. --measure adds a real cluster.'
+        : `WRITE and READ are medians of ${pairs} pairs. Chance moves a share by up to ${(98 / Math.sqrt(pairs)).toFixed(1)} points.`,
     ),
   ];
 }

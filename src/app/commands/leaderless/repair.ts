@@ -19,8 +19,8 @@ export const repairCommand = defineCommand({
   summary: 'compare replicas by hash trees, and copy what they lack (anti-entropy)',
   notes: [
     'For leaderless clusters. Each named node exchanges keys with all other running nodes, in both directions. Two nodes compare one hash first, then those of partitions, buckets and keys, and only where the level above differs. The messages use the links, so faults affect them.',
-    'A row counts the work of the node that asked. RANGES and KEYS are the hashes that it compared. Bytes are those of the messages in both directions.',
-    'A repair also collects the tombstones that all replicas of their keys have. `replab set anti-entropy=2s` does all this in the background.',
+    'A row counts the work of the node that asked. It compares ranges and keys by their hashes, and fetches each key that differs, also if its own copy turns out to be newer. A key counts once for each node that gets it. Bytes are those of the messages in both directions. The repair ends with exit 9 at the first node that does not answer.',
+    'A repair also collects the tombstones that all replicas of their keys have, except with `versions` lww and single. `replab set anti-entropy=2s` does all this in the background.',
   ],
   args: {
     nodes: completing(
@@ -51,11 +51,8 @@ export const repairCommand = defineCommand({
       const total = nodes.reduce(addRepairCounts, noRepairCounts);
       const rows = nodes.map((one) => [
         one.id,
-        String(one.hashesCompared),
-        String(one.keysCompared),
-        describeBytes(one.bytesCompared),
-        String(one.keysCopied),
-        describeBytes(one.bytesCopied),
+        `${count(one.hashesCompared, 'range')} and ${count(one.keysCompared, 'key')} (${describeBytes(one.bytesCompared)})`,
+        `${count(one.keysCopied, 'newer key')} (${describeBytes(one.bytesCopied)})`,
       ]);
       const collected =
         total.tombstonesCollected === 0
@@ -67,7 +64,7 @@ export const repairCommand = defineCommand({
         text: (style) =>
           [
             `${count(total.keysCopied, 'key')} copied${collected} in ${formatDuration(tookMs)}`,
-            table(['NODE', 'RANGES', 'KEYS', 'COMPARED', 'KEYS COPIED', 'COPIED'], rows, style),
+            table(['NODE', 'COMPARED', 'FETCHED'], rows, style),
             ...(skipped.length === 0
               ? []
               : [style.caution(`not compared, because not running: ${nodeList(skipped)}`)]),

@@ -38,7 +38,7 @@ export const nodeCommand = defineCommand({
   notes: [
     '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact position of its log, and then the entries after that position. Writes go on meanwhile. The node counts for `sync` and for majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node goes on joining.',
     '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
-    'In a leaderless cluster, a new node takes over its share of the partitions, and a removed node gives its own to the others. Meanwhile each write waits for the old and the new replicas. Fewer than w replicas of a key may be down. Writes with `--w one` that only a removed node had while it was down are lost.',
+    'In a leaderless cluster, a new node takes over its share of the partitions, and a removed node gives its own to the others. Meanwhile each write waits for the old and the new replicas. Fewer than w replicas of a key may be down. The removed node itself must run, because it may have the last copy of a write; `--force` gives such writes up.',
     'If the node has kept lost writes under `--rejoin keep`, run `replab lost --restore` first. Otherwise `rm` prints them one last time (`kept` in `--json`).',
     'Changes run one after the other. In a mode with a leader, they need one. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
     '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
@@ -50,13 +50,14 @@ export const nodeCommand = defineCommand({
   options: {
     region: completing(
       regionWords,
-      text('REGION', 'add: the region of the node; the default is that of the leader'),
+      text('REGION', 'add: the region of the node; the default is that of the leader, or of the first node'),
     ),
     bandwidth: text(
       'RATE',
       'add: slow the copy down to a rate such as 1MB/s, with a `link` fault',
       checkRate,
     ),
+    force: flag('rm: remove a node of a leaderless cluster although it is down'),
     background: flag('add: return as soon as the node runs'),
   },
   look: () => 'status',
@@ -71,8 +72,9 @@ export const nodeCommand = defineCommand({
     { run: 'replab node rm n3', does: 'remove n3 and its data' },
     { run: 'replab node rm @leader', does: 'let the leader hand over, and remove it' },
   ],
-  run(context, { args: { action, node }, options: { region, bandwidth, background } }) {
+  run(context, { args: { action, node }, options: { region, bandwidth, background, force } }) {
     if (action === 'add') {
+      if (force) throw usage('--force is an option of `node rm`.');
       if (node !== null)
         throw usage('`node add` takes no name: the node gets the next one that was never used.');
       return withCluster(opening(context), (cluster) =>
@@ -82,7 +84,7 @@ export const nodeCommand = defineCommand({
     if (node === null) throw usage('`node rm` needs a node, such as n3.');
     if (region !== null || bandwidth !== null || background)
       throw usage('--region, --bandwidth and --background are options of `node add`.');
-    return withCluster(opening(context), (cluster) => remove(context, cluster, node));
+    return withCluster(opening(context), (cluster) => remove(context, cluster, node, force));
   },
 });
 
@@ -155,14 +157,19 @@ function describeCopy({
   ];
 }
 
-async function remove(context: Context, cluster: ClusterConnection, word: string): Promise<DocumentResult> {
+async function remove(
+  context: Context,
+  cluster: ClusterConnection,
+  word: string,
+  force: boolean,
+): Promise<DocumentResult> {
   const { name, spec } = cluster;
   const before = await cluster.freshSnapshot();
   const node = selectNode(word, before, { chance: context.chance });
   const kept = await findKeptOnlyBy(node, before, cluster, context);
   const answer = await cluster.request(
     'node-rm',
-    { node },
+    { node, force },
     { onItem: ({ progress }) => context.progress(progress) },
   );
   const losses = await findLosses(cluster, before);

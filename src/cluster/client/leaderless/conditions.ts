@@ -5,7 +5,7 @@ import { readPlacement, readReplicaReport } from './view.ts';
 export const leaderlessConditions = {
   'handed-off': {
     summary: 'no node that is up holds a hint: all were delivered or have expired (leaderless)',
-    describe: () => 'no hints are held',
+    describe: () => 'no running node holds a hint',
     create: (named) => (snapshot) => {
       readPlacement(snapshot, 'hints');
       for (const node of chosen(snapshot.nodes, named)) {

@@ -1,8 +1,8 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { ClusterDiff } from '../diff-cluster.ts';
+import type { ClusterDiff, NodeResult } from '../diff-cluster.ts';
 import { compareVersions, type ReadNode } from './compare-versions.ts';
 import { readVersions } from './read-versions.ts';
-import { readPlacement } from './view.ts';
+import { readPlacement, readReplicaReport } from './view.ts';
 
 /** Reads the versions of all keys of all nodes, and compares them. */
 export async function diffVersions(snapshot: Snapshot): Promise<ClusterDiff> {
@@ -12,5 +12,13 @@ export async function diffVersions(snapshot: Snapshot): Promise<ClusterDiff> {
       contents: await readVersions(view, snapshot.cluster),
     })),
   );
-  return compareVersions(read, readPlacement(snapshot));
+  const diff = compareVersions(read, readPlacement(snapshot));
+  // A hint can have an acknowledged write that no home has.
+  const nodes = diff.nodes.map((one): NodeResult => {
+    const holder = snapshot.nodes.find((view) => one.node in (readReplicaReport(view)?.hints.homes ?? {}));
+    return one.state !== 'equal' || holder === undefined
+      ? one
+      : { node: one.node, state: 'unknown', reason: `${holder.id} holds hints for it` };
+  });
+  return { ...diff, nodes };
 }

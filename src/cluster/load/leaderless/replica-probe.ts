@@ -3,11 +3,10 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { parseContext } from '../../../replication/leaderless/context.ts';
 import { covers, dotOfPosition, type Dot } from '../../../replication/leaderless/siblings.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
-import type { Position } from '../../../replication/position.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import { readPlacement } from '../../client/leaderless/view.ts';
 import { openNodeSpeech } from '../../client/node-speech.ts';
-import { isDone, type Speech } from '../../client/speech.ts';
+import { isDone, type OkAnswer, type Speech } from '../../client/speech.ts';
 import type { WriteWatch } from '../modes.ts';
 import { quantilesOf } from '../quantiles.ts';
 
@@ -32,13 +31,13 @@ export class ReplicaProbe implements WriteWatch {
     this.#snapshot = snapshot;
   }
 
-  onAcknowledged(key: string, at: Position): void {
+  onAcknowledged(key: string, { at, holders = [] }: Pick<OkAnswer, 'at' | 'holders'>): void {
     const atMs = performance.now();
     if (atMs - this.#sampledAtMs < sampleEveryMs) return;
     this.#sampledAtMs = atMs;
     const dot = dotOfPosition(at);
     // Without a snapshot the cluster is gone, which the load itself reports.
-    const followed = this.#follow(key, dot, atMs)
+    const followed = this.#follow(key, dot, atMs, holders)
       .catch(() => {})
       .finally(() => this.#open.delete(followed));
     this.#open.add(followed);
@@ -56,12 +55,12 @@ export class ReplicaProbe implements WriteWatch {
     }).toSorted((a, b) => compareNodes(a.node, b.node));
   }
 
-  async #follow(key: string, dot: Dot, atMs: number): Promise<void> {
+  async #follow(key: string, dot: Dot, atMs: number, holders: readonly NodeId[]): Promise<void> {
     const findHomes = async (): Promise<readonly NodeId[]> =>
       readPlacement(await this.#snapshot()).ring.placeKey(key).readers;
     await Promise.all(
       (await findHomes()).map(async (node) => {
-        const ms = await this.#measure(() => this.#has(node, key, dot), atMs);
+        const ms = holders.includes(node) ? 0 : await this.#measure(() => this.#has(node, key, dot), atMs);
         // A node from which the key has moved away does not miss it.
         if (ms === null && !(await findHomes()).includes(node)) return;
         if (!this.#times.has(node)) this.#times.set(node, []);

@@ -17,6 +17,7 @@ export class KeyMover implements MemberOperator {
   readonly #plan = new MovePlan();
   /** The record does not have it, so after the death of the supervisor this node gets its keys back. */
   #leaving: NodeId | null = null;
+  #isForced = false;
   #running: Promise<MoveWait | null> | null = null;
 
   constructor(world: OperatorDependencies) {
@@ -46,6 +47,7 @@ export class KeyMover implements MemberOperator {
     if (detail !== null)
       throw new ReplabError('replicas-needed', { cluster, node, detail, region: regions?.of[node] ?? null });
     this.#leaving = node;
+    this.#isForced = removal.isForced;
     try {
       return { handedOver: [], options, moved: await this.#awaitPlaced('too-few-left', node, removal) };
     } catch (error) {
@@ -70,7 +72,13 @@ export class KeyMover implements MemberOperator {
       const isPaused = nodes.some(({ id, state }) => id === waits?.node && state === 'paused');
       if (waits === null || (isPaused && this.#isPlaced())) return { partitions, keys, bytes };
       if (waits.isStuck || isPaused)
-        throw new ReplabError(code, { cluster: spec.name, node, detail: waits.why, awaited: waits.node });
+        throw new ReplabError(code, {
+          cluster: spec.name,
+          node,
+          detail: waits.why,
+          awaited: waits.node,
+          asker: waits.asker ?? null,
+        });
       call.item({ progress: `${waits.why}: ${count(keys, 'key')} and ${describeBytes(bytes)} so far` });
     }
   }
@@ -111,6 +119,7 @@ export class KeyMover implements MemberOperator {
       layout,
       settings,
       wanted: this.#wanted,
+      isForced: this.#isForced,
       regions: world.spec.regions?.of ?? {},
       living,
     });
@@ -119,7 +128,7 @@ export class KeyMover implements MemberOperator {
       const told = announceConfiguration(world, { layout: step.layout });
       world.events.append(null, 'layout', {
         phase: change?.phase ?? 'done',
-        nodes: (change?.to ?? nodes).join(),
+        members: (change?.to ?? nodes).join(' '),
       });
       await told;
     }

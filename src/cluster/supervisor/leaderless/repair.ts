@@ -27,7 +27,7 @@ export async function repairNodes(
     throw new ReplabError('keys-moving', { cluster: spec.name });
   const absent = nodes.filter(({ state }) => state !== 'running');
   const running = spec.nodes.filter((id) => !absent.some((one) => one.id === id));
-  const needed = absent.find(({ id }) => named.includes(id) || running.length === 0);
+  const needed = absent.find(({ id }) => named.includes(id) || running.length < 2);
   if (needed !== undefined)
     throw new ReplabError('not-repaired', {
       cluster: spec.name,
@@ -36,12 +36,18 @@ export async function repairNodes(
     });
   const event = events.append(null, 'repair', { nodes: named.join() || 'all' });
   const counts = new Map(running.map((node) => [node, noRepairCounts]));
-  const failures: RepairRound['failed'][number][] = [];
   const run = async (orders: readonly PullOrder[]): Promise<void> => {
     for (const order of orders) {
       const round = await pull(world, order, call);
       counts.set(order.node, addRepairCounts(counts.get(order.node)!, round.counts));
-      failures.push(...round.failed);
+      const [failure] = round.failed;
+      if (failure !== undefined)
+        throw new ReplabError('not-repaired', {
+          cluster: spec.name,
+          awaited: failure.node,
+          asker: order.node,
+          detail: failure.why,
+        });
     }
   };
   const chosen = named.length === 0 ? running : named;
@@ -56,10 +62,7 @@ export async function repairNodes(
   const hasTombstones = (await probeLiving(world)).some(
     ({ status }) => status !== null && status.tombstones > 0,
   );
-  if (hasTombstones && failures.length === 0) await run(pullAll(true));
-  const [failure] = failures;
-  if (failure !== undefined)
-    throw new ReplabError('not-repaired', { cluster: spec.name, awaited: failure.node, detail: failure.why });
+  if (hasTombstones) await run(pullAll(true));
   return {
     changed: true,
     event,
@@ -82,7 +85,7 @@ async function pull(
     const runs = world.nodes.some((one) => one.id === node && one.state === 'running');
     if (!isOrdered || !runs || (round !== undefined && round?.id !== id))
       return { counts: noRepairCounts, failed: [{ node, why: `${node} did not finish its comparison` }] };
-    if (round?.running === false) return round;
+    if (round !== undefined && (!round.running || round.failed.length > 0)) return round;
     call.item({
       progress: `${node} compares its keys with ${peers}: ${count(round?.counts.keysCopied ?? 0, 'key')} copied`,
     });

@@ -36,7 +36,8 @@ function courseOf({ setup, happened }: RecordedLoad): Course {
   for (const event of happened) {
     const { name, node } = event;
     if (node === null) continue;
-    if (diskLossBy(event) !== null) lostDisks.add(node);
+    if (diskLossBy(event) !== null || (name === 'node-removed' && event.fields['forced'] === true))
+      lostDisks.add(node);
     const runs = runsAfter(name);
     if (runs === false) down.add(node);
     if (runs === true || name === 'node-removed') down.delete(node);

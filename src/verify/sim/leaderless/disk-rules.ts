@@ -136,12 +136,8 @@ export class DiskRules {
     for (const version of this.#missing(update)) {
       // A node that keeps no copy does not know its earlier writes, so its clock entry says nothing about them.
       if (termOfActor(version.actor) > 0 && !has(update.before, version)) continue;
-      const wins = (other: Sibling): boolean => isNewer(other, version);
-      const { known } = this.#facts;
       must(
-        after.siblings.some(wins) ||
-          this.#isCollected(version) ||
-          known.listVersions(key).some((other) => wins(other) && known.isBelowFloor(key, other)),
+        after.siblings.length === 1 && isNewer(after.siblings[0]!, version),
         'with lww, the newest version stays',
         () => ({ node, key, lost: JSON.stringify(version), after: JSON.stringify(after) }),
       );

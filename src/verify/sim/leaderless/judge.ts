@@ -15,6 +15,7 @@ import { HintRules } from './hint-rules.ts';
 import { Layouts } from './layouts.ts';
 import { QuorumRules } from './quorum-rules.ts';
 import { nodesOfLayout } from '../../../replication/layout.ts';
+import { collectsByClock } from '../../../replication/leaderless/settings.ts';
 
 const fullCheckSteps = 200;
 
@@ -97,7 +98,7 @@ export class LeaderlessJudge implements TrialJudge<LeaderlessStatus> {
   /** The work that is left for anti-entropy, or null. */
   findUnrepaired(): string | null {
     const { newest, number, settings } = this.layouts;
-    const collects = settings.tombstones === 'safe' && !this.#disks.hasLostDisk && number === 1;
+    const collects = collectsByClock(settings) && !this.#disks.hasLostDisk && number === 1;
     for (const key of this.#disks.keys.keys()) {
       const [first, ...others] = newest.placeKey(key).readers;
       const other = others.find((node) => !this.#disks.isEqual(key, first!, node));

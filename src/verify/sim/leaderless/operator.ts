@@ -20,6 +20,7 @@ export class LeaderlessOperator extends Operator {
   readonly #plan = new MovePlan();
   readonly #regions: Record<NodeId, string>;
   #leaving: NodeId | null = null;
+  #isForced = false;
   #wasLeavingDown = false;
   #repairs = 0;
 
@@ -91,6 +92,7 @@ export class LeaderlessOperator extends Operator {
     )
       return false;
     this.#leaving = node;
+    this.#isForced = rng.chance(0.5);
     this.#wasLeavingDown = false;
     this.#move(rng.fork(`remove ${world.clock.now}`));
     return true;
@@ -107,6 +109,7 @@ export class LeaderlessOperator extends Operator {
       layout: layouts.newest.layout,
       settings: layouts.settings,
       wanted,
+      isForced: this.#isForced,
       regions: { ...this.#regions },
       living,
     });
@@ -125,7 +128,7 @@ export class LeaderlessOperator extends Operator {
   #release(node: NodeId, rng: Rng): void {
     this.#leaving = null;
     if (rng.chance(0.4)) return;
-    if (this.#wasLeavingDown) this.#judge.noteAbandoned();
+    if (this.#isForced && this.#wasLeavingDown) this.#judge.noteAbandoned();
     this.#world.remove(node);
   }
 

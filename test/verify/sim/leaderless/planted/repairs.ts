@@ -161,7 +161,7 @@ export const repairBugs: readonly Planted[] = [
   {
     bug: 'a node that gets a partition back goes on with its old actor',
     edits: [[inMode('partition-clocks'), 'floor: [], asHome: null }', 'floor: [] }']],
-    caughtBy: ['the clock of a partition covers only versions that its disk has got'],
+    caughtBy: ['a version leaves a disk only for a write whose client had seen it'],
     options: moving,
   },
   {
