@@ -46,7 +46,7 @@ export function isMet(quorum: Quorum, counts: (home: NodeId) => boolean): boolea
   return unmetIn(quorum, counts).length === 0;
 }
 
-/** Homes that fulfil the result have a home in common with all sets of homes that fulfil `quorum`. */
+/** The homes that must have a version so that each read with `quorum` finds it: n - r + 1 in each group. */
 export function overlapOf(quorum: Quorum): Quorum {
   return quorum.map(({ among, need }) => ({ among, need: among.length - need + 1 }));
 }

@@ -65,7 +65,6 @@ export function versionsOf({ write, versions: table }: Medium): Versions {
       change(partition, { digest: 0, rows: 0, live: 0 });
       table.removeRange(rangeOfPartition(partition));
     },
-    size: () => table.usedPartitions().reduce((sum, id) => sum + table.partition(id).live, 0),
     hints: hintsOf(table.hints, write),
   };
 }

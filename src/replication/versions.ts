@@ -47,8 +47,6 @@ export interface Versions {
   tombstones(partition: number): readonly VersionRow[];
   /** Removes all rows of a partition, but not its clock. */
   drop(partition: number): void;
-  /** The number of keys that have a value. */
-  size(): number;
   readonly hints: HintTable;
 }
 

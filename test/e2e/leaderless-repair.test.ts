@@ -55,7 +55,13 @@ test(
     );
     const { moved } = await json<{ moved: { partitions: number } }>('node', 'rm', 'n3');
     expect(moved.partitions).toBeGreaterThan(100);
-    await type('load stop', 'check l1 --as lost-writes', 'check l2 --as staleness', 'diff');
+    await type(
+      'load stop l1',
+      'load stop l2',
+      'check l1 --as lost-writes',
+      'check l2 --as staleness',
+      'diff',
+    );
   },
 );
 

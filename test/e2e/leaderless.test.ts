@@ -26,7 +26,7 @@ describe('a cluster without a leader', () => {
   test('a node that was down lacks a write until a read repairs it; a minority takes no writes', async () => {
     const { ok, say } = await typing();
     await ok('kill -c t2 n3');
-    expect(await ok('put -c t2 x 1')).toMatch(/^ok 0@n1\S*\/1, confirmed by 2 of 3 replicas\n$/);
+    expect(await ok('put -c t2 x 1')).toMatch(/^ok 0@n1\S*\/1, confirmed by 2 of 3 replicas \(.*\)\n$/);
     await ok('start -c t2 n3');
     expect(await say('get -c t2 x --r 1 --replicas n3')).toMatchObject({
       exit: 0,
@@ -87,7 +87,9 @@ describe('a cluster without a leader', () => {
       ),
     });
     // The session has the context of the write with unknown outcome, so the next one replaces it.
-    expect(await ok('put x 2 --as ann --at n1 --w one')).toMatch(/^ok \S+, confirmed by 1 of 3 replicas\n$/);
+    expect(await ok('put x 2 --as ann --at n1 --w one')).toMatch(
+      /^ok \S+, confirmed by 1 of 3 replicas \(.*\)\n$/,
+    );
     expect(await got('x --as ann --at n2')).toMatchObject({ found: false });
     const own = 'get x --as ann --r 1 --guarantee read-your-writes';
     expect(await say(`${own} --at n2`)).toMatchObject({
@@ -104,7 +106,7 @@ describe('a cluster without a leader', () => {
     await ok('put x new');
     await ok('skew n3 --offset=-1m');
     expect(await ok('put x late --at n3')).toMatch(
-      /^ok \S+, confirmed by 2 of 3 replicas\nx keeps a newer value: "new"\n$/,
+      /^ok \S+, confirmed by 2 of 3 replicas \(.*\)\nx keeps a newer value: "new"\n$/,
     );
     expect(await ok('del x --at n3')).toMatch(/; deleted 0; x keeps a newer value\n$/);
     expect(await ok('get x --r all')).toBe('new\n');

@@ -14,6 +14,8 @@ export async function callCommand(
   words: readonly string[] = [],
   texts: OptionTexts = {},
 ): Promise<DocumentResult> {
+  const unknown = Object.keys(texts).filter((name) => !Object.hasOwn(command.options, name));
+  assert(unknown.length === 0, 'a command is called with its own options', { unknown });
   const args = Object.entries(command.args).map(
     ([name, arg], at) => [name, arg.parse(words.slice(at, arg.several ? undefined : at + 1))] as const,
   );

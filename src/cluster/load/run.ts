@@ -76,7 +76,7 @@ export async function runLoad(
       process: (recorded.length + 1) * plan.clients * plan.pipeline,
       plan,
     });
-    const happened = await listHappened(cluster, opening, watch, finals.isRepaired);
+    const happened = await listHappened(cluster, opening, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
     const operations = renumber([...recorded.map(({ operation }) => operation), ...finals.operations]);
     const found = findAnomalies(
@@ -109,12 +109,12 @@ export async function runLoad(
 async function listHappened(
   cluster: ClusterConnection,
   opening: Snapshot,
-  watch: WriteWatch | null,
+  { watch, plan }: LoadDependencies,
   isRepaired: boolean,
 ) {
   const visibility = (await watch?.end()) ?? [];
   return [
-    ...(await happenedSince(cluster, opening.events)),
+    ...(await happenedSince(cluster, opening.events, plan)),
     ...visibility.map(recordVisibility),
     ...(isRepaired ? [finalRepair] : []),
   ];

@@ -32,6 +32,7 @@ export function setupOf(
 export async function happenedSince(
   cluster: ClusterConnection,
   after: number,
+  { levels }: LoadPlan,
 ): Promise<readonly Happening[]> {
   const happened: Happening[] = [];
   await cluster.request(
@@ -39,7 +40,9 @@ export async function happenedSince(
     { after, follow: false },
     {
       onItem({ name, node, fields }) {
-        if (endsPromises(cluster.spec.mode, { name, fields })) happened.push({ name, node, fields });
+        if (!endsPromises(cluster.spec.mode, { name, fields })) return;
+        // The levels of the load count, whatever the settings become.
+        happened.push({ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields });
       },
     },
   );

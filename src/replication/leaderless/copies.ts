@@ -130,7 +130,7 @@ export class WriteCopies {
     if (!task.isSloppy || !listMissing(write).some(mayConfirm)) this.#end(write);
   }
 
-  /** The hints that this node keeps here count for no quorum, because the node may already count. */
+  /** Keeps a hint for each home that has not confirmed. It counts for no quorum, or one disk could count twice. */
   #end(write: Write): void {
     const { core, hints } = this.#parts;
     const { id, task, written } = write;

@@ -48,7 +48,7 @@ export const leaderlessFields: ModeFields = {
       title: 'REPAIRS',
       means:
         'how often a read or anti-entropy has brought this node versions that it lacked, since the node started',
-      cell: (replica) => String(reportOf(replica).repairs + reportOf(replica).antiEntropy.keysCopied),
+      cell: (replica) => String(reportOf(replica).repairs),
     },
     {
       name: 'hints',

@@ -32,7 +32,7 @@ export type LeaderlessMessage =
   | {
       readonly class: 'store';
       readonly id: OperationId;
-      readonly for: ReplicaLife | 'repair' | null;
+      readonly for: ReplicaLife | 'read-repair' | null;
       readonly key: string;
       readonly versions: KeyVersions;
     }

@@ -124,7 +124,7 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
         const { keys, suspects, stopped, pending, repairs, tombstones, leftover, antiEntropy } = status;
         const own = {
           differsFrom,
-          repairs,
+          repairs: repairs + antiEntropy.keysCopied,
           hints: viewHints(status.hints),
           tombstones,
           leftover,

@@ -2,6 +2,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../mode.ts';
 import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
 import { levelForm, levelOf, levelsText } from '../levels.ts';
+import { versionRules } from './version-rules.ts';
 
 /** Parses `eu:3,us:2`; null for any other text. */
 export function parseRegionCounts(text: string): Readonly<Record<string, number>> | null {
@@ -58,7 +59,7 @@ export const leaderlessOptions: readonly OptionSpec[] = [
   {
     ...wordOption(
       'versions',
-      ['dotted', 'vectors', 'single', 'lww'],
+      Object.keys(versionRules),
       'how replicas detect concurrent writes; only dotted keeps all their values',
     ),
     live: false,

@@ -41,7 +41,7 @@ export class PartitionClocks {
     return { applied, floor };
   }
 
-  /** Names a new version. Its counter is higher than `above` says for the actor. */
+  /** Names a new version. `above` returns a counter that the new one must exceed. */
   nextDot(partition: number, asHome: boolean, above: (actor: Dot['actor']) => number): Dot {
     const stored = this.#read(partition);
     const { disk } = this.#store.local.get();

@@ -206,7 +206,7 @@ export class Reads {
   #store({ id, task, joined, holders }: Read, node: NodeId): void {
     const { core, keys } = this.#parts;
     if (node !== core.self)
-      core.send(node, { class: 'store', id, for: 'repair', key: task.key, versions: joined });
+      core.send(node, { class: 'store', id, for: 'read-repair', key: task.key, versions: joined });
     else if (keys.join(task.key, joined, true) !== 'refused') holders.add(node);
   }
 

@@ -10,14 +10,13 @@ export function partitionOf(key: string): number {
 }
 
 /**
- * The `n` nodes that keep the keys of a partition, the first choice first. Each member draws a number for the partition
+ * The members in the order in which they become homes of a partition. Each member draws a number for the partition
  * and the highest ones win (rendezvous hashing), so a new member takes over its share and moves nothing else.
  */
-export function homesOf(partition: number, members: readonly NodeId[], n: number): readonly NodeId[] {
+function rankNodes(partition: number, members: readonly NodeId[]): readonly NodeId[] {
   return members
     .map((node) => ({ node, draw: hash48(`${partition} ${node}`) }))
     .toSorted((a, b) => b.draw - a.draw || compareNodes(a.node, b.node))
-    .slice(0, n)
     .map(({ node }) => node);
 }
 
@@ -64,7 +63,7 @@ export class Ring {
 
   #compute(partition: number): Placement {
     const { nodes, change } = this.layout;
-    const order = homesOf(partition, nodesOfLayout(this.layout), Infinity);
+    const order = rankNodes(partition, nodesOfLayout(this.layout));
     const staying = order.filter((node) => (change?.to ?? nodes).includes(node));
     const old = this.#chooseHomes(order.filter((node) => nodes.includes(node)));
     const next = this.#chooseHomes(staying);

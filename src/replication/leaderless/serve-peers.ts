@@ -23,9 +23,9 @@ export function serveFetch(
 
 function takeVersions({ core, keys, hints }: LeaderlessParts, message: WithVersions): boolean {
   const { for: life } = message;
-  if (life !== null && life !== 'repair' && !core.isSameProcess(life)) return false;
+  if (life !== null && life !== 'read-repair' && !core.isSameProcess(life)) return false;
   if (message.class === 'handoff') return message.rows.every((row) => keys.join(...row) !== 'refused');
   const { key, versions } = message;
-  if (message.class === 'store') return keys.join(key, versions, life === 'repair') !== 'refused';
+  if (message.class === 'store') return keys.join(key, versions, life === 'read-repair') !== 'refused';
   return core.ring.placeKey(key).standIns.includes(core.self) && hints.add(message.home, key, versions);
 }

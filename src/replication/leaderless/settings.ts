@@ -6,6 +6,7 @@ import { majorityOf } from '../quorum.ts';
 import { isRegional, levelOf } from '../levels.ts';
 import { leaderlessOptions, parseRegionCounts } from './options.ts';
 import type { VersionRule } from './siblings.ts';
+import { versionRules } from './version-rules.ts';
 
 export type ReadRepair = 'off' | 'async' | 'sync';
 
@@ -61,18 +62,18 @@ export function leaderlessSettings(options: ModeOptions, members: readonly NodeI
   };
 }
 
-/**
- * With `lww` and `single`, a tombstone also wins against versions that its clock does not cover. One of these may still
- * wait in a hint or on an old disk, so no clock can show that the tombstone has done its work.
- */
 export function collectsByClock({ tombstones, versions }: LeaderlessSettings): boolean {
-  return tombstones === 'safe' && (versions === 'dotted' || versions === 'vectors');
+  return tombstones === 'safe' && versionRules[versions].isCollectable;
 }
 
 /** True if each strict read meets a home of each strict write, in whichever regions their clients are. */
 export function quorumsOverlap({ n, w, r, writeLevel, readLevel }: LeaderlessSettings): boolean {
   const levels = [writeLevel, readLevel];
-  return w + r > n || (levels.every(isRegional) && levels.includes('each-quorum'));
+  return (
+    w + r > n ||
+    (levels.includes('each-quorum') &&
+      levels.every((level) => level === 'each-quorum' || level === 'local-quorum'))
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 import { zeroPosition, type Position } from '../position.ts';
 import { actorOf, diskOfActor, termOfActor, type ActorId } from './actor.ts';
+import type { versionRules } from './version-rules.ts';
 
 /**
  * Identifies a write by its actor and by the number of writes that this actor had made in the key's partition. It is
@@ -46,7 +47,7 @@ export interface KeyVersions {
  * `dotted` keeps all versions that were written without knowledge of each other, `lww` only the newest one. `vectors`
  * and `single` try to keep all, but take some concurrent writes for overwritten.
  */
-export type VersionRule = 'dotted' | 'vectors' | 'single' | 'lww';
+export type VersionRule = keyof typeof versionRules;
 
 export const noVersions: KeyVersions = { clock: [], siblings: [] };
 

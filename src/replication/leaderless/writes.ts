@@ -135,7 +135,7 @@ export class Writes {
       settings: { versions: rule },
     } = task;
     const value = op.kind === 'put' ? op.value.toWellFormed() : null;
-    if (rule !== 'lww' && isFull(old, context, value))
+    if (rule !== 'lww' && hasTooMany(old, context, value))
       return core.answer(asker, { type: 'refused', code: 'too-many-siblings' });
     if (core.store.local.isFull()) return core.refuse(asker, `the disk of ${core.self} is full`);
     const isHome = task.replicas.includes(core.self);
@@ -218,7 +218,7 @@ function timeAfter({ siblings }: KeyVersions, wall: number): number {
 }
 
 /** True if the write would leave too many versions, or versions that are too large for one message. */
-function isFull(old: KeyVersions, context: VersionVector, value: string | null): boolean {
+function hasTooMany(old: KeyVersions, context: VersionVector, value: string | null): boolean {
   const kept = old.siblings.filter((version) => !covers(context, version));
   if (kept.length >= maxSiblings) return true;
   return exceedsJsonBytes(kept.map((version) => version.value ?? '').join('') + (value ?? ''), maxEntryBytes);

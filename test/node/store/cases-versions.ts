@@ -3,7 +3,7 @@ import { addHash, hash48 } from '../../../src/lib/hash.ts';
 import { partitionOf } from '../../../src/replication/leaderless/ring.ts';
 import type { HostStore } from '../../../src/replication/store.ts';
 import type { HintRow, VersionRow } from '../../../src/replication/versions.ts';
-import { allVersions, observe, put, turn, write, type MakeSubject } from './kit.ts';
+import { allVersions, observe, put, turn, write, type MakeSubject, countLive } from './kit.ts';
 
 function version(key: string, text: string, live = true): VersionRow {
   return { key, text, live };
@@ -19,12 +19,12 @@ export function versionCases(make: MakeSubject): void {
   test('a version is read back, overwritten, and kept when its key is deleted', () => {
     const { store, restart } = make();
     const { versions } = store;
-    expect([versions.get('a'), versions.size(), versions.page(null, 9)]).toEqual([null, 0, []]);
+    expect([versions.get('a'), countLive(versions), versions.page(null, 9)]).toEqual([null, 0, []]);
     set(store, version('a', '1'), version('b', '1'), version('a', '2'));
-    expect([store.versions.get('a'), store.versions.size()]).toEqual(['2', 2]);
+    expect([store.versions.get('a'), countLive(store.versions)]).toEqual(['2', 2]);
     set(store, version('a', '3', false));
     restart();
-    expect([store.versions.get('a'), store.versions.size()]).toEqual(['3', 1]);
+    expect([store.versions.get('a'), countLive(store.versions)]).toEqual(['3', 1]);
     expect(allVersions(store)).toEqual([version('a', '3', false), version('b', '1')]);
   });
 

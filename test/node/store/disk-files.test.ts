@@ -8,7 +8,7 @@ import { openStore, type SqliteStore } from '../../../src/node/store/shard-store
 import { bytesOfFrames, readWal } from '../../../src/node/store/wal-file.ts';
 import { tempDir } from '../../support/until.ts';
 import { bundle, start } from './child.ts';
-import { epochOf, disk, put, turn, write } from './kit.ts';
+import { epochOf, disk, put, turn, write, countLive } from './kit.ts';
 
 const second = diskOf('n1', 2);
 
@@ -50,7 +50,7 @@ describe('a disk that loses what was not fsynced', () => {
     expect(back.log.last()).toEqual(before);
     expect(back.state.size()).toBe(5);
     expect(back.local.get()).toMatchObject({ disk: second, boot: 1 });
-    expect([back.versions.size(), back.versions.partition(3).clock]).toEqual([0, 'synced']);
+    expect([countLive(back.versions), back.versions.partition(3).clock]).toEqual([0, 'synced']);
     back.close();
     store.close();
   });

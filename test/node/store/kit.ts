@@ -152,7 +152,7 @@ export function observe(store: HostStore, clients: readonly string[] = [], seqs 
     partitions: versions.usedPartitions().map((id) => [versions.partition(id), versions.tombstones(id)]),
     digests: versions.digests({ from: 0, width: 2 ** 48 }, 2 ** 46),
     hints: [versions.hints.count(), versions.hints.oldest('n2', 3)],
-    live: versions.size(),
+    live: countLive(versions),
   };
 }
 
@@ -212,4 +212,8 @@ export function replay(entries: readonly Entry[]): HostStore {
     }
   });
   return store;
+}
+
+export function countLive(versions: HostStore['versions']): number {
+  return versions.usedPartitions().reduce((sum, id) => sum + versions.partition(id).live, 0);
 }

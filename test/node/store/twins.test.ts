@@ -4,7 +4,18 @@ import { zeroPosition, type Epoch, type Position } from '../../../src/replicatio
 import type { HostStore } from '../../../src/replication/store.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { openStore } from '../../../src/node/store/shard-store.ts';
-import { append, epochOf, contents, digestOf, disk, observe, otherDisk, rewind, wholeLog } from './kit.ts';
+import {
+  append,
+  epochOf,
+  contents,
+  digestOf,
+  disk,
+  observe,
+  otherDisk,
+  rewind,
+  wholeLog,
+  countLive,
+} from './kit.ts';
 import { countingTurns, turns, type StoreAction, type StoreTurn } from './scripts.ts';
 import { fastDir } from './sqlite-subject.ts';
 import { fc } from '../../support/property.ts';
@@ -172,7 +183,7 @@ function act(store: HostStore, does: StoreAction): unknown {
         wall: does.row.text.length,
       });
     case 'clock':
-      return store.versions.setClock(1, String(store.versions.size()));
+      return store.versions.setClock(1, String(countLive(store.versions)));
     case 'rewind': {
       const to = place(does.part);
       // Only what is committed can be read and so undone; the turn must not have written before.

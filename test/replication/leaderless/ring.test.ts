@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { homesOf, partitionOf } from '../../../src/replication/leaderless/ring.ts';
+import { partitionOf } from '../../../src/replication/leaderless/ring.ts';
+import { placeOn } from './placed.ts';
+
+function homesOf(partition: number, nodes: readonly string[], n: number): readonly string[] {
+  return placeOn(nodes, n).ring.place(partition).readers;
+}
 
 const members = Array.from({ length: 10 }, (_, i) => `n${i + 1}`);
 const partitions = Array.from({ length: 256 }, (_, partition) => partition);

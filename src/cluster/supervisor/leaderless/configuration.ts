@@ -16,15 +16,17 @@ export function readConfiguration({ record }: OperatorDependencies): Configurati
  * configuration than another one has. Settles when the running nodes use it.
  */
 export function announceConfiguration(
-  world: OperatorDependencies,
+  dependencies: OperatorDependencies,
   changes: Partial<Configuration>,
 ): Promise<unknown> {
-  const configuration = { ...readConfiguration(world), ...changes };
-  world.record.change({ configuration });
-  world.roster.announce(null);
+  const configuration = { ...readConfiguration(dependencies), ...changes };
+  dependencies.record.change({ configuration });
+  dependencies.roster.announce(null);
   // An announcement has no answer, so the same change follows as a command.
   return Promise.all(
-    world.nodes.map(({ id }) => orderReplica(world, id, { kind: 'configure', ...configuration })),
+    dependencies.nodes.map(({ id }) =>
+      orderReplica(dependencies, id, { kind: 'configure', ...configuration }),
+    ),
   );
 }
 

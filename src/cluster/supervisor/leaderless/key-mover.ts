@@ -13,23 +13,23 @@ const pollMs = 25;
 
 /** Moves keys until the layout has the nodes of the cluster. If no command waits for that, it goes on after each probe. */
 export class KeyMover implements MemberOperator {
-  readonly #world: OperatorDependencies;
+  readonly #dependencies: OperatorDependencies;
   readonly #plan = new MovePlan();
-  /** The record does not have it, so after the death of the supervisor this node gets its keys back. */
+  /** The node that `node rm` removes. It is only in memory, so the next supervisor undoes an unfinished removal. */
   #leaving: NodeId | null = null;
   #isForced = false;
   #running: Promise<MoveWait | null> | null = null;
 
-  constructor(world: OperatorDependencies) {
-    this.#world = world;
-    world.sampler.onRound(() => {
-      const isDue = this.#running === null && world.record.now.phase === 'ready' && !this.#isPlaced();
+  constructor(dependencies: OperatorDependencies) {
+    this.#dependencies = dependencies;
+    dependencies.sampler.onRound(() => {
+      const isDue = this.#running === null && dependencies.record.now.phase === 'ready' && !this.#isPlaced();
       if (isDue) this.#advance().catch((error: unknown) => console.error(error));
     });
   }
 
   findSource(): Promise<NodeId> {
-    const { nodes } = this.#world;
+    const { nodes } = this.#dependencies;
     return Promise.resolve((nodes.find(({ state }) => state === 'running') ?? nodes[0]!).id);
   }
 
@@ -38,7 +38,7 @@ export class KeyMover implements MemberOperator {
   }
 
   async release(node: NodeId, removal: Removal): Promise<Released> {
-    const { name: cluster, nodes, regions, options } = this.#world.spec;
+    const { name: cluster, nodes, regions, options } = this.#dependencies.spec;
     const detail = findOptionsMistake(
       options,
       nodes.filter((id) => id !== node),
@@ -62,7 +62,7 @@ export class KeyMover implements MemberOperator {
     node: NodeId,
     call: ChangeCall,
   ): Promise<MovedKeys> {
-    const { spec, nodes } = this.#world;
+    const { spec, nodes } = this.#dependencies;
     // Steps that are under way may be for other nodes.
     await this.#running;
     for (; ; await wait(pollMs)) {
@@ -84,11 +84,11 @@ export class KeyMover implements MemberOperator {
   }
 
   get #wanted(): readonly NodeId[] {
-    return this.#world.spec.nodes.filter((id) => id !== this.#leaving);
+    return this.#dependencies.spec.nodes.filter((id) => id !== this.#leaving);
   }
 
   #isPlaced(): boolean {
-    const { nodes, change } = readConfiguration(this.#world).layout;
+    const { nodes, change } = readConfiguration(this.#dependencies).layout;
     return change === null && nodes.toSorted().join() === this.#wanted.toSorted().join();
   }
 
@@ -98,35 +98,35 @@ export class KeyMover implements MemberOperator {
   }
 
   async #takeSteps(): Promise<MoveWait | null> {
-    const world = this.#world;
+    const dependencies = this.#dependencies;
     for (;;) {
       const step = await this.#chooseStep();
       if (step.do === 'nothing') return null;
       if (step.do === 'wait') return step;
-      if (step.do === 'order' && !(await orderReplica(world, step.node, step.command)))
+      if (step.do === 'order' && !(await orderReplica(dependencies, step.node, step.command)))
         return { do: 'wait', node: step.node, why: `${step.node} does not answer`, isStuck: false };
     }
   }
 
   /** Records a new layout in the same turn in which it is chosen, so that no `reset` comes between the two. */
   async #chooseStep(): Promise<MoveStep> {
-    const world = this.#world;
-    const living = await probeLiving(world);
-    world.roster.changes.refuseIfClosed();
-    const { options, layout } = readConfiguration(world);
+    const dependencies = this.#dependencies;
+    const living = await probeLiving(dependencies);
+    dependencies.roster.changes.refuseIfClosed();
+    const { options, layout } = readConfiguration(dependencies);
     const settings = leaderlessSettings(options, layout.nodes);
     const step = this.#plan.next({
       layout,
       settings,
       wanted: this.#wanted,
       isForced: this.#isForced,
-      regions: world.spec.regions?.of ?? {},
+      regions: dependencies.spec.regions?.of ?? {},
       living,
     });
     if (step.do === 'announce') {
       const { nodes, change } = step.layout;
-      const told = announceConfiguration(world, { layout: step.layout });
-      world.events.append(null, 'layout', {
+      const told = announceConfiguration(dependencies, { layout: step.layout });
+      dependencies.events.append(null, 'layout', {
         phase: change?.phase ?? 'done',
         members: (change?.to ?? nodes).join(' '),
       });

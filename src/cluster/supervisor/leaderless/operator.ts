@@ -7,8 +7,8 @@ import { KeyMover } from './key-mover.ts';
 import { repairNodes } from './repair.ts';
 
 /** Without a log, the record of the cluster is the one place that has its settings and its layout. */
-export function createLeaderlessOperator(world: OperatorDependencies): ClusterOperator {
-  const { spec, record, events } = world;
+export function createLeaderlessOperator(dependencies: OperatorDependencies): ClusterOperator {
+  const { spec, record, events } = dependencies;
   const asAfterUp = (number: number): Configuration => ({
     options: spec.options,
     layout: { ...firstLayout(spec.nodes, spec.regions?.of), number },
@@ -17,7 +17,11 @@ export function createLeaderlessOperator(world: OperatorDependencies): ClusterOp
   return {
     async setUp(kept) {
       const isReset = !kept && record.now.phase === 'ready';
-      if (isReset) await announceConfiguration(world, asAfterUp(readConfiguration(world).layout.number + 1));
+      if (isReset)
+        await announceConfiguration(
+          dependencies,
+          asAfterUp(readConfiguration(dependencies).layout.number + 1),
+        );
       return [];
     },
     finishEarlier: () => Promise.resolve(),
@@ -26,15 +30,15 @@ export function createLeaderlessOperator(world: OperatorDependencies): ClusterOp
       return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail }));
     },
     async set(settings) {
-      const { options: before } = readConfiguration(world);
+      const { options: before } = readConfiguration(dependencies);
       refuseSettings(spec, settings, before);
       const options = { ...before, ...settings };
-      const told = announceConfiguration(world, { options });
+      const told = announceConfiguration(dependencies, { options });
       const event = events.append(null, 'set', settings);
       await told;
       return { changed: true, event, settings: options, before, at: null, positions: [] };
     },
-    repair: (nodes, call) => repairNodes(world, nodes, call),
-    members: new KeyMover(world),
+    repair: (nodes, call) => repairNodes(dependencies, nodes, call),
+    members: new KeyMover(dependencies),
   };
 }

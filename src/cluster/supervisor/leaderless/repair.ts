@@ -17,12 +17,12 @@ interface PullOrder {
 
 /** Compares the named nodes, or all, with all others in both directions. */
 export async function repairNodes(
-  world: OperatorDependencies,
+  dependencies: OperatorDependencies,
   named: readonly NodeId[],
   call: ChangeCall,
 ): Promise<Methods['repair']['result']> {
-  const { spec, nodes, events } = world;
-  const { layout } = readConfiguration(world);
+  const { spec, nodes, events } = dependencies;
+  const { layout } = readConfiguration(dependencies);
   if (layout.change !== null || layout.nodes.length !== nodes.length)
     throw new ReplabError('keys-moving', { cluster: spec.name });
   const absent = nodes.filter(({ state }) => state !== 'running');
@@ -38,7 +38,7 @@ export async function repairNodes(
   const counts = new Map(running.map((node) => [node, noRepairCounts]));
   const run = async (orders: readonly PullOrder[]): Promise<void> => {
     for (const order of orders) {
-      const round = await pull(world, order, call);
+      const round = await pull(dependencies, order, call);
       counts.set(order.node, addRepairCounts(counts.get(order.node)!, round.counts));
       const [failure] = round.failed;
       if (failure !== undefined)
@@ -59,7 +59,7 @@ export async function repairNodes(
   ];
   await run(pullAll(false));
   // Only now do the clocks of all homes cover the deletions.
-  const hasTombstones = (await probeLiving(world)).some(
+  const hasTombstones = (await probeLiving(dependencies)).some(
     ({ status }) => status !== null && status.tombstones > 0,
   );
   if (hasTombstones) await run(pullAll(true));
@@ -72,17 +72,17 @@ export async function repairNodes(
 }
 
 async function pull(
-  world: OperatorDependencies,
+  dependencies: OperatorDependencies,
   { node, from, collect }: PullOrder,
   call: ChangeCall,
 ): Promise<Pick<RepairRound, 'counts' | 'failed'>> {
   const id = randomUUID();
-  const isOrdered = await orderReplica(world, node, { kind: 'repair', id, from, collect });
+  const isOrdered = await orderReplica(dependencies, node, { kind: 'repair', id, from, collect });
   const peers = nodeList(from.filter((peer) => peer !== node));
   for (let pauseMs = 2; ; pauseMs = Math.min(100, pauseMs * 1.5)) {
     call.refuseIfEnded();
-    const round = (await probeLiving(world)).find((one) => one.id === node)?.status?.round;
-    const runs = world.nodes.some((one) => one.id === node && one.state === 'running');
+    const round = (await probeLiving(dependencies)).find((one) => one.id === node)?.status?.round;
+    const runs = dependencies.nodes.some((one) => one.id === node && one.state === 'running');
     if (!isOrdered || !runs || (round !== undefined && round?.id !== id))
       return { counts: noRepairCounts, failed: [{ node, why: `${node} did not finish its comparison` }] };
     if (round !== undefined && (!round.running || round.failed.length > 0)) return round;

@@ -8,8 +8,9 @@ import type { ClaimName } from '../checkers.ts';
 import { runsAfter } from '../node-events.ts';
 import { allowed, promised, type ModePromises, type Promised, type RecordedLoad } from '../promise.ts';
 import { finalRepair } from '../../history/replica-facts.ts';
+import { versionRules } from '../../../replication/leaderless/version-rules.ts';
 
-/** The facts that the promises depend on. Each is a clause that says why there is no promise; null: there is one. */
+/** The facts that the promises depend on. A text is a clause that says why there is no promise; null: there is one. */
 interface Facts {
   readonly settings: LeaderlessSettings;
   /** A read may miss an acknowledged write. */
@@ -57,13 +58,6 @@ function listSettings({ setup, nodes, happened }: RecordedLoad): readonly Leader
   );
 }
 
-const lossByVersions: Readonly<Record<LeaderlessSettings['versions'], string | null>> = {
-  dotted: null,
-  vectors: 'with plain version vectors, a write hides a concurrent one through the same node',
-  single: 'one version number does not tell concurrent writes at different nodes apart',
-  lww: 'only the version with the newest time stays, and a later write can have an older time',
-};
-
 /** The first reason that applies. */
 function findReason(...reasons: readonly (readonly [applies: boolean, why: string | null])[]): string | null {
   return reasons.find(([applies, why]) => applies && why !== null)?.[1] ?? null;
@@ -88,7 +82,10 @@ function factsOf(load: RecordedLoad): Facts {
   const readsSloppily = hasStandIns && all.some(({ sloppyReads }) => sloppyReads);
   const sloppy = 'a sloppy quorum can consist of nodes that the next read does not ask';
   // Each element of a set is a key of its own that is written once, so no write competes with another.
-  const ofAll = findReason([wasReset, 'the cluster began anew'], [model !== 'set', lossByVersions[versions]]);
+  const ofAll = findReason(
+    [wasReset, 'the cluster began anew'],
+    [model !== 'set', versionRules[versions].loses],
+  );
   const ofReads = findReason(
     [true, ofAll],
     [model === 'set', 'a set is read with a scan, which shows what one node has'],

@@ -1,0 +1,26 @@
+interface VersionRuleFacts {
+  /** Why the rule can lose an acknowledged write, as a clause; null if it loses none. */
+  readonly loses: string | null;
+  /**
+   * False if a tombstone also wins against versions that its clock does not cover. One of these may still wait in a hint
+   * or on an old disk, so no clock can show that the tombstone has done its work.
+   */
+  readonly isCollectable: boolean;
+}
+
+/** The values of the option `versions`, the default first. `siblings.ts` has their joins. */
+export const versionRules = {
+  dotted: { loses: null, isCollectable: true },
+  vectors: {
+    loses: 'with plain version vectors, a write hides a concurrent one through the same node',
+    isCollectable: true,
+  },
+  single: {
+    loses: 'one version number does not tell concurrent writes at different nodes apart',
+    isCollectable: false,
+  },
+  lww: {
+    loses: 'only the version with the newest time stays, and a later write can have an older time',
+    isCollectable: false,
+  },
+} as const satisfies Record<string, VersionRuleFacts>;
