@@ -219,7 +219,9 @@ describe('hold', () => {
       full = (await net.link('n1->n2')).bytes;
       return full > 0 && full === before;
     });
-    for (let cycle = 0; cycle < 20; cycle += 1) {
+    for (let cycle = 0; cycle < 40; cycle += 1) {
+      // On a busy machine, two equal counts can also mean a slow sender. The first cycles surely fill the kernel.
+      if (cycle === 20) full = (await net.link('n1->n2')).bytes;
       await net.faults('isolate n2');
       await until('it to read on', async () => (await net.link('n1->n2')).held.forward > 0);
       expect((await net.link('n1->n2')).held.forward).toBeLessThanOrEqual(holdBytes);
