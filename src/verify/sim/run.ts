@@ -149,7 +149,7 @@ class Run {
 
   #rest(): void {
     const { clock } = this.#world;
-    const deadline = clock.now + settleWithinMs;
+    const deadline = clock.now + (this.own.settleWithinMs ?? settleWithinMs);
     let since = clock.now;
     let mark = this.own.judge.restMark();
     let unrest: string | null = null;

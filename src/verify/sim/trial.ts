@@ -38,6 +38,8 @@ export interface TrialRun<S extends ReplicaStatus = ReplicaStatus> {
   readonly operator: Operator;
   /** `rng` is the client's own: the simulator draws its pauses and delays from it as well. */
   createClient(name: string, rng: Rng): TrialClient;
+  /** The virtual time in which the cluster must become whole after the heal, if the mode needs more than usual. */
+  readonly settleWithinMs?: number;
   /** Called once the cluster is whole. Checks that it recovers while a fault lasts; false if this run has no such fault. */
   outlastFault?(): boolean;
 }

@@ -25,6 +25,8 @@ export const leaderlessTrial: Trial<LeaderlessStatus, LeaderlessSimOptions> = {
     const judge = new LeaderlessJudge(world);
     return {
       judge,
+      // New homes pull one after the other. A lost batch is repeated only after the time that a slow link needs for it.
+      settleWithinMs: workload.valueChars[1] > 10_000 ? 600_000 : 60_000,
       operator: new LeaderlessOperator(world, judge),
       createClient: (name, rng) => new LeaderlessClient(name, rng, judge.layouts, workload),
     };
