@@ -89,3 +89,20 @@ test('a move that was stuck ends after the next start, and a removal that fails 
   );
   expect(await ok('expect', '$sum(nodes.keys) = 60 and $min(nodes.keys) > 0')).toMatch(/^true/);
 });
+
+test('homes are not called equal while a write is only in hints', async () => {
+  const { type, say } = await startLeaderless('--nodes 5 --sloppy on');
+  await type('partition n1,n2,n3/n4,n5', 'wait suspects', 'put basket milk --at n4');
+  expect(await say(['diff'])).toMatchObject({
+    exit: 2,
+    stdout: expect.stringContaining('holds hints for it'),
+  });
+});
+
+test('the levels of a load count, whatever the settings become', async () => {
+  const { type, json } = await startLeaderless('--nodes 2');
+  await type('load register --w all --r all --background', 'set w=1 r=1');
+  await type(`expect '$sum(nodes.keys) >= 20' --within 30s`, 'load stop');
+  const { claims } = await json<{ claims: { name: string }[] }>('check', 'l1');
+  expect(claims.find(({ name }) => name === 'staleness')).toMatchObject({ promise: { state: 'promised' } });
+});

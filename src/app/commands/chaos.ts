@@ -25,7 +25,7 @@ export const chaosCommand = defineCommand({
     'run random faults under load, heal them, and check the promises: exit 0 held, 1 broken, 2 not decided',
   notes: [
     'The command prints a plan of faults, and runs it while clients run each workload that the mode supports. Then it ends all faults, starts all nodes, waits for the recovery, and checks each history. A claim that the settings do not promise may be violated, and is listed as allowed. A node that crashes by itself counts as a broken promise.',
-    'Without --mode, it uses your running cluster with its settings: use `replab up` first for others than the defaults. So your own program can take part. With --mode, it starts a cluster with default settings and removes it again; the data stay unless the result is valid.',
+    'Without --mode, it uses your running cluster, so you choose the settings, and your own program can take part. With --mode, it starts a cluster with default settings and removes it again; the data stay unless the result is valid.',
     '`gentle` has one fault at a time, on one node or link. `rough` has up to three: also the death of several nodes, partitions, lossy links, wrong clocks, slow disks. It also runs commands of an operator. No profile loses a disk, and no workload deletes a key; `replab sim` does both.',
     'The same --seed, profile and nodes give the same plan. The timing of real processes differs from run to run; `replab sim` repeats a run exactly.',
   ],

@@ -119,8 +119,8 @@ function parseSetting(
   // The advice removes the data, so it must lead to a cluster that can start.
   const detail = findMode(mode)!.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);
-  throw new ReplabError('unsupported', {
-    cluster,
-    detail: `Only \`up\` sets ${name}, and this value needs other nodes or regions too. ${detail}`,
+  throw new ReplabError('usage', {
+    command: 'up',
+    message: `Only \`up\` sets ${name}, and this value needs other nodes or regions too. ${detail}`,
   });
 }
