@@ -114,7 +114,7 @@ describe('a cluster without a leader', () => {
     await ok('link n1:n3 --loss 100% --class store');
     await ok('put y 1 --at n1');
     await ok('heal');
-    expect((await say('wait converged --timeout 1s')).stderr).toContain('`get KEY --r all`');
+    expect((await say('wait converged --timeout 1s')).stderr).toContain('`replab repair -c t2`');
   });
 
   test('a user who asks for their own writes does not read a sibling that they deleted', async () => {
