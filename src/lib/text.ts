@@ -28,6 +28,13 @@ export function exceedsJsonBytes(text: string, limit: number): boolean {
   return text.length * 6 > limit && jsonBytes(text) > limit;
 }
 
+export function utf8Bytes(text: string): number {
+  let bytes = 0;
+  for (let i = 0; i < text.length; i += 1)
+    bytes += text.charCodeAt(i) < 0x80 ? 1 : unitBytes(text.charCodeAt(i));
+  return bytes;
+}
+
 /** A surrogate counts as half of its pair's four bytes. */
 function unitBytes(unit: number): number {
   if (unit < 0x20) return shortEscapes.has(unit) ? 2 : 6;

@@ -1,3 +1,4 @@
+import { utf8Bytes } from '../../lib/text.ts';
 import type { NodeId } from '../node-id.ts';
 import type { MessageInput, OperatorCommand } from '../protocol.ts';
 import type { MessageOf, RepairAnswer } from './message.ts';
@@ -162,5 +163,5 @@ export class AntiEntropyRound {
 }
 
 function countBytes(message: object): number {
-  return Buffer.byteLength(JSON.stringify(message));
+  return utf8Bytes(JSON.stringify(message));
 }

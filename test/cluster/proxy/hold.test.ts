@@ -213,15 +213,12 @@ describe('hold', () => {
     const to = await until('a connection', () => net.nodes.get('n2')!.replication.accepted[0]);
     const sent = Buffer.alloc(24 * 1024 * 1024, 'abcdefg');
     from.socket.write(sent);
+    const countBytes = async (): Promise<number> => (await net.link('n1->n2')).bytes;
     let full = 0;
-    await until('the kernel to be full', async () => {
-      const before = full;
-      full = (await net.link('n1->n2')).bytes;
-      return full > 0 && full === before;
-    });
+    await until('the flow to stop', async () => full === (full = await countBytes()) && full > 0);
     for (let cycle = 0; cycle < 40; cycle += 1) {
       // On a busy machine, two equal counts can also mean a slow sender. The first cycles surely fill the kernel.
-      if (cycle === 20) full = (await net.link('n1->n2')).bytes;
+      if (cycle === 20) full = await countBytes();
       await net.faults('isolate n2');
       await until('it to read on', async () => (await net.link('n1->n2')).held.forward > 0);
       expect((await net.link('n1->n2')).held.forward).toBeLessThanOrEqual(holdBytes);
