@@ -63,12 +63,13 @@ describe('load --background', () => {
     await own.ok('expect', 'l.ok > 0 and l.staleReads = 0');
     expect(await own.json('load', 'stop', 'l1')).toMatchObject({ ok: stopped.ok, changed: false });
     expect(await own.json('load', 'stop')).toMatchObject({ id: 'l2', changed: true });
+    expect(isAlive(identity)).toBe(false);
+    expect(await own.ok('events', '--json')).toMatch(/"load-stopped".*"id":"l2","ops":[1-9]/);
     expect(await own.say(['load', 'stop'])).toMatchObject({ exit: 4 });
     expect(await own.say(['load', 'stop', 'l7'])).toMatchObject({
       exit: 4,
       stderr: expect.stringContaining('l7'),
     });
-    await until('its process has ended', () => !isAlive(identity));
     expect(await own.json('load', 'ls')).toMatchObject({
       loads: [{ state: 'ended' }, { state: 'ended', pid: null }],
     });

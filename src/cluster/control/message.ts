@@ -223,7 +223,7 @@ export interface Methods {
   };
   /**
    * Registers a load that runs in process `pid`. The first item is its id. The item `stop` asks it to stop. The load is
-   * over after `load-end`, or when this connection closes.
+   * over after `load-end`, or when this connection closes; in the background, when its process has exited.
    */
   load: {
     params: { readonly plan: LoadPlan; readonly pid: number };

@@ -15,7 +15,7 @@ export interface LoadDocument extends LoadReport {
 
 export interface Announced {
   readonly document: LoadDocument;
-  /** The number of the event that records its end. */
+  /** The number of the event that records its end. In the background, that event comes later. */
   readonly event: number;
 }
 

@@ -29,6 +29,8 @@ interface Attended {
 interface Running extends Attended {
   /** Resolves with the number of the event of its end. */
   readonly ended: PromiseWithResolvers<number>;
+  /** The result, once the load has reported it. */
+  figures?: Facts;
 }
 
 /**
@@ -50,7 +52,7 @@ export class Loads {
     return [...this.#running].map(([id, { pid, plan }]) => ({ id, pid, plan }));
   }
 
-  /** Registers a load, and returns when the load has reported its end or its connection has closed. */
+  /** Registers a load, and returns when it has ended. A load whose connection closes without a result is lost. */
   async attend(load: Attended, signal: AbortSignal): Promise<Methods['load']['result']> {
     const { events } = this.#world;
     const id = this.#nextId();
@@ -66,13 +68,19 @@ export class Loads {
     return { event: await ended.promise };
   }
 
-  /** Records the end of a load, unless it has already ended. */
+  /**
+   * Records the end of a load, unless it has already ended. A load in the background ends only with its process, so
+   * that no command finds a process of a load that has ended.
+   */
   end(id: string, figures: Facts): Changed {
     const { events } = this.#world;
     const load = this.#running.get(id);
     if (load === undefined) return { changed: false, event: events.last };
+    load.figures ??= figures;
+    if ([...this.#processes].some(({ identity }) => identity.pid === load.pid))
+      return { changed: false, event: events.last };
     this.#running.delete(id);
-    const event = events.append(null, 'load-stopped', { id, ...figures });
+    const event = events.append(null, 'load-stopped', { id, ...load.figures });
     load.ended.resolve(event);
     return { changed: true, event };
   }
@@ -125,6 +133,7 @@ export class Loads {
     this.#processes.delete(process);
     this.#world.reaper.ended(process.identity);
     this.#note();
+    for (const [id, { pid }] of this.#running) if (pid === process.identity.pid) this.end(id, { lost: true });
   }
 
   /** Writes the processes to the record, so that a later supervisor can end those that this one leaves. */
