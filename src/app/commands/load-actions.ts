@@ -89,8 +89,9 @@ interface Listed {
 /** Lists all loads of the cluster, including those that do not run any more. */
 export function listLoads(context: Context): Promise<DocumentResult> {
   return withCluster(opening(context), async (cluster) => {
-    const running = new Map((await cluster.request('loads', {})).loads.map((one) => [one.id, one]));
+    // In the other order, a load that starts between the two questions would be listed as lost.
     const ids = historiesOf(cluster.dir).filter(isLoadId);
+    const running = new Map((await cluster.request('loads', {})).loads.map((one) => [one.id, one]));
     const loads = ids.map((id): Listed => {
       const { pid = null, plan } = running.get(id) ?? {};
       const document = readDocument(cluster, id);
