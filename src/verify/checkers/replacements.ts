@@ -30,31 +30,62 @@ export class Replacements {
         ...all.filter((write) => isBlindWrite(subject, write)),
       ]),
     ]);
-    const seen = new Map<string, { readonly end: number; readonly writes: WritesByEnd }[]>();
+    const seenBy = new Map<string, SessionWrites[]>();
     for (const own of sessions) {
-      const writes = new WritesByEnd(own.filter(isWrite).map(({ operation }) => operation));
-      for (const [text, end] of firstSeen(own)) entry(seen, text, () => []).push({ end, writes });
+      const session = new SessionWrites(own);
+      for (const text of session.seen.keys()) entry(seenBy, text, () => []).push(session);
     }
     const byValue = Map.groupBy(taken.filter(isWrite), ({ step }) => formatValue(step.value));
     for (const [text, [only, ...more]] of byValue) {
       const { operation: write, step } = only!;
       // Reads do not show which of several writes of one value they saw. A deletion leaves nothing to see.
       if (more.length > 0 || step.value === null || write.f === 'txn') continue;
-      const starts = (seen.get(text) ?? []).map(({ end, writes }) => writes.firstStart(end, write));
+      const starts = (seenBy.get(text) ?? []).map((session) => session.findReplacement(text, write));
       this.#from.set(write, Math.min(blind.firstStart(write.start, write), ...starts));
     }
   }
 }
 
-/** By value: when the session knew it first. */
-export function firstSeen(own: readonly TakenStep[]): ReadonlyMap<string, number> {
+/** The writes of one session to one key, and the values that it has seen there. */
+class SessionWrites {
+  readonly seen: ReadonlyMap<string, number>;
+  readonly #asked: ReadonlyMap<string, number>;
+  readonly #ended: WritesByEnd;
+  /** The writes without an outcome, in the order in which they began. */
+  readonly #open: readonly Operation[];
+
+  constructor(own: readonly TakenStep[]) {
+    const writes = own.filter(isWrite).map(({ operation }) => operation);
+    this.seen = firstSeen(own);
+    this.#asked = firstSeen(own, 'start');
+    this.#ended = new WritesByEnd(writes.filter(({ end }) => end !== Infinity));
+    this.#open = writes.filter(({ end }) => end === Infinity);
+  }
+
+  /**
+   * Returns the start of the first write that may have replaced a value that the session has seen, or Infinity. A write
+   * without an outcome can take effect at any later time, but only with the context that it was sent with.
+   */
+  findReplacement(text: string, writer: Operation): number {
+    const open = this.#open;
+    const place = countBefore(open.length, (i) => open[i]!.start > this.#asked.get(text)!);
+    const first = open[open[place] === writer ? place + 1 : place];
+    return Math.min(this.#ended.firstStart(this.seen.get(text)!, writer), first?.start ?? Infinity);
+  }
+}
+
+/** By value: the earliest end, or start, of an operation that showed it to the session. */
+export function firstSeen(
+  own: readonly TakenStep[],
+  moment: 'start' | 'end' = 'end',
+): ReadonlyMap<string, number> {
   const seen = new Map<string, number>();
   for (const { operation, step } of own) {
     if (operation.outcome !== 'ok') continue;
     const left = isSiblings(operation.output) ? valuesIn(operation.output) : [];
     for (const value of step.kind === 'read' ? valuesIn(step.value) : [step.value, ...left]) {
       const text = formatValue(value);
-      seen.set(text, Math.min(operation.end, seen.get(text) ?? Infinity));
+      seen.set(text, Math.min(operation[moment], seen.get(text) ?? Infinity));
     }
   }
   return seen;

@@ -65,6 +65,22 @@ const lostTwins: readonly Twin[] = [
     b: |- read x → nil -| |- write x=2 -| |- read x → 1|2 -|
     c: |- read x → nil -| |- write x=3 -|                    |- read x → 1|2 @n1 final -|`,
   ],
+  [
+    'a write without an outcome may have replaced a value that its session had seen',
+    'valid',
+    lanes`
+    a: |- write x=1 -|
+    b:                 |- write x=3 → 1|3 -| |- write x=2 -?
+    c:                                                       |- read x → 2 @n1 final -|`,
+  ],
+  [
+    'it cannot have replaced a value that its session read only later',
+    'violated',
+    lanes`
+    a: |- write x=1 -|
+    b:                 |- write x=2 -? |- read x → 1|2 -|
+    c:                                                    |- read x → 2 @n1 final -|`,
+  ],
 ];
 describeTwins(lostWrites, loads(lostTwins));
 
