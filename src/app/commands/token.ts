@@ -1,4 +1,6 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { modeRules, readPlaces } from '../../cluster/client/mode-rules.ts';
+import { firstState, type SessionCounts, type SessionState } from '../../cluster/client/session/state.ts';
 import {
   contextsIn,
   mergeContexts,
@@ -9,16 +11,14 @@ import {
   type SessionToken,
   type ShardToken,
 } from '../../cluster/client/session/token.ts';
-import { firstState, type SessionCounts, type SessionState } from '../../cluster/client/session/state.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { identitiesIn } from '../../cluster/control/state-dir.ts';
+import { count } from '../../lib/text.ts';
+import { namedVersions } from '../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from './command.ts';
 import { fixed, identityWords } from './completes.ts';
 import { inputLimits } from './input.ts';
 import { opening } from './opening.ts';
-import { count } from '../../lib/text.ts';
-import { modeRules, readPlaces } from '../../cluster/client/mode-rules.ts';
-import { namedVersions } from '../../replication/leaderless/context.ts';
 import { completing, notOneOf, optional, required } from './params.ts';
 import { parseIdentity, tokenIn } from './session-options.ts';
 

@@ -1,15 +1,15 @@
+import { formatContext } from '../context.ts';
 import { firstLayout, nodesOfLayout, type Layout } from '../layout.ts';
 import { messageClasses } from '../message-class.ts';
 import type { NodeId } from '../node-id.ts';
 import type { Boot, Effect, ModeOptions, TraceName } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
-import { formatContext } from './context.ts';
+import type { VersionVector } from '../version-vector.ts';
 import { LargeMessages } from './large-messages.ts';
 import type { Asker, LeaderlessMessage, OperationId, ReplicaLife } from './message.ts';
 import { PartitionClocks } from './partition-clocks.ts';
 import { Ring } from './ring.ts';
 import { leaderlessSettings, type LeaderlessSettings } from './settings.ts';
-import type { VersionVector } from './siblings.ts';
 
 /**
  * The number of ids for one millisecond. A node cannot use so many, so a replica that is created again repeats none.

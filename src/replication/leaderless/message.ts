@@ -1,9 +1,10 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { DiskId, NodeId } from '../node-id.ts';
 import type { Outcome, Request } from '../request.ts';
+import type { VersionVector } from '../version-vector.ts';
 import type { HashRange, PartDigest } from '../versions.ts';
 import type { PartitionClock } from './partition-clocks.ts';
-import type { KeyVersions, VersionVector } from './siblings.ts';
+import type { KeyVersions } from './siblings.ts';
 
 /**
  * Identifies an operation that waits for other nodes: `disk.boot.number`. It is never used again, so an answer to an

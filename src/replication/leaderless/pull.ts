@@ -1,14 +1,15 @@
 import type { Hash48 } from '../../lib/hash.ts';
 import type { NodeId } from '../node-id.ts';
+import type { RepairCounts } from '../repair-counts.ts';
+import { includesClock } from '../version-vector.ts';
 import { partitionOfHash, rangeOfPartition } from '../versions-core.ts';
 import type { HashRange } from '../versions.ts';
 import { hashRoot, summarizePartitions, takeRanges } from './hash-tree.ts';
 import type { RangeAnswer, RepairAnswer, RepairQuestion } from './message.ts';
 import type { PartitionClock } from './partition-clocks.ts';
 import type { LeaderlessParts } from './parts.ts';
-import type { RepairCounts } from '../repair-counts.ts';
 import { partitionOf } from './ring.ts';
-import { includesClock, noVersions, parseVersions, withFloor } from './siblings.ts';
+import { noVersions, parseVersions, withFloor } from './siblings.ts';
 import { collectCovered } from './tombstones.ts';
 
 const rangesAtOnce = 64;

@@ -1,15 +1,8 @@
 import type { NodeId } from '../node-id.ts';
 import type { Outcome, Result, Version } from '../request.ts';
+import { joinClocks, positionOfDot } from '../version-vector.ts';
 import type { LeaderlessCore } from './core.ts';
-import {
-  joinClocks,
-  knownClock,
-  newestPosition,
-  oneValueOf,
-  positionOfDot,
-  valuesOf,
-  type KeyVersions,
-} from './siblings.ts';
+import { knownClock, newestPosition, oneValueOf, valuesOf, type KeyVersions } from './siblings.ts';
 import type { Task } from './task.ts';
 
 /** The versions at each home that has answered. */

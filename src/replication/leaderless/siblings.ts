@@ -1,18 +1,13 @@
 import { zeroPosition, type Position } from '../position.ts';
-import { actorOf, diskOfActor, termOfActor, type ActorId } from './actor.ts';
+import {
+  covers,
+  includesClock,
+  joinClocks,
+  positionOfDot,
+  type Dot,
+  type VersionVector,
+} from '../version-vector.ts';
 import type { versionRules } from './version-rules.ts';
-
-/**
- * Identifies a write by its actor and by the number of writes that this actor had made in the key's partition. It is
- * never used again.
- */
-export interface Dot {
-  readonly actor: ActorId;
-  readonly counter: number;
-}
-
-/** The highest counter of each actor, ascending by actor. It covers a dot if its counter for that actor is not lower. */
-export type VersionVector = readonly (readonly [actor: ActorId, counter: number])[];
 
 /** One version of a key. */
 export interface Sibling extends Dot {
@@ -54,26 +49,6 @@ export const noVersions: KeyVersions = { clock: [], siblings: [] };
 /** `text`: a stored row, or null if there is none. */
 export function parseVersions(text: string | null): KeyVersions {
   return text === null ? noVersions : (JSON.parse(text) as KeyVersions);
-}
-
-export function counterIn(clock: VersionVector, actor: ActorId): number {
-  return clock.find(([one]) => one === actor)?.[1] ?? 0;
-}
-
-export function covers(clock: VersionVector, { actor, counter }: Dot): boolean {
-  return clock.some(([one, highest]) => one === actor && highest >= counter);
-}
-
-export function joinClocks(a: VersionVector, b: VersionVector): VersionVector {
-  if (b.length === 0) return a;
-  const joined = new Map(a);
-  for (const [actor, counter] of b) joined.set(actor, Math.max(counter, joined.get(actor) ?? 0));
-  return [...joined].toSorted(([one], [other]) => one - other);
-}
-
-/** True if `clock` covers everything that `other` covers. */
-export function includesClock(clock: VersionVector, other: VersionVector): boolean {
-  return other.every(([actor, counter]) => covers(clock, { actor, counter }));
 }
 
 export function highestCounter(clock: VersionVector): number {
@@ -171,14 +146,6 @@ export function valuesOf({ siblings }: KeyVersions): readonly string[] {
 /** The newest value, for clients that know one value for each key, such as those of Redis. */
 export function oneValueOf(versions: KeyVersions): string | null {
   return valuesOf(versions).at(-1) ?? null;
-}
-
-export function positionOfDot({ actor, counter }: Dot): Position {
-  return { epoch: { number: termOfActor(actor), disk: diskOfActor(actor) }, index: counter };
-}
-
-export function dotOfPosition({ epoch, index }: Position): Dot {
-  return { actor: actorOf(epoch.disk, epoch.number), counter: index };
 }
 
 /** The position of the newest version; `zeroPosition` if there is none. */

@@ -1,12 +1,12 @@
+import { parseContext } from '../context.ts';
+import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../levels.ts';
 import { nodeList, type NodeId } from '../node-id.ts';
 import { isWrite, type Op, type Outcome, type Request } from '../request.ts';
+import type { VersionVector } from '../version-vector.ts';
 import { planWrite } from '../write-plan.ts';
-import { parseContext } from './context.ts';
 import type { LeaderlessCore } from './core.ts';
 import type { Asker } from './message.ts';
-import { levelOf, levelsText, overlapOf, quorumOf, type Quorum } from '../levels.ts';
 import { whyNotRegional, type LeaderlessSettings } from './settings.ts';
-import type { VersionVector } from './siblings.ts';
 
 /** Operations on the replicas of one key. */
 type KeyOp = Extract<Op, { kind: 'get' | 'mget' | 'exists' | 'versions' | 'put' | 'del' }>;

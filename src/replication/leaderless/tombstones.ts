@@ -1,5 +1,6 @@
+import { includesClock, joinClocks, type VersionVector } from '../version-vector.ts';
 import type { LeaderlessParts } from './parts.ts';
-import { includesClock, joinClocks, parseVersions, type VersionVector } from './siblings.ts';
+import { parseVersions } from './siblings.ts';
 
 /** The number of rows that one turn removes, so that it stays short. */
 export const removedAtOnce = 2000;

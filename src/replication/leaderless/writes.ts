@@ -1,28 +1,30 @@
 import { exceedsJsonBytes } from '../../lib/text.ts';
+import { describeQuorum, isRegional, unmetIn } from '../levels.ts';
 import { maxEntryBytes } from '../limits.ts';
 import { nodeList } from '../node-id.ts';
 import { zeroPosition } from '../position.ts';
 import type { Result } from '../request.ts';
+import {
+  counterIn,
+  covers,
+  includesClock,
+  joinClocks,
+  positionOfDot,
+  type Dot,
+  type VersionVector,
+} from '../version-vector.ts';
 import type { MadeWrite, WriteCopies } from './copies.ts';
-import { describeQuorum, isRegional, unmetIn } from '../levels.ts';
 import type { LeaderlessParts } from './parts.ts';
 import type { FirstRead } from './reads.ts';
 import { partitionOf } from './ring.ts';
 import {
-  counterIn,
-  covers,
   highestCounter,
-  includesClock,
-  joinClocks,
   knownClock,
-  positionOfDot,
   valuesOf,
   writeVersion,
-  type Dot,
   type KeyVersions,
   type Sibling,
   type VersionRule,
-  type VersionVector,
 } from './siblings.ts';
 import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { formatContext, parseContext } from '../../../src/replication/leaderless/context.ts';
+import { formatContext, parseContext } from '../../../src/replication/context.ts';
 import {
-  covers,
   joinVersions,
   noVersions,
   valuesOf,
@@ -10,6 +9,7 @@ import {
   type Sibling,
   type VersionRule,
 } from '../../../src/replication/leaderless/siblings.ts';
+import { covers } from '../../../src/replication/version-vector.ts';
 import { fc } from '../../support/property.ts';
 
 const versionOf = (actor: number, counter: number, wall = counter): Sibling => ({

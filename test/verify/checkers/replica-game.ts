@@ -1,14 +1,12 @@
 import type { Rng } from '../../../src/lib/rng.ts';
 import {
-  includesClock,
-  joinClocks,
   joinVersions,
   noVersions,
   valuesOf,
   writeVersion,
   type KeyVersions,
-  type VersionVector,
 } from '../../../src/replication/leaderless/siblings.ts';
+import { includesClock, joinClocks, type VersionVector } from '../../../src/replication/version-vector.ts';
 import type { History, Operation } from '../../../src/verify/history/operation.ts';
 import { registerValue, type Value } from '../../../src/verify/history/value.ts';
 

@@ -2,16 +2,15 @@ import { compareText } from '../../../lib/text.ts';
 import type { PlacedCluster } from '../../../replication/leaderless/findings.ts';
 import {
   containsVersions,
-  covers,
   joinVersions,
   newestPosition,
-  positionOfDot,
   valuesOf,
   type KeyVersions,
   type VersionRule,
 } from '../../../replication/leaderless/siblings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
+import { covers, positionOfDot } from '../../../replication/version-vector.ts';
 import type { ClusterDiff, Holding, KeyDiff, NodeResult, PlacedKey } from '../diff-cluster.ts';
 import { findVersions, type NodeVersions } from './read-versions.ts';
 

@@ -1,6 +1,6 @@
-import { parseContext } from '../../../replication/leaderless/context.ts';
-import type { WriteOp } from '../../../replication/request.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
+import { parseContext } from '../../../replication/context.ts';
+import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../key-value.ts';
 import { keysOf, siblingsIn } from '../speech.ts';
 

@@ -5,8 +5,8 @@ import {
   parseVersions,
   withFloor,
   type KeyVersions,
-  type VersionVector,
 } from '../../../replication/leaderless/siblings.ts';
+import type { VersionVector } from '../../../replication/version-vector.ts';
 import { ReplabError } from '../../control/errors.ts';
 import { openNodeReader, type VersionPage } from '../node-reader.ts';
 

@@ -1,4 +1,4 @@
-import { coversContext, joinContexts } from '../../../replication/leaderless/context.ts';
+import { coversContext, joinContexts } from '../../../replication/context.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { Answered, ReadOptions } from '../key-value.ts';
 import { keysOf, type ClientOp, type RequestParts } from '../speech.ts';

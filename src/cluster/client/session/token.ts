@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { joinContexts, namedVersions } from '../../../replication/context.ts';
 import {
   formatPosition,
   parsePosition,
@@ -6,8 +6,8 @@ import {
   samePosition,
   type Position,
 } from '../../../replication/position.ts';
-import { joinContexts, namedVersions } from '../../../replication/leaderless/context.ts';
 import { furthest, isShardName, withSeen, type ShardPositions } from '../../../replication/token.ts';
+import { ReplabError } from '../../control/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Guarantee } from './guarantees.ts';
 

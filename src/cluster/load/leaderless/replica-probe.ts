@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { parseContext } from '../../../replication/leaderless/context.ts';
-import { covers, dotOfPosition, type Dot } from '../../../replication/leaderless/siblings.ts';
+import { parseContext } from '../../../replication/context.ts';
 import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
+import { covers, dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import { readPlacement } from '../../client/leaderless/view.ts';
 import { openNodeSpeech } from '../../client/node-speech.ts';

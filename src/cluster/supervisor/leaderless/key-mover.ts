@@ -6,8 +6,9 @@ import { findOptionsMistake, leaderlessSettings } from '../../../replication/lea
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { MovedKeys } from '../../control/message.ts';
+import { announceConfiguration, orderReplica, readConfiguration } from '../configuration.ts';
 import type { ChangeCall, MemberOperator, OperatorDependencies, Released, Removal } from '../operator.ts';
-import { announceConfiguration, orderReplica, probeLiving, readConfiguration } from './configuration.ts';
+import { probeLiving } from './probe-living.ts';
 
 const pollMs = 25;
 

@@ -1,8 +1,8 @@
 import { firstLayout, type Configuration } from '../../../replication/layout.ts';
 import { ReplabError } from '../../control/errors.ts';
+import { announceConfiguration, readConfiguration } from '../configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../operator.ts';
 import { refuseSettings } from '../spec.ts';
-import { announceConfiguration, readConfiguration } from './configuration.ts';
 import { KeyMover } from './key-mover.ts';
 import { repairNodes } from './repair.ts';
 

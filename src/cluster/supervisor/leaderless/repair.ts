@@ -6,8 +6,9 @@ import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { Methods } from '../../control/message.ts';
+import { orderReplica, readConfiguration } from '../configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../operator.ts';
-import { orderReplica, probeLiving, readConfiguration } from './configuration.ts';
+import { probeLiving } from './probe-living.ts';
 
 interface PullOrder {
   readonly node: NodeId;

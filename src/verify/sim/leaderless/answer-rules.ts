@@ -1,23 +1,23 @@
-import { parseContext } from '../../../replication/leaderless/context.ts';
+import { parseContext } from '../../../replication/context.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
+import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import { isRegional, levelOf } from '../../../replication/levels.ts';
+import type { DiskId, NodeId } from '../../../replication/node-id.ts';
+import { isWrite, type Outcome, type Request, type RequestId } from '../../../replication/request.ts';
 import {
   covers,
   dotOfPosition,
   includesClock,
   joinClocks,
   type VersionVector,
-} from '../../../replication/leaderless/siblings.ts';
-import type { DiskId, NodeId } from '../../../replication/node-id.ts';
-import { isWrite, type Outcome, type Request, type RequestId } from '../../../replication/request.ts';
-import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
+} from '../../../replication/version-vector.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import type { Turn } from '../turn.ts';
 import { keyOfOp } from './client.ts';
 import type { LeaderlessFacts } from './facts.ts';
-import { nameOfVersion, writtenBy } from './tries.ts';
 import type { LevelledRequest, QuorumRules } from './quorum-rules.ts';
+import { nameOfVersion, writtenBy } from './tries.ts';
 
 type Answered = Extract<Outcome, { type: 'ok' | 'unknown' }>;
 

@@ -1,20 +1,18 @@
+import { termOfActor } from '../../../replication/actor.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
+import type { Ring } from '../../../replication/leaderless/ring.ts';
 import {
-  covers,
-  includesClock,
   knownClock,
   parseVersions,
-  type Dot,
   type KeyVersions,
   type Sibling,
 } from '../../../replication/leaderless/siblings.ts';
 import type { Effect } from '../../../replication/protocol.ts';
+import { covers, includesClock, type Dot } from '../../../replication/version-vector.ts';
 import { must } from '../must.ts';
 import type { DiskChanges, KeyUpdate } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
 import type { KnownVersion } from './known-versions.ts';
-import { termOfActor } from '../../../replication/leaderless/actor.ts';
-import type { Ring } from '../../../replication/leaderless/ring.ts';
 
 /** Checks each change of a key on a disk. */
 export class DiskRules {

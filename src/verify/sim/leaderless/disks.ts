@@ -1,15 +1,14 @@
 import { parseStoredClock, type PartitionClock } from '../../../replication/leaderless/partition-clocks.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import {
-  joinClocks,
   knownClock,
   noVersions,
   parseVersions,
   withFloor,
   type KeyVersions,
-  type VersionVector,
 } from '../../../replication/leaderless/siblings.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
+import { joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { HintRow, VersionRow } from '../../../replication/versions.ts';
 import type { SimNode } from '../node.ts';
 

@@ -1,4 +1,6 @@
-import { termOfActor } from '../../../replication/leaderless/actor.ts';
+import { termOfActor } from '../../../replication/actor.ts';
+import { nodesOfLayout } from '../../../replication/layout.ts';
+import { collectsByClock } from '../../../replication/leaderless/settings.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
@@ -9,13 +11,11 @@ import { AnswerRules } from './answer-rules.ts';
 import { DiskRules } from './disk-rules.ts';
 import { KeptDisks } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';
-import { KnownVersions } from './known-versions.ts';
-import { TriedWrites } from './tries.ts';
 import { HintRules } from './hint-rules.ts';
+import { KnownVersions } from './known-versions.ts';
 import { Layouts } from './layouts.ts';
 import { QuorumRules } from './quorum-rules.ts';
-import { nodesOfLayout } from '../../../replication/layout.ts';
-import { collectsByClock } from '../../../replication/leaderless/settings.ts';
+import { TriedWrites } from './tries.ts';
 
 const fullCheckSteps = 200;
 

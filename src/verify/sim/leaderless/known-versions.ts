@@ -1,13 +1,9 @@
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
-import {
-  covers,
-  type Dot,
-  type Sibling,
-  type VersionVector,
-} from '../../../replication/leaderless/siblings.ts';
+import type { Sibling } from '../../../replication/leaderless/siblings.ts';
+import { covers, type Dot, type VersionVector } from '../../../replication/version-vector.ts';
 import { must } from '../must.ts';
-import type { TriedWrites } from './tries.ts';
 import type { GrowingClocks } from './disks.ts';
+import type { TriedWrites } from './tries.ts';
 
 /** A version that a node has made. */
 export interface KnownVersion extends Sibling {

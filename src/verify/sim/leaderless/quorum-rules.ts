@@ -4,9 +4,9 @@ import {
   quorumsOverlap,
   type LeaderlessSettings,
 } from '../../../replication/leaderless/settings.ts';
-import { includesClock, type VersionVector } from '../../../replication/leaderless/siblings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Outcome } from '../../../replication/request.ts';
+import { includesClock, type VersionVector } from '../../../replication/version-vector.ts';
 import { must } from '../must.ts';
 import { GrowingClocks } from './disks.ts';
 import type { LeaderlessFacts } from './facts.ts';

@@ -1,8 +1,9 @@
+import { formatActor } from '../../../replication/actor.ts';
 import type { LeaderlessMessage } from '../../../replication/leaderless/message.ts';
-import type { KeyVersions, VersionVector } from '../../../replication/leaderless/siblings.ts';
-import { formatActor } from '../../../replication/leaderless/actor.ts';
+import type { KeyVersions } from '../../../replication/leaderless/siblings.ts';
 import type { Message } from '../../../replication/protocol.ts';
 import type { Outcome, Result } from '../../../replication/request.ts';
+import type { VersionVector } from '../../../replication/version-vector.ts';
 import { excerpt, operationWords, SimWords } from '../words.ts';
 
 class LeaderlessWords extends SimWords {

@@ -1,8 +1,8 @@
-import { diskName, parseDisk, type DiskId } from '../node-id.ts';
+import { diskName, parseDisk, type DiskId } from './node-id.ts';
 
 /**
- * The maker of versions in a partition: a disk and a term. The clock entry `n1:7` covers all earlier writes of n1 to the
- * key, so n1 must know these when it makes the seventh. A disk that gives up data therefore begins a new term.
+ * The maker of versions: a disk and a term. The clock entry `n1:7` covers all earlier writes of n1, so n1 must know these
+ * when it makes the seventh. A disk that gives up data therefore begins a new term.
  */
 export type ActorId = number;
 

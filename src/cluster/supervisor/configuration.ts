@@ -1,9 +1,7 @@
-import type { Configuration } from '../../../replication/layout.ts';
-import type { LivingNode } from '../../../replication/leaderless/move-plan.ts';
-import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
-import type { OperatorCommand } from '../../../replication/protocol.ts';
-import type { OperatorDependencies } from '../operator.ts';
+import type { Configuration } from '../../replication/layout.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { OperatorCommand } from '../../replication/protocol.ts';
+import type { OperatorDependencies } from './operator.ts';
 
 const answerMs = 5000;
 
@@ -38,13 +36,4 @@ export async function orderReplica(
 ): Promise<boolean> {
   const node = nodes.find((one) => one.id === id && one.state === 'running');
   return (await node?.process?.operate(command, 0, answerMs))?.type === 'ok';
-}
-
-export async function probeLiving({ nodes, sampler }: OperatorDependencies): Promise<readonly LivingNode[]> {
-  const { reports } = await sampler.fresh();
-  return nodes.flatMap(({ id, disk, process }) => {
-    const report = reports.get(id);
-    const status = report?.disk === disk ? (report.replicas[0] as LeaderlessStatus) : null;
-    return process === null ? [] : [{ id, disk, status }];
-  });
 }

@@ -1,6 +1,6 @@
-import { formatHash, hash48 } from '../../lib/hash.ts';
+import { formatHash, hash48 } from '../lib/hash.ts';
 import { formatActor, parseActor } from './actor.ts';
-import { includesClock, joinClocks, type VersionVector } from './siblings.ts';
+import { includesClock, joinClocks, type VersionVector } from './version-vector.ts';
 
 /** The knowledge of a client about one key. */
 export interface KeyContext {

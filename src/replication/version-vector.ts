@@ -1,0 +1,39 @@
+import { actorOf, diskOfActor, termOfActor, type ActorId } from './actor.ts';
+import type { Position } from './position.ts';
+
+/** Identifies a write by its actor and by a number that this actor counts up. It is never used again. */
+export interface Dot {
+  readonly actor: ActorId;
+  readonly counter: number;
+}
+
+/** The highest counter of each actor, ascending by actor. It covers a dot if its counter for that actor is not lower. */
+export type VersionVector = readonly (readonly [actor: ActorId, counter: number])[];
+
+export function counterIn(clock: VersionVector, actor: ActorId): number {
+  return clock.find(([one]) => one === actor)?.[1] ?? 0;
+}
+
+export function covers(clock: VersionVector, { actor, counter }: Dot): boolean {
+  return clock.some(([one, highest]) => one === actor && highest >= counter);
+}
+
+export function joinClocks(a: VersionVector, b: VersionVector): VersionVector {
+  if (b.length === 0) return a;
+  const joined = new Map(a);
+  for (const [actor, counter] of b) joined.set(actor, Math.max(counter, joined.get(actor) ?? 0));
+  return [...joined].toSorted(([one], [other]) => one - other);
+}
+
+/** True if `clock` covers everything that `other` covers. */
+export function includesClock(clock: VersionVector, other: VersionVector): boolean {
+  return other.every(([actor, counter]) => covers(clock, { actor, counter }));
+}
+
+export function positionOfDot({ actor, counter }: Dot): Position {
+  return { epoch: { number: termOfActor(actor), disk: diskOfActor(actor) }, index: counter };
+}
+
+export function dotOfPosition({ epoch, index }: Position): Dot {
+  return { actor: actorOf(epoch.disk, epoch.number), counter: index };
+}
