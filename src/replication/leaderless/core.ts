@@ -1,8 +1,8 @@
 import { formatContext } from '../context.ts';
 import { firstLayout, nodesOfLayout, type Layout } from '../layout.ts';
-import { messageClasses } from '../message-class.ts';
 import type { NodeId } from '../node-id.ts';
-import type { Boot, Effect, ModeOptions, TraceName } from '../protocol.ts';
+import { Outbox } from '../outbox.ts';
+import type { Boot, ModeOptions } from '../protocol.ts';
 import type { Outcome } from '../request.ts';
 import type { VersionVector } from '../version-vector.ts';
 import { LargeMessages } from './large-messages.ts';
@@ -20,7 +20,7 @@ const idsPerMs = 2 ** 20;
  * The data that all parts of a replica share: its node, the homes of keys, the time, and the effects of the current
  * step.
  */
-export class LeaderlessCore {
+export class LeaderlessCore extends Outbox<LeaderlessMessage> {
   readonly clusterId: string;
   readonly self: NodeId;
   readonly store: Boot['store'];
@@ -36,10 +36,10 @@ export class LeaderlessCore {
   startedAt = 0;
   readonly #process: string;
   #lastNumber = 0;
-  #effects: Effect[] = [];
   #wakeAtMs: number | null = null;
 
   constructor(boot: Boot) {
+    super();
     const { self, members, options, store } = boot;
     this.clusterId = boot.clusterId ?? '';
     this.self = self;
@@ -81,13 +81,13 @@ export class LeaderlessCore {
     return { id: `${this.#process}.${number}`, number };
   }
 
-  send(to: NodeId, message: LeaderlessMessage): void {
+  override send(to: NodeId, message: LeaderlessMessage): void {
     if (!this.large.admit(to, message, this.now)) return;
-    this.#effects.push({ type: 'send', to, lane: messageClasses[message.class].lane, message });
+    super.send(to, message);
   }
 
   answer(asker: Asker, outcome: Outcome): void {
-    if (asker.kind === 'client') this.#effects.push({ type: 'reply', id: asker.id, outcome });
+    if (asker.kind === 'client') this.reply(asker.id, outcome);
     else this.send(asker.node, { class: 'forwarded', id: asker.id, outcome });
   }
 
@@ -101,10 +101,6 @@ export class LeaderlessCore {
     });
   }
 
-  timer(name: string, at: number): void {
-    this.#effects.push({ type: 'timer', name, at });
-  }
-
   /** Sets the timer so that it fires at `ms` or earlier. One timer serves all deadlines. */
   wakeAt(ms: number): void {
     if (this.#wakeAtMs !== null && this.#wakeAtMs <= ms) return;
@@ -115,15 +111,5 @@ export class LeaderlessCore {
   /** Called when the timer of the deadlines has fired. */
   woken(): void {
     this.#wakeAtMs = null;
-  }
-
-  trace(name: TraceName, fields: Readonly<Record<string, string | number | boolean | null>>): void {
-    this.#effects.push({ type: 'trace', event: { name, fields } });
-  }
-
-  takeEffects(): readonly Effect[] {
-    const effects = this.#effects;
-    this.#effects = [];
-    return effects;
   }
 }

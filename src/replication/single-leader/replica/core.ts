@@ -1,15 +1,12 @@
-import { type DiscardedEntry, type DiscardedRun, runsOf } from '../../discarded.ts';
-import type { Entry } from '../../entry.ts';
-import { type Epoch, formatPosition, type Position, sameEpoch } from '../../position.ts';
-import { messageClasses } from '../../message-class.ts';
-import type { DiskId, NodeId } from '../../node-id.ts';
-import type { Boot, Effect, TraceName } from '../../protocol.ts';
-import { readsState, type Outcome, type ReadOp, type Request, type RequestId } from '../../request.ts';
-import type { Store } from '../../store.ts';
-import type { SingleLeaderMessage } from '../message.ts';
-import { formatSettings, readSettings, type SingleLeaderSettings } from '../settings.ts';
 import { assert } from '../../../lib/assert.ts';
-import { AcknowledgedWrites } from './acknowledged.ts';
+import { runsOf, type DiscardedEntry, type DiscardedRun } from '../../discarded.ts';
+import type { Entry } from '../../entry.ts';
+import type { DiskId, NodeId } from '../../node-id.ts';
+import { Outbox } from '../../outbox.ts';
+import { formatPosition, sameEpoch, type Epoch, type Position } from '../../position.ts';
+import type { Boot } from '../../protocol.ts';
+import { readsState, type Outcome, type ReadOp, type Request } from '../../request.ts';
+import type { Store } from '../../store.ts';
 import {
   countsDisk,
   formatMembership,
@@ -17,6 +14,9 @@ import {
   readMembership,
   type Membership,
 } from '../membership.ts';
+import type { SingleLeaderMessage } from '../message.ts';
+import { formatSettings, readSettings, type SingleLeaderSettings } from '../settings.ts';
+import { AcknowledgedWrites } from './acknowledged.ts';
 
 const idsPerBoot = 2 ** 36;
 
@@ -30,7 +30,7 @@ interface Config {
 }
 
 /** The data that both roles share: the node's name, its store, the time, and the effects of the current step. */
-export class Core {
+export class Core extends Outbox<SingleLeaderMessage> {
   readonly self: NodeId;
   readonly disk: DiskId;
   readonly boot: number;
@@ -54,11 +54,11 @@ export class Core {
   committed: Position;
   readonly acknowledged = new AcknowledgedWrites();
   #discarded: readonly DiscardedRun[] | null = null;
-  #effects: Effect[] = [];
   #lastId = 0;
   #cachedConfig: Config | null = null;
 
   constructor(boot: Boot) {
+    super();
     this.self = boot.self;
     ({ disk: this.disk, boot: this.boot } = boot.store.local.get());
     this.wantedMembers = boot.members;
@@ -185,32 +185,6 @@ export class Core {
     const { state } = this.store;
     assert(readsState(op), 'a replica gets only operations of its mode');
     return { type: 'ok', at: state.applied(), copies: 1, result: state.read(op) };
-  }
-
-  send(to: NodeId, message: SingleLeaderMessage): void {
-    this.#effects.push({ type: 'send', to, lane: messageClasses[message.class].lane, message });
-  }
-
-  reply(id: RequestId, outcome: Outcome): void {
-    this.#effects.push({ type: 'reply', id, outcome });
-  }
-
-  timer(name: string, at: number | null): void {
-    this.#effects.push({ type: 'timer', name, at });
-  }
-
-  shutDown(node: NodeId, afterMs: number, why: string): void {
-    this.#effects.push({ type: 'shut-down', node, afterMs, why });
-  }
-
-  trace(name: TraceName, fields: Readonly<Record<string, string | number | boolean | null>>): void {
-    this.#effects.push({ type: 'trace', event: { name, fields } });
-  }
-
-  takeEffects(): readonly Effect[] {
-    const effects = this.#effects;
-    this.#effects = [];
-    return effects;
   }
 
   /**
