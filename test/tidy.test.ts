@@ -241,6 +241,7 @@ describe('what a leader is', () => {
     'src/cluster/control/error-table.ts',
     'src/cluster/load/modes.ts',
     'src/cluster/supervisor/operator.ts',
+    'src/node/process/mode-tools.ts',
     'src/replication/modes.ts',
     'src/verify/checkers/promises.ts',
     'src/verify/sim/trials.ts',

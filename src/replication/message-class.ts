@@ -40,6 +40,12 @@ export const messageClasses = {
   handoff: { number: 19, lane: 'bulk', payload: true, keep: 'each' },
   repair: { number: 20, lane: 'bulk', payload: false, keep: 'each' },
   repaired: { number: 21, lane: 'bulk', payload: true, keep: 'each' },
+  have: { number: 22, lane: 'ctl', payload: false, keep: 'latest' },
+  changes: { number: 23, lane: 'log', payload: true, keep: 'each' },
+  probe: { number: 24, lane: 'log', payload: false, keep: 'latest' },
+  state: { number: 25, lane: 'log', payload: true, keep: 'each' },
+  prepare: { number: 26, lane: 'log', payload: true, keep: 'each' },
+  prepared: { number: 27, lane: 'ctl', payload: false, keep: 'each' },
 } as const satisfies Record<string, ClassRow>;
 
 export type MessageClass = keyof typeof messageClasses;

@@ -1,9 +1,14 @@
-import type { Mode } from './mode.ts';
 import { leaderless } from './leaderless/mode.ts';
+import type { Mode } from './mode.ts';
+import { multiLeader } from './multi-leader/mode.ts';
 import { singleLeader } from './single-leader/mode.ts';
 
 /** One row for each mode, by its name. README.md says what else a new mode needs. */
-const modes = { 'single-leader': singleLeader, leaderless } as const satisfies Readonly<Record<string, Mode>>;
+const modes = {
+  'single-leader': singleLeader,
+  'multi-leader': multiLeader,
+  leaderless,
+} as const satisfies Readonly<Record<string, Mode>>;
 
 export type ModeName = keyof typeof modes;
 

@@ -4,6 +4,7 @@ import type { Effect, Message, TraceEvent, TraceName } from './protocol.ts';
 import type { Outcome, RequestId } from './request.ts';
 
 /** Collects the effects of one step. `M`: the messages of the mode. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- It limits what each subclass can send.
 export class Outbox<M extends Message> {
   #effects: Effect[] = [];
 

@@ -157,6 +157,15 @@ export type TraceName =
   | 'repaired'
   | 'tombstones-collected'
   | 'partitions-dropped'
+  | 'conflict'
+  | 'handler-failed'
+  /** The node asks a third one for changes that their origin does not deliver. */
+  | 'rerouted'
+  | 'hop-limit'
+  | 'stamp-ignored'
+  | 'state-sent'
+  | 'state-merged'
+  | 'salvaged'
   | 'stopped'
   | 'recovered'
   /** From the host: it dropped messages to a peer, because the queue was full. */
@@ -171,6 +180,8 @@ export interface Boot {
   readonly options: ModeOptions;
   /** Without it, all members keep keys, and have no regions. */
   readonly layout?: Layout;
+  /** Code that the host loads for this mode alone. The mode defines its type. */
+  readonly tools?: unknown;
   readonly store: Store;
   readonly rng: Rng;
 }

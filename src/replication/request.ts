@@ -1,3 +1,4 @@
+import type { ValueEdit } from './edit.ts';
 import type { NodeId } from './node-id.ts';
 import type { Epoch, Position } from './position.ts';
 
@@ -26,6 +27,7 @@ export type WriteOp =
   | { readonly kind: 'del'; readonly keys: readonly string[] }
   /** `by`: a signed decimal 64-bit integer. A missing key counts as 0. */
   | { readonly kind: 'incr'; readonly key: string; readonly by: string }
+  | { readonly kind: 'edit'; readonly key: string; readonly edit: ValueEdit }
   /** Null means that the key is absent, for `expected` and for `value`. */
   | {
       readonly kind: 'cas';
@@ -157,6 +159,14 @@ export type RefusedCode =
   | 'too-many-siblings'
   /** The level or the replicas in the request do not fit the replicas of the key. */
   | 'bad-quorum'
+  /** The write would conflict with one in another region. */
+  | 'conflict'
+  /** Not all regions have said that the write conflicts with none of theirs. */
+  | 'not-confirmed'
+  /** Another region takes the writes of the key. */
+  | 'not-home'
+  /** The edit does not fit the value of the key. */
+  | 'bad-edit'
   /** From the host: its clients use all the connections, or all the memory, that it has for them. */
   | 'overloaded';
 
@@ -211,5 +221,13 @@ export function readsState(op: ReadOp): op is StateReadOp {
 }
 
 export function isWrite(op: Op): op is WriteOp {
-  return op.kind === 'put' || op.kind === 'del' || op.kind === 'incr' || op.kind === 'cas';
+  return (
+    op.kind === 'put' || op.kind === 'del' || op.kind === 'incr' || op.kind === 'cas' || op.kind === 'edit'
+  );
+}
+
+/** Null for an operation on all keys. */
+export function namedKeys(op: Op): readonly string[] | null {
+  if ('keys' in op) return op.keys;
+  return 'key' in op ? [op.key] : null;
 }

@@ -29,3 +29,15 @@ export const electionTimeout: OptionSpec = {
   // Nodes send heartbeats every 100 ms, or less often.
   check: durationFrom(300),
 };
+
+/** A live option that takes one of some words. The first word is the default. */
+export function wordOption(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {
+  return {
+    name,
+    placeholder: words.join('|'),
+    summary,
+    fallback: words[0],
+    live: true,
+    check: oneWordOf(...words),
+  };
+}

@@ -15,18 +15,22 @@ export function storeStateOf(medium: Medium, log: Log): State {
   const positionOf = (index: number): Position => ({ epoch: epochAt(head().epochs, index), index });
   const applied = (): Position => positionOf(head().applied);
 
+  const assign: State['assign'] = (assignments) => {
+    medium.write();
+    for (const { key, value } of assignments) kv.assign(key, value);
+    const changes = kv.takeChanges();
+    turn.unlogged += changes.length;
+    return changes;
+  };
   return {
     execute(op) {
       const plan = planWrite(op, kv.get);
       if (!plan.ok) return plan;
       const { assignments, result } = plan;
       if (assignments.length === 0) return { ok: true, result, body: null };
-      medium.write();
-      for (const { key, value } of assignments) kv.assign(key, value);
-      const changes = kv.takeChanges();
-      turn.unlogged += changes.length;
-      return { ok: true, result, body: { kind: 'rows', changes } };
+      return { ok: true, result, body: { kind: 'rows', changes: assign(assignments) } };
     },
+    assign,
     read: (op) => answerRead(op, view),
     repeated(client, seq) {
       const found = dedupe.find(client.toWellFormed(), seq);

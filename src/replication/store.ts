@@ -1,11 +1,12 @@
 import type { Hash48 } from '../lib/hash.ts';
 import type { DiscardedEntry } from './discarded.ts';
-import type { EntryBody, BodyKind, Entry, IdentifiedWrite } from './entry.ts';
+import type { EntryBody, BodyKind, Entry, IdentifiedWrite, RowChange } from './entry.ts';
 import type { DiskId } from './node-id.ts';
 import type { Epoch, Containment, EpochStart, Position } from './position.ts';
 import type { RefusedCode, Result, StateReadOp, WriteOp } from './request.ts';
 import type { Snapshots } from './snapshots.ts';
 import type { Versions } from './versions.ts';
+import type { Assignment } from './write-plan.ts';
 
 /**
  * The data that a replica keeps. Two implementations, SQLite in `node/store/` and memory in `verify/sim/`, pass the
@@ -53,6 +54,8 @@ export interface LocalFacts {
 export interface State {
   /** Runs in its own savepoint: after `ok: false` nothing has changed. `body` is null if the write changes nothing. */
   execute(op: WriteOp): Executed;
+  /** Like `execute`, for a mode that plans its own rows, and limits their size. Texts must be well-formed. */
+  assign(assignments: readonly Assignment[]): readonly RowChange[];
   read(op: StateReadOp): Result;
   /** The result of the write with this (client, seq), or null if this replica's state does not contain it. */
   repeated(client: string, seq: number): { readonly at: Position; readonly result: Result } | null;

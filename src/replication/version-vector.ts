@@ -1,5 +1,5 @@
 import { actorOf, diskOfActor, termOfActor, type ActorId } from './actor.ts';
-import type { Position } from './position.ts';
+import { formatPosition, type Position } from './position.ts';
 
 /** Identifies a write by its actor and by a number that this actor counts up. It is never used again. */
 export interface Dot {
@@ -36,4 +36,29 @@ export function positionOfDot({ actor, counter }: Dot): Position {
 
 export function dotOfPosition({ epoch, index }: Position): Dot {
   return { actor: actorOf(epoch.disk, epoch.number), counter: index };
+}
+
+export function withDot(clock: VersionVector, { actor, counter }: Dot): VersionVector {
+  return joinClocks(clock, [[actor, counter]]);
+}
+
+/** Covers the dots that both cover. */
+export function meetClocks(a: VersionVector, b: VersionVector): VersionVector {
+  return a
+    .map(([actor, counter]) => [actor, Math.min(counter, counterIn(b, actor))] as const)
+    .filter(([, counter]) => counter > 0);
+}
+
+/** The number of dots that `other` covers and `clock` does not. */
+export function countLacking(clock: VersionVector, other: VersionVector): number {
+  return other.reduce((sum, [actor, counter]) => sum + Math.max(0, counter - counterIn(clock, actor)), 0);
+}
+
+export function sameDot(a: Dot, b: Dot): boolean {
+  return a.actor === b.actor && a.counter === b.counter;
+}
+
+/** `1@n2/7`. */
+export function formatDot(dot: Dot): string {
+  return formatPosition(positionOfDot(dot));
 }

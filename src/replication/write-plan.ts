@@ -33,6 +33,8 @@ export function planWrite(op: WriteOp, get: Get): WritePlan {
       return planIncr(op.key.toWellFormed(), op.by, get);
     case 'cas':
       return planCas(op.key.toWellFormed(), wellFormed(op.expected), wellFormed(op.value), get);
+    case 'edit':
+      return { ok: false, code: 'unsupported' };
     default:
       return unreachable(op);
   }

@@ -1,38 +1,10 @@
-import { openNodeSpeech } from '../../src/cluster/client/node-speech.ts';
-import {
-  isDone,
-  siblingsIn,
-  type ClientOp,
-  type OkAnswer,
-  type RequestParts,
-} from '../../src/cluster/client/speech.ts';
+import { siblingsIn } from '../../src/cluster/client/speech.ts';
 import type { RepairCounts } from '../../src/replication/repair-counts.ts';
+import { runClients, type AskNode } from './clients.ts';
 import type { Bench } from './cluster.ts';
 import { median, repeat, timed, type Figure } from './measure.ts';
 
-type Ask = (op: ClientOp, parts?: RequestParts) => Promise<OkAnswer>;
-
 const value = 'v'.repeat(100);
-
-/** Runs clients at the same time, each with its own connection, at the nodes in turn. */
-async function runClients(
-  bench: Bench,
-  name: string,
-  count: number,
-  work: (ask: Ask, client: number) => Promise<unknown>,
-): Promise<void> {
-  const { nodes } = await bench.snapshot(name);
-  const runClient = async (client: number): Promise<void> => {
-    const speech = openNodeSpeech(nodes[client % nodes.length]!.address.client!);
-    const ask: Ask = async (op, parts = {}) => {
-      const exchange = await speech.ask(op, parts, 60_000);
-      if (!isDone(exchange)) throw new Error(`an operation failed: ${JSON.stringify(exchange)}`);
-      return exchange.outcome;
-    };
-    await work(ask, client).finally(() => speech.close());
-  };
-  await Promise.all(Array.from({ length: count }, (_, client) => runClient(client)));
-}
 
 /** For a second, each client reads one of its own keys, and writes it with the context of that read. */
 async function measureLevels(
@@ -87,7 +59,8 @@ export function quorumLevels(bench: Bench, runs: number): Promise<readonly Figur
 /** `repair n2` between two nodes, in both directions, after n2 has missed ten writes. */
 export function antiEntropyCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
   let keys = 0;
-  const put = (ask: Ask, level: string) => ask({ kind: 'put', key: `key-${(keys += 1)}`, value }, { level });
+  const put = (ask: AskNode, level: string) =>
+    ask({ kind: 'put', key: `key-${(keys += 1)}`, value }, { level });
   const repairTen = async (name: string) => {
     await bench.replab('link', '-c', name, 'n1:n2', '--loss', '100%', '--class', 'store');
     await runClients(bench, name, 1, (ask) => repeat(10, () => put(ask, 'one')));

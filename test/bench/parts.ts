@@ -1,20 +1,21 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import type { Bench } from './cluster.ts';
-import { load } from './load.ts';
-import { repeat, timed, type Figure } from './measure.ts';
 import { checkers } from './checkers.ts';
+import type { Bench } from './cluster.ts';
 import { cut } from './cut.ts';
 import { delay } from './delay.ts';
 import { hop } from './hop.ts';
 import { joinAt } from './join.ts';
+import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
+import { load } from './load.ts';
+import { repeat, timed, type Figure } from './measure.ts';
+import { offlineCatchUp, topologyCost } from './multi-leader.ts';
 import { reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { stores } from './stores.ts';
 import { watch } from './watch.ts';
 import { writes } from './writes.ts';
-import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
 
 type Part = (bench: Bench, runs: number) => Promise<readonly Figure[]>;
 
@@ -35,6 +36,8 @@ export const parts = {
   checkers,
   quorums: quorumLevels,
   'anti-entropy': antiEntropyCost,
+  topologies: topologyCost,
+  offline: offlineCatchUp,
   siblings: siblingGrowth,
   'join-10mb': joinAt(10),
   'join-100mb': joinAt(100),

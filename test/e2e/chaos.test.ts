@@ -11,7 +11,7 @@ function untilFirstStep({ seen }: Started): Promise<unknown> {
   return until('the first fault', () => /\n\n[^]*\ds {2}\w/.test(seen.stderr), { deadlineMs: 120_000 });
 }
 
-test.for(['single-leader', 'leaderless'])(
+test.for(['single-leader', 'multi-leader', 'leaderless'])(
   '%s keeps its promises, and its cluster goes again',
   slow,
   async (mode) => {

@@ -37,6 +37,7 @@ const before: Readonly<Record<string, readonly string[]>> = {
 /** Those that need a cluster of another kind. */
 function otherFlags(run: string): readonly string[] | null {
   if (run.startsWith('replab node ')) return ['--nodes', '3'];
+  if (/^replab (conflicts|edit|offline|online|topology|home)\b/.test(run)) return ['--mode', 'multi-leader'];
   if (run.includes('--shard ')) return ['--shards', '2'];
   return / (--w|--r|--all|hints|repair)\b/.test(run) ? ['--mode', 'leaderless'] : null;
 }

@@ -1,14 +1,7 @@
 import { expect, test } from 'vitest';
-import { wordsOf } from './advice/ways-out.ts';
-import { cluster } from './replab.ts';
+import { startInMode } from './typing.ts';
 
-async function startLeaderless(flags: string) {
-  const shell = await cluster('--mode', 'leaderless', ...wordsOf(flags));
-  const type = async (...lines: readonly string[]): Promise<void> => {
-    for (const line of lines) await shell.ok(...wordsOf(line));
-  };
-  return { ...shell, type };
-}
+const startLeaderless = (flags: string) => startInMode('leaderless', flags);
 
 test('hints and settings outlive their node and the supervisor, and a reset ends both', async () => {
   const { type, ok, json } = await startLeaderless('--nodes 4 --read-repair off');

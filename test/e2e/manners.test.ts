@@ -27,6 +27,12 @@ const asking = {
   ring: 'x',
   hints: '',
   repair: '',
+  conflicts: '',
+  topology: '',
+  home: '',
+  offline: 'n1',
+  online: 'n1',
+  edit: 'x add a',
   chaos: '',
   del: 'x',
   incr: 'x',
@@ -160,6 +166,8 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
     'check test/verify/checkers/histories/register.ndjson --as linearizable',
     'sim --seeds 1',
     ...['pbs --w 1 --r 1', 'chaos --plan', 'down', 'up --mode leaderless', 'hints', 'repair'],
+    ...['down', 'up --mode multi-leader', 'offline n2', 'put x 1 --at n2', 'edit x add a', 'online n2'],
+    ...['wait converged', 'conflicts', 'topology', 'home x n2'],
   ].filter((line) => !withoutText.includes(line.split(' ')[0]!));
   const seen = new Set<string>();
   for (const line of lines) {

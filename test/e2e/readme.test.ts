@@ -20,6 +20,8 @@ const promised: Readonly<Record<string, RegExp>> = {
     /^green$[^]*^blue$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"red"[^]*^white$/m,
   'labs/topics/failovers.md': /^no acknowledged write is lost$[^]*order-1 +"book"/m,
   'labs/topics/leaderless.md': /not exist according to n3[^]*^green$[^]*^milk\neggs$/m,
+  'labs/topics/multi-leader.md':
+    /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
   'labs/topics/quorums.md': /^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
   'labs/topics/shards.md': /^2$[^]*^1$/m,
   'labs/topics/sessions.md': /^1$[^]*^2$/m,

@@ -62,7 +62,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'verify/history': { from: ['lib'], pure: true },
   faults: { from: ['model', 'replication', 'lib'], pure: true },
   model: { from: ['replication', 'lib'], pure: true },
-  replication: { from: ['lib'], pure: true },
+  replication: { from: ['lib'], packages: ['yjs'], pure: true },
   lib: { from: [], pure: true },
 };
 

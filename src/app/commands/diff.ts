@@ -13,6 +13,7 @@ export const diffCommand = defineCommand({
     'replab reads each node at one position of its log, and compares it with the leader. If no node leads, it compares with the node that has the newest log. Faults do not affect this.',
     '`behind`: the node has exactly the data that the leader had at this position, and gets the rest when it catches up. `diverged`: the node has data that the log of the leader does not explain.',
     'In the mode `leaderless`, there is no log. replab compares each node with what all nodes have together. `behind`: the node lacks versions of its keys, which reads of these keys or `replab repair` bring to it. A node for which hints wait is never called equal.',
+    'In the mode `multi-leader`, replab compares each node with the one that has the most changes. `diverged`: both have the same changes, and still differ.',
   ],
   args: {},
   options: { limit: integerOr('how many different keys to show for each node', 0, 1_000_000, 20) },

@@ -126,7 +126,10 @@ function oneValue(
   const value = valueIn(read);
   const ahead = snapshot === null ? null : (modeRules(cluster.spec).writer?.ahead(read, snapshot) ?? null);
   const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
-  const where = [`${read.node} at ${positionView(read.at).text}${shard}`, ...(ahead === null ? [] : [ahead])];
+  const where = [
+    read.at.index === 0 ? `${read.node} answered` : `${read.node} at ${positionView(read.at).text}${shard}`,
+    ...(ahead === null ? [] : [ahead]),
+  ];
   return {
     kind: 'document',
     json: jsonOf(key, read, { session, cluster }, { found: value !== null, value }),
@@ -152,7 +155,10 @@ function allValues(
     replicas?.length === copies
       ? nodeList(replicas)
       : `${copies} of ${count(of, 'replica')}${describeHolders(holderFields(read, cluster.spec))}`;
-  const source = from === node ? `${node} answered` : `${node} read from ${from}`;
+  const source =
+    from === node || modeRules(cluster.spec).regional !== undefined
+      ? `${node} answered`
+      : `${node} read from ${from}`;
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
   const missing = `${key} does not exist${replicas === null ? '' : ` according to ${nodeList(replicas)}`}`;
   const several = `${siblings.length} values, written without knowledge of each other`;

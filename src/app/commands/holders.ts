@@ -14,7 +14,7 @@ export interface HolderFields {
 }
 
 export function holderFields({ holders, standIns = [] }: Answer, spec: ClusterSpec): HolderFields {
-  if (holders === undefined) return {};
+  if (holders === undefined || holders.length + standIns.length === 0) return {};
   const sorted = holders.toSorted(compareNodes);
   return {
     holders: sorted,

@@ -21,6 +21,7 @@ export const incrCommand = defineCommand({
   summary: 'add a number to a key that holds an integer; a missing key counts as 0',
   notes: [
     'The command is not idempotent: after exit 9 (outcome unknown), read the key before you repeat the command.',
+    'With several leaders, the key becomes a counter in which the increments of all leaders count.',
   ],
   args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')), by },
   options: writeOptions,

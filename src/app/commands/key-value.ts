@@ -191,7 +191,7 @@ export interface WriteInput extends SessionInput {
 export async function writeKeys(
   context: Context,
   op: WriteOp,
-  recorded: RecordedOp,
+  recorded: RecordedOp | null,
   input: WriteInput,
   ended: (done: SessionWrite) => RecordedEnd['type'] = () => 'ok',
 ): Promise<Written> {
@@ -199,22 +199,22 @@ export async function writeKeys(
     refuseReplicaOptions({ w: input.w }, cluster);
     const rules = modeRules(cluster.spec);
     const { replicas: of } = rules;
-    const oneWriter = rules.writer !== null;
+    const hasWriter = (rules.writer ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
     const awaited = at ?? `the ${rules.writer?.noun ?? 'replicas'}`;
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
-    const answered = await history.record(
-      recorded,
-      () => session.write(op, { at, withinMs: context.timeoutMs, parts }),
-      (done) => ({
-        type: ended(done),
-        value: historyValues(siblingsIn(done)) ?? recorded.value,
-        node: done.node,
-        at: formatPlace(done.shard, done.at),
-      }),
-    );
+    const write = () => session.write(op, { at, withinMs: context.timeoutMs, parts });
+    const answered =
+      recorded === null
+        ? await write()
+        : await history.record(recorded, write, (done) => ({
+            type: ended(done),
+            value: historyValues(siblingsIn(done)) ?? recorded.value,
+            node: done.node,
+            at: formatPlace(done.shard, done.at),
+          }));
     const position = positionView(answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
@@ -239,7 +239,7 @@ export async function writeKeys(
       place:
         op.kind === 'del' && samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
-          : `${position.text}, ${oneWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, oneWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}`,
+          : `${position.text}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}`,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };

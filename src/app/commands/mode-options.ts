@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { assert } from '../../lib/assert.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { Mode, OptionSpec } from '../../replication/mode.ts';
@@ -46,9 +47,17 @@ export function withModeFlags<T extends object>(common: T): T {
 /** The options of a command line that belong to a mode. */
 export function pickModeOptions(options: Readonly<Record<string, unknown>>): ModeOptions {
   const given = modeOptions.flatMap(({ name }) =>
-    typeof options[name] === 'string' ? [[name, options[name]] as const] : [],
+    typeof options[name] === 'string' ? [[name, resolveOptionPath(options[name])] as const] : [],
   );
   return Object.fromEntries(given);
+}
+
+/** If a word is the value of an option that names a file, makes its path absolute. Nodes run in another folder. */
+export function resolveOptionPath(word: string, folder = '.'): string {
+  const prefix = modeOptions
+    .flatMap(({ pathAfter }) => pathAfter ?? [])
+    .find((one) => word.startsWith(one) && word !== one);
+  return prefix === undefined ? word : prefix + resolve(folder, word.slice(prefix.length));
 }
 
 function withCompletion<T>(option: Option<T>): Option<T> {

@@ -1,4 +1,4 @@
-import { hasOneWriter } from '../../cluster/client/modes.ts';
+import { hasOneWriter, clientRules } from '../../cluster/client/modes.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 
 /**
@@ -6,7 +6,9 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
  * nodes.
  */
 export function leads({ id }: NodeView, { mode, health }: Snapshot): boolean {
-  return hasOneWriter(mode) && health.shards[0]!.writers.includes(id);
+  return (
+    (hasOneWriter(mode) || clientRules(mode).regional !== undefined) && health.shards[0]!.writers.includes(id)
+  );
 }
 
 /**

@@ -15,7 +15,7 @@ export const setCommand = defineCommand({
   name: 'set',
   summary: 'list or change the settings of a running cluster',
   notes: [
-    'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. A leaderless cluster has no log: replab tells each node, and no fault affects that.',
+    'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. The other modes have no common log: replab tells each node, and no fault affects that.',
     ...modePresetNotes,
     ...settingsNote((option) => option.live),
   ],

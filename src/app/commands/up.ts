@@ -99,6 +99,10 @@ export const upCommand = defineCommand({
     { run: 'replab up -c t1 --nodes 5 --sync 1', does: 'five nodes; a write waits for one follower' },
     { run: 'replab up -c t3 --regions eu,us,ap', does: 'start one node on each of three continents' },
     { run: 'replab up -c t5 --preset consensus', does: 'fail over automatically, and lose no write' },
+    {
+      run: 'replab up -c t6 --mode multi-leader --regions eu:n1,n2/us:n3',
+      does: 'start a leader in each region',
+    },
     { run: 'replab up -c t4 --shards 2', does: 'start two shards, led by n1 and n2' },
     { run: 'replab up -c t2 --sync majority --write-timeout 2s --json', does: 'use it in a script' },
   ],

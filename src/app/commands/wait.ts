@@ -1,19 +1,18 @@
-import type { ConditionRow } from '../../cluster/client/condition.ts';
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
-import { ofShard } from '../../model/shard-view.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
-import { selectNodes } from '../../cluster/client/selectors.ts';
-import { conditions, type ConditionName } from '../../cluster/client/conditions.ts';
+import { conditions, conditionIn, type ConditionName } from '../../cluster/client/conditions.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
+import { selectNodes } from '../../cluster/client/selectors.ts';
 import { nodeMissing, waitFor } from '../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
-import { someOf } from '../../lib/text.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { someOf } from '../../lib/text.ts';
+import { ofShard } from '../../model/shard-view.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { defineCommand } from './command.ts';
-import { opening } from './opening.ts';
 import { fixed, nodeWords } from './completes.ts';
+import { opening } from './opening.ts';
 import { completing, integerOr, notOneOf, required, several } from './params.ts';
 import { checkedShard, shardOption } from './shards.ts';
 
@@ -51,7 +50,7 @@ export const waitCommand = defineCommand({
         args.nodes.length === 0
           ? []
           : selectNodes(args.nodes, await cluster.freshSnapshot(), { chance: context.chance });
-      const condition = conditions[args.condition].create(nodes);
+      const condition = conditionIn(cluster.spec.mode, args.condition).create(nodes);
       const seen = (snapshot: Snapshot): Snapshot =>
         options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
       const waited = await waitFor(
@@ -95,7 +94,7 @@ export const waitCommand = defineCommand({
 });
 
 function describeResult(name: ConditionName, snapshot: Snapshot): string {
-  const condition: ConditionRow = conditions[name];
+  const condition = conditionIn(snapshot.mode, name);
   return name === 'suspects' ? suspectsText(snapshot) : (condition.describe?.(snapshot) ?? name);
 }
 
@@ -124,13 +123,19 @@ function wayOut(
   snapshot: Snapshot,
   missing: string,
 ): Facts {
-  const condition: ConditionRow = conditions[name];
+  const condition = conditionIn(snapshot.mode, name);
   if (condition.remedy !== undefined) {
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
   if (name === 'converged' && clientRules(snapshot.mode).needsRepair?.(missing) === true)
     return { remedy: `replab repair -c ${asked.cluster}` };
+  // With several writers, the cause is often not at the node that lacks something.
+  const { next } =
+    clientRules(snapshot.mode).regional === undefined
+      ? {}
+      : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
+  if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };
   const awaited = nodeMissing(missing, snapshot);
   return awaited === null ? {} : { awaited };
 }

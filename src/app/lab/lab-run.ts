@@ -1,14 +1,16 @@
-import type { Elsewhere, Invoked } from '../commands/command.ts';
+import { dirname } from 'node:path';
 import { openCluster } from '../../cluster/client/cluster-connection.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
 import { compileExpectation, type Beside } from '../../cluster/client/expectation/expectation.ts';
 import { valueOf } from '../../cluster/client/expectation/value-of.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { readSaved } from '../../cluster/control/saved-results.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { splitWords, type Split } from '../../lib/shell-words.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { Elsewhere, Invoked } from '../commands/command.ts';
+import { resolveOptionPath } from '../commands/mode-options.ts';
 import { lineRefusal } from './check-lines.ts';
 import { FaultWatch } from './fault-watch.ts';
 import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
@@ -188,7 +190,9 @@ export class LabRun {
     const { invoke, seed } = this.#settings;
     const { cluster, root } = this.place;
     // The last `-c` counts, so a line can name another cluster in the state directory of this run.
-    const own = renameCluster(words, findFirstCluster(this.lab), cluster);
+    const located =
+      words[0] === 'up' ? words.map((word) => resolveOptionPath(word, dirname(this.lab.file))) : words;
+    const own = renameCluster(located, findFirstCluster(this.lab), cluster);
     const named = ['-c', cluster, '--seed', String(seed), ...own];
     return invoke(named, { root, last: this.#last, bound: true });
   }

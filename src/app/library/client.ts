@@ -3,8 +3,9 @@ import type { Guarantee } from '../../cluster/client/session/guarantees.ts';
 import type { Moved, ReadWait } from '../../cluster/client/session/read-in-order.ts';
 import type { SessionCounts } from '../../cluster/client/session/state.ts';
 import type { SessionToken } from '../../cluster/client/session/token.ts';
-import type { PositionView } from '../../replication/position-view.ts';
+import type { ValueEdit } from '../../replication/edit.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { PositionView } from '../../replication/position-view.ts';
 import type { StandIn } from '../../replication/request.ts';
 
 export interface ClientOptions {
@@ -111,6 +112,12 @@ export interface Client {
    * in decimal.
    */
   incr(key: string, by?: number | bigint): Promise<WriteDone & { readonly value: string }>;
+  /** With several leaders: changes a set, a map or a text, as in `edit('cart', { verb: 'add', name: 'milk' })`. */
+  edit(
+    key: string,
+    edit: ValueEdit,
+    options?: Pick<PutOptions, 'at'>,
+  ): Promise<WriteDone & { readonly value: string | null }>;
   /** As `expected` and as `value`, null stands for "no such key". The result has the value after the operation. */
   cas(key: string, expected: string | null, value: string | null): Promise<Swapped>;
   /** The data that this client has seen, for another client of the same user, for example on another device. */

@@ -1,31 +1,20 @@
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
 import { openSession } from '../../cluster/client/session.ts';
-import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
-import type { SessionRead, SessionWrite } from '../../cluster/client/session/contract.ts';
+import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
-import { positionView } from '../../replication/position-view.ts';
-import { checkWord } from '../commands/values.ts';
-import { refuseReplicaOptions } from '../commands/replica-options.ts';
+import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';
+import { positionView } from '../../replication/position-view.ts';
 import type { WriteOp } from '../../replication/request.ts';
+import { refuseReplicaOptions } from '../commands/replica-options.ts';
+import { checkWord } from '../commands/values.ts';
 import type { Client, ClientOptions, Done, PutOptions, WriteDone } from './client.ts';
 
 export function createClient(connection: Connection, options: ClientOptions): Client {
-  const { as = null, guarantees = [], read, timeoutMs = 10_000, seed = 0 } = options;
-  const { region = null, showEpoch = false, waitMs } = options;
-  const withinMs = waitable(timeoutMs);
-  const session = openSession(connection, {
-    as,
-    guarantees:
-      guarantees.length === 0 ? [] : keptGuarantees(parseGuarantees(guarantees.join(',')), connection),
-    ...(read === undefined ? {} : { read: policyFor(read, connection) }),
-    region,
-    showEpoch,
-    chance: createChance(seed),
-    ...(waitMs === undefined ? {} : { waitMs: waitable(waitMs) }),
-  });
+  const withinMs = waitable(options.timeoutMs ?? 10_000);
+  const session = openClientSession(connection, options);
   // The operations of a session run one after another, because each one depends on the data that earlier ones have
   // seen.
   let latest: Promise<unknown> = Promise.resolve();
@@ -65,6 +54,10 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       const answered = await write({ kind: 'incr', key: checkWord(key, 'key'), by: String(by) });
       return { ...writeDoneOf(answered), value: resultAs('integer', answered).value };
     },
+    async edit(key, edit, how) {
+      const answered = await write({ kind: 'edit', key: checkWord(key, 'key'), edit }, how);
+      return { ...writeDoneOf(answered), value: valueIn(answered) };
+    },
     async cas(key, expected, value) {
       const answered = await write({
         kind: 'cas',
@@ -101,4 +94,19 @@ function writeDoneOf(answered: SessionWrite): WriteDone {
 function readDoneOf(answered: SessionRead) {
   const { role, waited, moved, indeterminate } = answered;
   return { ...doneOf(answered), role, waited, moved, indeterminate };
+}
+
+function openClientSession(connection: Connection, options: ClientOptions): Session {
+  const { as = null, guarantees = [], read, seed = 0 } = options;
+  const { region = null, showEpoch = false, waitMs } = options;
+  return openSession(connection, {
+    as,
+    guarantees:
+      guarantees.length === 0 ? [] : keptGuarantees(parseGuarantees(guarantees.join(',')), connection),
+    ...(read === undefined ? {} : { read: policyFor(read, connection) }),
+    region,
+    showEpoch,
+    chance: createChance(seed),
+    ...(waitMs === undefined ? {} : { waitMs: waitable(waitMs) }),
+  });
 }

@@ -52,6 +52,11 @@ export function byDistance({ links }: Snapshot, place: ClientPlace): (a: NodeId,
   return (a, b) => (far(a) === far(b) ? 0 : far(a) - far(b));
 }
 
+/** Puts these nodes first, and keeps the order otherwise. */
+export function byPreference(preferred: readonly NodeId[]): (a: NodeId, b: NodeId) => number {
+  return (a, b) => Number(preferred.includes(b)) - Number(preferred.includes(a));
+}
+
 export function isDown({ state }: Pick<NodeView, 'state'>): boolean {
   return state === 'killed' || state === 'stopped';
 }

@@ -1,6 +1,7 @@
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
+import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { isDown } from './cluster-view.ts';
 import {
   chosen,
   firstMissing,
@@ -9,9 +10,9 @@ import {
   type ConditionRow,
   type Missing,
 } from './condition.ts';
-import { isDown } from './cluster-view.ts';
-import { leaderConditions } from './single-leader/conditions.ts';
 import { leaderlessConditions } from './leaderless/conditions.ts';
+import { clientRules } from './modes.ts';
+import { leaderConditions } from './single-leader/conditions.ts';
 
 /** The conditions that `wait` knows. */
 export const conditions = {
@@ -29,6 +30,10 @@ export const conditions = {
 } as const satisfies Record<string, ConditionRow>;
 
 export type ConditionName = keyof typeof conditions;
+
+export function conditionIn(mode: string, name: ConditionName): Omit<ConditionRow, 'summary'> {
+  return clientRules(mode).conditions?.[name] ?? conditions[name];
+}
 
 function running(nodes: readonly NodeId[]): Condition {
   return (snapshot) => {
@@ -83,13 +88,17 @@ function isUp(up: readonly NodeView[], place: string): boolean {
 function suspects(snapshot: Snapshot): Missing {
   const { losesHeartbeats } = connectivityOf(snapshot);
   const { writers } = snapshot.health.shards[0]!;
+  const { regional } = clientRules(snapshot.mode);
   const isAsleep = (node: NodeView): boolean => isDown(node) || node.state === 'paused';
   const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || losesHeartbeats(from.id, to);
   return firstMissing(
     snapshot.nodes.filter((node) => !isAsleep(node)),
     ({ id, suspects: suspected }) => {
       const others = snapshot.nodes.filter(
-        (other) => other.id !== id && (writers.includes(id) || writers.includes(other.id)),
+        (other) =>
+          other.id !== id &&
+          (regional?.expectsMessages(snapshot, id, other.id) ??
+            (writers.includes(id) || writers.includes(other.id))),
       );
       if (suspected === null) return 'does not answer';
       const unnoticed = others.find((other) => isSilent(other, id) && !suspected.includes(other.id));

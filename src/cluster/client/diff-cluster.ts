@@ -2,6 +2,7 @@ import { eachShard, ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
+import type { ListedConflict } from './listed-conflict.ts';
 import { clientRules } from './modes.ts';
 
 /** The differences between the nodes of one shard. */
@@ -11,6 +12,8 @@ export interface ClusterDiff {
   readonly nodes: readonly NodeResult[];
   /** In a mode that keeps versions: the keys that differ, or all keys if none does and there are few. */
   readonly placed?: readonly PlacedKey[];
+  /** In a mode that lists them, the newest first. */
+  readonly conflicts?: readonly ListedConflict[];
 }
 
 /** A key, and its versions on the nodes that keep it. */

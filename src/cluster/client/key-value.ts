@@ -1,19 +1,18 @@
+import { formatDuration } from '../../lib/duration.ts';
 import type { ClientPlace } from '../../model/place.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
-import type { Facts } from '../control/message.ts';
-import { unreachable } from '../../lib/assert.ts';
-import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
+import { ReplabError } from '../control/errors.ts';
+import type { Facts } from '../control/message.ts';
 import { awaitWriter, type Attempt } from './await-writer.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { byDistance, isDown, placeIn, targetIn, type ClientTarget } from './cluster-view.ts';
+import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
+import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
 import { openNodeSpeech } from './node-speech.ts';
 import {
-  errorOfFailure,
   isDone,
   keysOf,
   shardOfOp,
@@ -45,6 +44,8 @@ interface AskOptions {
 export interface WriteOptions extends AskOptions {
   /** The only node that is asked; null: the client asks the nodes that take writes. */
   readonly at: NodeId | null;
+  /** See `SessionOptions.near`. */
+  readonly near?: readonly NodeId[] | undefined;
 }
 
 export interface ReadOptions extends AskOptions {
@@ -104,7 +105,8 @@ class LinkedClient implements KeyValueClient {
     const { at, withinMs, parts } = options;
     const shard = this.#shardOf(op);
     const snapshot = ofShard(await this.#cluster.recentSnapshot(), shard);
-    const known = isFirst ? this.#writers(snapshot) : [];
+    const home = this.#rules.regional?.findHomeNodes(snapshot, keysOf(op)[0]!) ?? [];
+    const known = isFirst ? this.#writers(snapshot, home.length > 0 ? home : options.near) : [];
     const writers = at === null ? known : [await this.#targetOf(at, snapshot)];
     /** Why a node refused the write for now. It is the error if no other node takes the write. */
     let refusal: ReplabError | null = null;
@@ -162,11 +164,11 @@ class LinkedClient implements KeyValueClient {
     if (found !== null) yield found;
   }
 
-  #writers(snapshot: Snapshot): ClientTarget[] {
+  #writers(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
     const targets = writersOf(snapshot).flatMap((id) => targetIn(snapshot, id, this.#place) ?? []);
     if (this.#rules.writer !== null) return targets;
     const nearer = byDistance(snapshot, this.#place);
-    return targets.toSorted((a, b) => nearer(a.node, b.node));
+    return targets.toSorted((a, b) => byPreference(preferred)(a.node, b.node) || nearer(a.node, b.node));
   }
 
   async #findWriter(shard: number, withinMs: number): Promise<ClientTarget | null> {
@@ -184,7 +186,7 @@ class LinkedClient implements KeyValueClient {
     const { outcome, writerAddress } = exchange;
     const writer = outcome.writer ?? null;
     if (writer !== null && writerAddress !== null) return { node: writer, address: writerAddress };
-    const elsewhere = [...forNow, ...(this.#rules.writer?.refusals ?? [])];
+    const elsewhere = [...forNow, ...((this.#rules.writer ?? this.#rules.regional)?.refusals ?? [])];
     return elsewhere.includes(outcome.code) ? 'another' : null;
   }
 
@@ -219,7 +221,13 @@ class LinkedClient implements KeyValueClient {
   #notTaken(shard: number, facts: Facts = {}): ReplabError {
     const { writer } = this.#rules;
     if (writer !== null) return writer.missing({ ...this.#factsOf(shard), ...facts });
-    return new ReplabError('unavailable', { ...this.#factsOf(shard), detail: 'no node can be reached' });
+    return new ReplabError('unavailable', {
+      ...this.#factsOf(shard),
+      detail:
+        this.#rules.regional === undefined
+          ? 'no node can be reached'
+          : 'no node that takes writes can be reached',
+    });
   }
 
   #notSent(shard: number, withinMs: number): ReplabError {
@@ -241,39 +249,9 @@ function writersOf({ health }: Snapshot): readonly NodeId[] {
 }
 
 /** The codes of a node that lacks something which it may have later, such as the entries that a session has seen. */
-const forNow: readonly RefusedCode[] = ['behind', 'unavailable', 'no-quorum'];
+const forNow: readonly RefusedCode[] = ['behind', 'unavailable', 'no-quorum', 'not-home'];
 
 function isRefusedForNow(exchange: Exchange): boolean {
   if (exchange.type !== 'answer' || exchange.outcome.type !== 'refused') return false;
   return forNow.includes(exchange.outcome.code);
-}
-
-function errorOfExchange(exchange: Exchange, facts: Facts, withinMs: number): ReplabError {
-  switch (exchange.type) {
-    case 'late':
-      return new ReplabError('not-sent', { ...facts, within: formatDuration(withinMs) });
-    case 'silent':
-      return new ReplabError('no-answer', { ...facts, within: formatDuration(withinMs) });
-    case 'lost':
-      return new ReplabError('connection-lost', { ...facts, detail: exchange.detail });
-    case 'unreachable':
-      return new ReplabError('node-down', { ...facts, state: null });
-    case 'answer':
-      return errorOfFailure(exchange.outcome, facts);
-    default:
-      return unreachable(exchange);
-  }
-}
-
-/** A read changes nothing, so its error is definite even if the node did not answer. */
-function errorOfRead(
-  exchange: Exchange,
-  facts: Facts & { readonly node: NodeId },
-  withinMs: number,
-): ReplabError {
-  if (exchange.type === 'answer') return errorOfFailure(exchange.outcome, { ...facts, reads: true });
-  if (exchange.type !== 'silent' && exchange.type !== 'late')
-    return new ReplabError('node-down', { ...facts, state: null });
-  const what = `Reading from ${facts.node}`;
-  return new ReplabError('timeout', { ...facts, what, within: formatDuration(withinMs) });
 }

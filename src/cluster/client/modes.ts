@@ -1,6 +1,7 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ModeName } from '../../replication/modes.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import type { ErrorCode } from '../control/error-table.ts';
@@ -8,10 +9,12 @@ import { ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
+import type { ConditionRow } from './condition.ts';
 import type { ConditionName } from './conditions.ts';
 import type { ClusterDiff } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import { leaderlessClient } from './leaderless/client-rules.ts';
+import { multiLeaderClient } from './multi-leader/client-rules.ts';
 import type { Guarantee } from './session/guarantees.ts';
 import { singleLeaderClient } from './single-leader/client-rules.ts';
 import type { WriterSearch } from './single-leader/find-writer.ts';
@@ -26,6 +29,10 @@ export interface ClientRules {
    * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
    */
   readonly writer: WriterRules | null;
+  /** For modes in which each region has one node that takes writes. */
+  readonly regional?: RegionalRules;
+  /** The conditions of `wait` that have another meaning in this mode. */
+  readonly conditions?: Readonly<Record<string, Omit<ConditionRow, 'summary'>>>;
   /** For modes in which nodes discard writes that other nodes lack. */
   readonly losses: LossRules | null;
   /** The condition that is true once nodes that were down or cut off take part again. */
@@ -64,6 +71,19 @@ export interface WriterRules {
   ahead(answered: Answered, snapshot: Snapshot): string | null;
 }
 
+interface RegionalRules {
+  /** For these reasons a node refuses writes that another node may take. */
+  readonly refusals: readonly RefusedCode[];
+  /** The nodes of each region. */
+  listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
+  /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */
+  findHomeNodes(snapshot: Snapshot, key: string): readonly NodeId[];
+  /** True if data flow directly from one node to the other. */
+  sendsTo(snapshot: Snapshot, from: NodeId, to: NodeId): boolean;
+  /** True if `node` notices a silence of `from`. */
+  expectsMessages(snapshot: Snapshot, node: NodeId, from: NodeId): boolean;
+}
+
 export interface LossRules {
   /** Finds the losses since `before`, the snapshot from when a command began. */
   since(cluster: ClusterConnection, before: Snapshot): Promise<Losses>;
@@ -82,6 +102,7 @@ export interface Losses {
 /** One row for each mode. */
 const modes: Readonly<Record<ModeName, ClientRules>> = {
   'single-leader': singleLeaderClient,
+  'multi-leader': multiLeaderClient,
   leaderless: leaderlessClient,
 };
 

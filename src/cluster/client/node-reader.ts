@@ -116,3 +116,19 @@ export async function readEntries(
   }
   return entries;
 }
+
+/** Reads the first shard of a node. If the node cannot be read, the result is a text that says why. */
+export async function tryReading<T extends object>(
+  view: NodeView,
+  cluster: string,
+  read: (reader: NodeReader) => Promise<T>,
+): Promise<T | string> {
+  if (view.state !== 'running') return `it is ${view.state}`;
+  try {
+    const reader = openNodeReader(view, { cluster, shard: 0 });
+    return await read(reader).finally(() => reader.close());
+  } catch (error) {
+    if (error instanceof ReplabError && error.code !== 'internal') return 'it does not answer';
+    throw error;
+  }
+}

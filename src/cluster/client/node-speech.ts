@@ -1,8 +1,8 @@
-import { ReplabError } from '../control/errors.ts';
+import { unreachable } from '../../lib/assert.ts';
 import { parseFailure, parseHolders } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import { unreachable } from '../../lib/assert.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
+import { formatEdit } from '../../replication/edit.ts';
 import type { Entry } from '../../replication/entry.ts';
 import { formatEpoch, parsePosition } from '../../replication/position.ts';
 import {
@@ -14,6 +14,7 @@ import {
 } from '../../replication/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
 import { formatShards } from '../../replication/token.ts';
+import { ReplabError } from '../control/errors.ts';
 import { openResp } from './resp-connection.ts';
 import type { ClientOp, Exchange, RequestParts, Speech } from './speech.ts';
 
@@ -122,6 +123,8 @@ function commandOf(op: ClientOp, parts: RequestParts): readonly string[] | null 
       return op.keys.length === 1 ? ['RL.REMOVE', op.keys[0]!, ...options] : null;
     case 'incr':
       return ['RL.INCR', op.key, op.by, ...options];
+    case 'edit':
+      return ['RL.EDIT', op.key, ...formatEdit(op.edit)];
     case 'cas': {
       const expected = op.expected === null ? ['ABSENT'] : ['EXPECT', op.expected];
       const value = op.value === null ? ['DELETE'] : ['SET', op.value];
@@ -184,6 +187,7 @@ function readOutcome(op: ClientOp, value: RespValue): Outcome {
 function readResult(op: ClientOp, value: RespValue): Result {
   switch (op.kind) {
     case 'get':
+    case 'edit':
       return siblingsOf(value) ?? { kind: 'value', value: textOrNull(value) };
     case 'put':
       return siblingsOf(value) ?? { kind: 'written' };

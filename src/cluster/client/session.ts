@@ -117,7 +117,7 @@ class ClusterSession implements Session {
       const { answered, lost } = await this.#unlessLost('write', op, (after) => {
         const own = describeSession(this.#options, this.#state, { shard, after, seq });
         const parts = { ...this.#contexts.partsFor(op), ...options.parts, ...own };
-        return this.#client.write(op, { at, withinMs, parts });
+        return this.#client.write(op, { at, withinMs, parts, near: this.#options.near });
       });
       const keys = keysOf(op);
       this.#change({
@@ -254,6 +254,7 @@ class ClusterSession implements Session {
       turn: turn ?? this.#chance.seed,
       sinceWriteMs: wroteAt === null ? null : Date.now() - wroteAt,
       place: this.#place,
+      near: this.#options.near,
       chance: this.#chance,
     };
     const order = readOrder(policy, reader, snapshot);

@@ -1,8 +1,9 @@
 import { assert } from '../../lib/assert.ts';
-import { errorOfOutcome, ReplabError } from '../control/errors.ts';
-import type { Facts } from '../control/message.ts';
+import { parseContext } from '../../replication/context.ts';
 import type { Outcome, ReadOp, Request, Result, WriteOp } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
+import { errorOfOutcome, ReplabError } from '../control/errors.ts';
+import type { Facts } from '../control/message.ts';
 import { writerUnknown } from './single-leader/refusals.ts';
 
 /**
@@ -97,4 +98,14 @@ export function errorOfFailure(outcome: Outcome, facts: Facts): ReplabError {
   const error = unknown ?? errorOfOutcome(outcome, facts);
   assert(error !== null, 'an operation that was done is no failure');
   return error;
+}
+
+/** The value, or a list of the siblings; null if there is none. */
+export function showValues(values: readonly string[]): string | readonly string[] | null {
+  return values.length > 1 ? values : (values[0] ?? null);
+}
+
+/** True if a deletion left values that its client has not seen. */
+export function leavesValues(op: WriteOp, { context = '' }: Pick<OkAnswer, 'context'>): boolean {
+  return (parseContext(keysOf(op)[0]!.toWellFormed(), context)?.hidden.length ?? 0) > 0;
 }

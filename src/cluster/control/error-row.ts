@@ -69,6 +69,9 @@ const verbs: Readonly<Record<string, string>> = {
   promote: 'Make it lead',
   set: 'Change the setting',
   kill: 'Kill the leader',
+  online: 'Bring it back',
+  topology: 'Look at the edges',
+  diff: 'Look at the keys',
   repair: 'Copy what the replicas lack',
 };
 

@@ -3,16 +3,18 @@ import { clusterErrors } from './cluster-errors.ts';
 import type { ErrorRow } from './error-row.ts';
 import { fileErrors } from './file-errors.ts';
 import { labErrors } from './lab-errors.ts';
+import { versionErrors } from './leaderless/errors.ts';
 import { loadErrors } from './load-errors.ts';
 import { memberErrors } from './member-errors.ts';
+import { conflictErrors } from './multi-leader/errors.ts';
 import { nodeErrors } from './node-errors.ts';
-import { leaderErrors } from './single-leader/errors.ts';
 import { sessionErrors } from './session-errors.ts';
-import { versionErrors } from './leaderless/errors.ts';
+import { leaderErrors } from './single-leader/errors.ts';
 
 /** All errors of the command line, the client and the supervisor. */
 export const errorTable = {
   ...clusterErrors,
+  ...conflictErrors,
   ...fileErrors,
   ...labErrors,
   ...loadErrors,
@@ -44,6 +46,10 @@ export const refusedCodes = {
   'write-lost': 'write-lost',
   'cross-shard': 'cross-shard',
   overloaded: 'overloaded',
+  conflict: 'conflict',
+  'not-confirmed': 'not-confirmed',
+  'not-home': 'not-home',
+  'bad-edit': 'bad-edit',
   'bad-quorum': 'bad-quorum',
   unavailable: 'unavailable',
   'too-many-siblings': 'too-many-siblings',

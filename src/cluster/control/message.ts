@@ -211,7 +211,11 @@ export interface Methods {
     item: { readonly progress: string };
   };
   set: {
-    params: { readonly settings: Readonly<Record<string, string>> };
+    params: {
+      readonly settings: Readonly<Record<string, string>>;
+      /** For modes whose host keeps the settings: change nothing unless these are in force. */
+      readonly expected?: Readonly<Record<string, string>>;
+    };
     result: Changed & {
       readonly settings: Readonly<Record<string, string>>;
       readonly before: Readonly<Record<string, string>>;

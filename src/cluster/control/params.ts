@@ -51,7 +51,10 @@ const shapes: { readonly [M in Method]: { readonly [F in keyof Methods[M]['param
     way: (value) => value === undefined || isOneOf(promotionWays)(value),
     killsOld: isFlagIfAny,
   },
-  set: { settings: (value) => isObject(value) && Object.values(value).every(isText) },
+  set: {
+    settings: (value) => isObject(value) && Object.values(value).every(isText),
+    expected: (value) => value === undefined || isObject(value),
+  },
   load: { plan: isPlan, pid: isNumber },
   'load-end': { id: isText, figures: isFacts },
   'load-start': { plan: isPlan, withinMs: isNumber },

@@ -1,20 +1,20 @@
+import { unreachable } from '../../lib/assert.ts';
+import { createChance } from '../../lib/chance.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { WriteOp } from '../../replication/request.ts';
+import { formatPlace } from '../../replication/token.ts';
+import { registerValue } from '../../verify/history/value.ts';
+import type { Answer, Call } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { modeRules } from '../client/mode-rules.ts';
 import { openSession } from '../client/session.ts';
-import type { SessionWrite } from '../client/session/contract.ts';
+import type { SessionWrite, Session } from '../client/session/contract.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import { parseReadPolicy } from '../client/session/read-policy.ts';
 import { firstState, type SessionCounts } from '../client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../client/speech.ts';
-import { registerValue } from '../../verify/history/value.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import { createChance } from '../../lib/chance.ts';
-import { unreachable } from '../../lib/assert.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import type { WriteOp } from '../../replication/request.ts';
-import { formatPlace } from '../../replication/token.ts';
-import type { Answer, Call } from '../../verify/workloads/workload.ts';
 import type { WriteWatch } from './modes.ts';
 
 /** One client of a load, which runs the calls of its workload. */
@@ -41,6 +41,8 @@ export interface ActorOptions {
   readonly as: string;
   readonly plan: Pick<LoadPlan, 'read' | 'region' | 'guarantee' | 'waitMs' | 'withinMs' | 'levels'>;
   readonly watch: WriteWatch | null;
+  /** Its number in the load, from 0. */
+  readonly client: number;
   /** The seed for its choice of nodes. */
   readonly seed: number;
 }
@@ -48,12 +50,15 @@ export interface ActorOptions {
 /** An append fails after it lost against other clients so often in a row. Nothing was written then. */
 const maxTries = 20;
 
-export function createActor(cluster: ClusterConnection, { as, plan, seed, watch }: ActorOptions): Actor {
-  const { read, region, guarantee, waitMs, withinMs, levels: { w, r } = {} } = plan;
+function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }: ActorOptions): Session {
+  const { read, region, guarantee, waitMs } = plan;
   // Only sessions with a name have guarantees, and say what they have read with each write. All others save the command
   // that tells nodes the name.
   const named = guarantee.length > 0 || modeRules(cluster.spec).hasContexts;
-  const session = openSession(cluster, {
+  // Clients without a region are spread over the regions, or only one node would get writes.
+  const groups = region === null ? modeRules(cluster.spec).regional?.listGroups(cluster.spec) : undefined;
+  return openSession(cluster, {
+    near: groups?.[client % groups.length],
     as: named ? as : null,
     guarantees: guarantee === '' ? [] : parseGuarantees(guarantee),
     read: parseReadPolicy(read),
@@ -62,6 +67,12 @@ export function createActor(cluster: ClusterConnection, { as, plan, seed, watch 
     chance: createChance(seed),
     state: named ? null : { ...firstState(null), client: as },
   });
+}
+
+export function createActor(cluster: ClusterConnection, options: ActorOptions): Actor {
+  const { plan, watch } = options;
+  const { withinMs, levels: { w, r } = {} } = plan;
+  const session = openActorSession(cluster, options);
   const sendWrite = (op: WriteOp, ms = withinMs): Promise<SessionWrite> =>
     session.write(op, { withinMs: ms, parts: partsOf(w) });
   const lists = new Map<string, string>();

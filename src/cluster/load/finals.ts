@@ -46,7 +46,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     plan: { settleMs, levels, repair },
   } = options;
   const rules = loadRules(cluster.spec.mode);
-  const isRepaired = repair === true && (await rules?.repairAtEnd(cluster, settleMs)) === true;
+  const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs)) === true;
   const settled = await settle(cluster, settleMs);
   const { readings, doubt } =
     rules?.planFinals({ ...settled, options: { ...settled.options, ...levels } }) ?? planByNode(settled);

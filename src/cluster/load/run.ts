@@ -57,7 +57,7 @@ export async function runLoad(
     nowMs,
   );
   const live = await openLiveCluster(cluster);
-  const watch = loadRules(opening.mode)?.watchWrites(live.connectionOf(0).recentSnapshot) ?? null;
+  const watch = loadRules(opening.mode)?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
   try {
     const recorded: Recorded[] = [];
     const pace = createPace(plan, nowMs, AbortSignal.any([options.signal, live.gone]), mostOperations);
@@ -175,6 +175,7 @@ async function runClients(
     createActor(live.connectionOf(client), {
       as: `${asPrefix}${client + 1}`,
       plan,
+      client,
       seed: seed + client,
       watch,
     }),

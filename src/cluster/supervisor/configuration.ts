@@ -1,7 +1,8 @@
-import type { Configuration } from '../../replication/layout.ts';
+import { firstLayout, type Configuration } from '../../replication/layout.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { OperatorCommand } from '../../replication/protocol.ts';
-import type { OperatorDependencies } from './operator.ts';
+import type { OperatorDependencies, ClusterOperator } from './operator.ts';
+import { refuseSettings } from './spec.ts';
 
 const answerMs = 5000;
 
@@ -36,4 +37,52 @@ export async function orderReplica(
 ): Promise<boolean> {
   const node = nodes.find((one) => one.id === id && one.state === 'running');
   return (await node?.process?.operate(command, 0, answerMs))?.type === 'ok';
+}
+
+/**
+ * `setUp` and `set` for modes without one log, whose settings and layout are only in the record of the cluster.
+ * `numbersSettings`: a change of settings also gives the layout a new number.
+ */
+export function keepConfiguration(
+  dependencies: OperatorDependencies,
+  { numbersSettings = false } = {},
+): Pick<ClusterOperator, 'setUp' | 'set'> {
+  const { spec, record, events } = dependencies;
+  const asAfterUp = (number: number): Configuration => ({
+    options: spec.options,
+    layout: { ...firstLayout(spec.nodes, spec.regions?.of), number },
+  });
+  if (record.now.configuration === undefined) record.change({ configuration: asAfterUp(1) });
+  return {
+    async setUp(kept) {
+      const isReset = !kept && record.now.phase === 'ready';
+      if (isReset)
+        await announceConfiguration(
+          dependencies,
+          asAfterUp(readConfiguration(dependencies).layout.number + 1),
+        );
+      return [];
+    },
+    async set(settings, expected = {}) {
+      const { options: before, layout } = readConfiguration(dependencies);
+      const unchanged = {
+        changed: false,
+        event: events.last,
+        settings: before,
+        before,
+        at: null,
+        positions: [],
+      };
+      if (Object.entries(expected).some(([name, value]) => before[name] !== value)) return unchanged;
+      refuseSettings(spec, settings, before);
+      const options = { ...before, ...settings };
+      const told = announceConfiguration(dependencies, {
+        options,
+        layout: numbersSettings ? { ...layout, number: layout.number + 1 } : layout,
+      });
+      const event = events.append(null, 'set', settings);
+      await told;
+      return { ...unchanged, changed: true, event, settings: options };
+    },
+  };
 }

@@ -79,9 +79,9 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       await whileUp();
       return await cluster.operator.promote(params, call);
     },
-    async set({ settings }) {
+    async set({ settings, expected }) {
       await whileUp();
-      return await cluster.operator.set(settings);
+      return await cluster.operator.set(settings, expected);
     },
     async load({ plan, pid }, { item, signal }) {
       await whileUp();

@@ -1,16 +1,17 @@
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { ModeName } from '../../replication/modes.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
-import { createLeaderlessOperator } from './leaderless/operator.ts';
-import type { Roster } from './roster.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultControl } from './fault-control.ts';
+import { createLeaderlessOperator } from './leaderless/operator.ts';
+import { createRegionOperator } from './multi-leader/operator.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
+import type { Roster } from './roster.ts';
 import type { Round, Sampler } from './sampler.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import type { ModeName } from '../../replication/modes.ts';
 import { createLeadership } from './single-leader/leadership.ts';
-import type { ClusterSpec } from '../../model/spec.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
@@ -22,7 +23,7 @@ export interface ClusterOperator {
     what: Methods['promote']['params'],
     call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>,
   ): Promise<Methods['promote']['result']>;
-  set(settings: SettingTexts): Promise<Methods['set']['result']>;
+  set(settings: SettingTexts, expected?: SettingTexts): Promise<Methods['set']['result']>;
   /** For modes whose replicas do not catch up by themselves. */
   repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
   readonly members: MemberOperator;
@@ -74,6 +75,7 @@ export interface OperatorDependencies {
 
 const operators: Readonly<Record<ModeName, (dependencies: OperatorDependencies) => ClusterOperator>> = {
   'single-leader': createLeadership,
+  'multi-leader': createRegionOperator,
   leaderless: createLeaderlessOperator,
 };
 

@@ -9,8 +9,9 @@ import { findMode } from '../../replication/modes.ts';
 import type { TraceEvent } from '../../replication/protocol.ts';
 import { openDisk } from '../store/shard-store.ts';
 import { StoreError } from '../store/store-error.ts';
-import type { FromNode, NodeInit, ToNode } from './ipc.ts';
+import type { FromNode, NodeInit, ToNode, MemberAddresses } from './ipc.ts';
 import { Machine } from './machine.ts';
+import { toolLoaders } from './mode-tools.ts';
 import { RunningNode } from './node.ts';
 import { StoreWatch } from './store-watch.ts';
 
@@ -26,6 +27,8 @@ const machine = new Machine();
 let node: RunningNode | null = null;
 /** The same node, but already while it opens its ports. */
 let createdNode: RunningNode | null = null;
+/** A change can arrive while the tools of the mode are loaded. */
+let announced: MemberAddresses | null = null;
 let watch: StoreWatch | null = null;
 let started = false;
 let pendingTraces = 0;
@@ -66,6 +69,9 @@ async function startNode(init: NodeInit): Promise<void> {
   if (mode === null) throw new Error(`there is no replication mode '${init.mode}'`);
   const { dir, token, disk, shards, durability, conditions } = init;
   machine.apply(conditions);
+  announced = init;
+  const loading = toolLoaders[mode.name]?.(init.options);
+  const tools = loading && (await loading);
   const stores = openDisk({
     dir,
     cluster: hashToken(token),
@@ -76,13 +82,16 @@ async function startNode(init: NodeInit): Promise<void> {
   });
   const watching = new StoreWatch(stores);
   if (init.auditFirst === true) watching.isSound(firstAuditMs);
-  const starting = new RunningNode(init, {
-    stores,
-    mode,
-    machine,
-    onTrace: sendTraces,
-    onShutDown: sendMessage,
-  });
+  const starting = new RunningNode(
+    { ...init, ...announced, type: 'init' },
+    {
+      stores,
+      mode: { ...mode, create: (boot) => mode.create({ ...boot, tools }) },
+      machine,
+      onTrace: sendTraces,
+      onShutDown: sendMessage,
+    },
+  );
   createdNode = starting;
   const opened = await starting.start();
   node = starting;
@@ -125,6 +134,7 @@ function handleMessage(message: ToNode): void {
       startNode(message).catch(exitWithError);
       break;
     case 'members':
+      announced = message;
       createdNode?.changeMembers(message);
       break;
     case 'probe':

@@ -82,6 +82,10 @@ const sentences = {
   unavailable: 'too few replicas of the key can be reached',
   'bad-quorum': 'the request asks for replicas that the key does not have',
   'too-many-siblings': 'the key has too many versions; read it, then write it with what was read',
+  conflict: 'the write would conflict with one in another region',
+  'not-confirmed': 'not all regions have confirmed the write',
+  'not-home': 'another region takes the writes of the key',
+  'bad-edit': 'the edit does not fit the value of the key',
   overloaded: 'the clients of this node have reached one of its limits',
 } as const satisfies Record<
   Exclude<Extract<Outcome, { type: 'refused' }>['code'], 'no-leader' | 'not-leader'>,

@@ -1,5 +1,5 @@
 import type { OptionSpec } from '../mode.ts';
-import { electionTimeout, oneWordOf } from '../shared-options.ts';
+import { electionTimeout, wordOption } from '../shared-options.ts';
 
 export const failoverKinds = ['manual', 'naive', 'quorum'] as const;
 
@@ -57,16 +57,4 @@ export function isAutomatic(failover: string | null | undefined): boolean {
 
 export function usesLease({ lease, failover }: Pick<FailoverSettings, 'lease' | 'failover'>): boolean {
   return lease === 'auto' ? failover === 'quorum' : lease === 'on';
-}
-
-/** A live option that takes one of some words. The first word is the default. */
-function wordOption(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {
-  return {
-    name,
-    placeholder: words.join('|'),
-    summary,
-    fallback: words[0],
-    live: true,
-    check: oneWordOf(...words),
-  };
 }

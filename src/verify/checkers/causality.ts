@@ -56,18 +56,21 @@ function findOverwrittenRead(order: HappensBefore, { reader, writer }: ReadFrom)
 }
 
 /**
- * If a read comes causally after several writes of its key, the write that it saw won against the others. All
- * sessions must agree on this, so it becomes part of the order.
+ * If a read comes causally after several writes of its key, the write that it saw won against the others. This
+ * becomes part of the order. False: the order had all of these pairs.
  */
-function addConflicts(order: HappensBefore, { reader, writer }: ReadFrom): void {
-  if (writer === null) return;
+export function addConflicts(order: HappensBefore, { reader, writer }: ReadFrom): boolean {
+  if (writer === null) return false;
+  let isNew = false;
   for (const other of order.writesBefore(reader.step.key, reader)) {
     if (other === writer) continue;
-    order.add(
+    const added = order.add(
       other,
       writer,
       () =>
         `${describeOperation(reader.operation)} knew of ${describeOperation(other.operation)} and read ${describeOperation(writer.operation)}: that one won`,
     );
+    isNew ||= added;
   }
+  return isNew;
 }

@@ -1,15 +1,16 @@
-import { causal } from './causal.ts';
 import { causalConvergence } from './causal-convergence.ts';
+import { causalMemory } from './causal-memory.ts';
+import { causal } from './causal.ts';
 import type { Checker } from './checker.ts';
 import { consistentPrefix } from './consistent-prefix.ts';
 import { convergence } from './convergence.ts';
 import { linearizable } from './linearizable.ts';
-import { lostWrites } from './lost-writes.ts';
 import { lostUpdates } from './lost-updates.ts';
+import { lostWrites } from './lost-writes.ts';
 import { monotonicReads } from './monotonic-reads.ts';
 import { monotonicWrites } from './monotonic-writes.ts';
-import { readYourWrites } from './read-your-writes.ts';
 import { readCommitted } from './read-committed.ts';
+import { readYourWrites } from './read-your-writes.ts';
 import { sequential } from './sequential.ts';
 import { serializable } from './serializable.ts';
 import { snapshotIsolation } from './snapshot-isolation.ts';
@@ -22,6 +23,7 @@ const table = {
   linearizable,
   sequential,
   'causal-convergence': causalConvergence,
+  'causal-memory': causalMemory,
   causal,
   'strict-serializable': strictSerializable,
   serializable,

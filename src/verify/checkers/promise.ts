@@ -30,7 +30,16 @@ export interface RecordedLoad {
   /** The type of its keys. */
   readonly model: string | undefined;
   readonly happened: readonly Happening[];
+  /** True if one node served all operations of each session. */
+  readonly sessionsStayed: boolean;
 }
 
 export const promised = (why: string): Promised => ({ state: 'promised', why });
 export const allowed = (why: string): Promised => ({ state: 'allowed', why });
+
+/** The first reason that applies. */
+export function findReason(
+  ...reasons: readonly (readonly [applies: boolean, why: string | null])[]
+): string | null {
+  return reasons.find(([applies, why]) => applies && why !== null)?.[1] ?? null;
+}

@@ -1,11 +1,13 @@
 import type { ModeName } from '../../replication/modes.ts';
 import { leaderlessTrial } from './leaderless/trial.ts';
+import { multiLeaderTrial } from './multi-leader/trial.ts';
 import { singleLeaderTrial } from './single-leader/trial.ts';
 import type { Trial } from './trial.ts';
 
 /** One row for each mode. */
 export const trials: Readonly<Record<ModeName, Trial>> = {
   'single-leader': singleLeaderTrial,
+  'multi-leader': multiLeaderTrial,
   leaderless: leaderlessTrial,
 };
 

@@ -6,7 +6,7 @@ export const register: Workload = {
   summary: 'clients read and overwrite a few shared keys; every value is written only once',
   needs: ['get', 'put'],
   model: 'register',
-  excluded: ['lost-updates'],
+  excluded: ['lost-updates', 'causal-memory'],
   reads: 0.5,
   create({ prefix, keys, clients, reads, rng }) {
     const number = createNumbers(clients);

@@ -6,7 +6,7 @@ export const session: Workload = {
   summary: 'each user writes its own key and then reads it; the history shows who misses an own write',
   needs: ['get', 'put'],
   model: 'register',
-  excluded: ['lost-updates'],
+  excluded: ['lost-updates', 'causal-memory'],
   reads: 2 / 3,
   create({ prefix, clients, reads }) {
     const number = createNumbers(clients);

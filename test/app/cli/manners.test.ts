@@ -78,6 +78,7 @@ describe.for(commandNames)('%s', (name) => {
 const sensible: Readonly<Record<string, string>> = {
   ACTION: 'list',
   'show|clear|export|import': 'show',
+  VERB: 'add',
   CONDITION: 'leader',
   SHELL: 'bash',
   CODE: 'no-leader',

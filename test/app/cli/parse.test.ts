@@ -62,7 +62,7 @@ describe('arguments and options', () => {
         }
       }
     }
-    expect(taken).toEqual(['put value', 'cas words', 'expect-exit words']);
+    expect(taken).toEqual(['put value', 'cas words', 'edit words', 'expect-exit words']);
   });
 
   test('what belongs to another command line stays as it is', async () => {
@@ -105,7 +105,7 @@ describe('mistakes', () => {
     [['up', '--nodes'], /--nodes needs a value: N/],
     [['up', '--nodes', 'three'], /^--nodes is "three"; expected a whole number from 1 to 64\.$/],
     [['up', '--nodes', '0'], /expected a whole number from 1 to 64/],
-    [['up', '--mode', 'solo'], /^--mode is "solo"; expected one of single-leader, leaderless/],
+    [['up', '--mode', 'solo'], /^--mode is "solo"; expected one of single-leader, multi-leader, leaderless/],
     [['expect', 'true', '--within', '5'], /^--within is "5"; expected a duration such as/],
     [['wait', 'forever'], /^CONDITION is "forever"; expected one of caught-up, leader/],
     [['log', '--after', 'x'], /expected an index such as 12, or a position/],

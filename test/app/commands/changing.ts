@@ -40,8 +40,16 @@ export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas'];
 export const others: readonly CommandName[] = [
   ...(['ls', 'status', 'watch', 'events', 'logs', 'log', 'diff', 'get', 'ring', 'token', 'faults'] as const),
   ...(['expect', 'wait', 'check', 'sim', 'modes', 'errors', 'doctor', 'completion', 'version'] as const),
-  ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs'] as const),
+  ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs', 'conflicts'] as const),
 ];
 
 /** These change a cluster too, but need another mode or much time, so they have tests of their own. */
-export const changingApart: readonly CommandName[] = ['repair', 'chaos'];
+export const changingApart: readonly CommandName[] = [
+  'repair',
+  'chaos',
+  'offline',
+  'online',
+  'topology',
+  'home',
+  'edit',
+];

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../src/cluster/control/error-table.ts';
 import { clusterAdvice } from './cluster-advice.ts';
+import { conflictAdvice } from './conflict-advice.ts';
 import { memberAdvice } from './member-advice.ts';
 import { nodeAdvice } from './node-advice.ts';
 import { labAdvice, loadAdvice, sessionAdvice, versionAdvice } from './other-advice.ts';
@@ -8,6 +9,7 @@ import type { Advice } from './recipe.ts';
 /** Compiles only with an entry for every error there is. */
 export const advice: Readonly<Record<ErrorCode, Advice>> = {
   ...clusterAdvice,
+  ...conflictAdvice,
   ...labAdvice,
   ...loadAdvice,
   ...memberAdvice,

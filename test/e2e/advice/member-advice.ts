@@ -1,15 +1,5 @@
 import type { memberErrors } from '../../../src/cluster/control/member-errors.ts';
-import type { Advice, Recipe } from './recipe.ts';
-
-/** A `reset` keeps the names of the nodes, so each recipe starts a cluster of its own. */
-function inNewCluster(
-  flags: string,
-  before: readonly string[],
-  line: string,
-  then: Recipe['then'] = [],
-): Recipe {
-  return { restarts: true, before: ['down', `up ${flags}`, ...before], line, then };
-}
+import { inNewCluster, type Advice } from './recipe.ts';
 
 export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> = {
   'replicas-needed': [inNewCluster('--mode leaderless --nodes 1', [], 'node rm n1')],

@@ -31,3 +31,13 @@ export interface NotMade {
 }
 
 export type Advice = readonly Recipe[] | ForPeople | NotMade;
+
+/** A `reset` keeps the names of the nodes, so each recipe starts a cluster of its own. */
+export function inNewCluster(
+  flags: string,
+  before: readonly string[],
+  line: string,
+  then: Recipe['then'] = [],
+): Recipe {
+  return { restarts: true, before: ['down', `up ${flags}`, ...before], line, then };
+}

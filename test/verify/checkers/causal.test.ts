@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { causalConvergence } from '../../../src/verify/checkers/causal-convergence.ts';
+import { causalMemory } from '../../../src/verify/checkers/causal-memory.ts';
 import { causal } from '../../../src/verify/checkers/causal.ts';
 import { judgeHistory } from '../../../src/verify/checkers/judge.ts';
 import { sequential } from '../../../src/verify/checkers/sequential.ts';
@@ -65,6 +66,17 @@ describe('the five examples of Bouajjani et al. 2017, figure 3', () => {
         3:                                                                |- read x → 2 -||- read x → 1 -|`,
     ],
   ];
+  test('only (a) and (d) are causal memory', () => {
+    const found = cases.map((one) => judgeHistory(causalMemory, subjectOf(one[4]), never));
+    expect(found.map(({ verdict }) => verdict)).toEqual([
+      'valid',
+      'violated',
+      'violated',
+      'valid',
+      'violated',
+    ]);
+    expect(JSON.stringify(found)).toMatch(/WriteHBInitRead.*CyclicHB.*WriteCORead/);
+  });
   test.for(cases)('%s', ([, isCausal, converges, isSequential, history]) => {
     const verdict = (checker: typeof causal) => judgeHistory(checker, subjectOf(history), never).verdict;
     expect([verdict(causal), verdict(causalConvergence), verdict(sequential)]).toEqual([

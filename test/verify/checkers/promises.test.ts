@@ -65,7 +65,15 @@ test.for([
     'what sessions were promised',
     { read: 'any', guarantees: ['read-your-writes', 'monotonic-reads'] },
     [],
-    ['causal-convergence', 'causal', ...inLogOrder, 'read-your-writes', 'monotonic-reads', ...kept],
+    [
+      'causal-convergence',
+      'causal-memory',
+      'causal',
+      ...inLogOrder,
+      'read-your-writes',
+      'monotonic-reads',
+      ...kept,
+    ],
   ],
   [
     'writes that all followers applied',

@@ -1,5 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../cluster/client/single-leader/election-trouble.ts';
 import { listLost } from '../../../cluster/client/single-leader/losses.ts';
@@ -23,8 +24,10 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       { onItem: ({ progress }) => context.progress(progress) },
     );
     const losses = await findLosses(cluster, snapshot);
+    const discards = clientRules(snapshot.mode).losses !== null;
     const risks = describeRisks(
       answer,
+      discards,
       snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
     );
     const missing = asked.force
@@ -59,7 +62,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         ...(missing === null ? [] : [missing.remedy]),
         `replab status -c ${cluster.name}`,
         `replab events -c ${cluster.name}`,
-        ...(risks.length > 0 ? [listLost(cluster.name)] : losses.next),
+        ...(risks.length > 0 && discards ? [listLost(cluster.name)] : losses.next),
       ],
     };
   });
@@ -67,11 +70,12 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
 
 function describeRisks(
   { node, from, replaced, killed }: Promotion['result'],
+  discards: boolean,
   leadsUnfenced: boolean,
 ): readonly string[] {
   if (replaced === null || replaced === from || replaced === node) return [];
   return [
-    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they are lost`,
+    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they ${discards ? 'are lost' : 'return when it does'}`,
     ...(leadsUnfenced && !killed ? [`fencing is off, so ${replaced} does not step down`] : []),
   ];
 }

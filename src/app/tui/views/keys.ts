@@ -7,7 +7,9 @@ import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
 import { tableLines, type Column } from '../table.ts';
 import { body, scrolled, type View, type ViewBody } from '../view.ts';
+import { conflictLines } from './conflicts.ts';
 import { placedLines } from './placed-keys.ts';
+import { rule } from './rule.ts';
 
 /** A key that differs between nodes: its value on the reference node, and the nodes with another value. */
 interface Row {
@@ -20,9 +22,10 @@ interface Row {
 const leastCell = 8;
 /** The largest number of lines about nodes above the keys. */
 const mostStates = 4;
+const mostConflicts = 200;
 
 /** The keys that differ between nodes, and whether the difference will disappear by itself. */
-export const keysView: View = (scene, { columns, rows }) => {
+const differencesView: View = (scene, { columns, rows }) => {
   const { diff, glyphs, state } = scene;
   if (diff.kind === 'none') return body([[['dim', 'reading the data of the nodes …']]]);
   if (diff.kind === 'failed') return body([[['bad', `the nodes could not be read: ${diff.reason}`]]]);
@@ -55,6 +58,27 @@ export const keysView: View = (scene, { columns, rows }) => {
     head.splice(-1, 0, [['caution', `no space for the values of ${someOf(hidden)}`]]);
   }
   return table(tableLines(columnsFor(scene, shown, reference.name, columns), all, glyphs.more));
+};
+
+/** If there are conflicts, they follow the differences, and both scroll together. */
+export const keysView: View = (scene, size) => {
+  const { diff, state, glyphs } = scene;
+  const conflicts = (diff.kind === 'read' ? (diff.diff.conflicts ?? []) : []).filter(({ key }) =>
+    passes(state.filter, key),
+  );
+  if (conflicts.length === 0) return differencesView(scene, size);
+  const above = differencesView(
+    { ...scene, state: { ...state, scroll: 0 } },
+    { ...size, rows: Math.ceil(size.rows / 2) },
+  );
+  const title = rule(`${count(conflicts.length, 'conflict')}, the newest first`, size.columns, glyphs);
+  const lines = [
+    ...above.lines,
+    [['dim', above.note]] satisfies Line,
+    title,
+    ...conflictLines(conflicts.slice(0, mostConflicts), scene, size.columns),
+  ];
+  return scrolled(lines, size.rows, state.scroll);
 };
 
 function rowsOf(nodes: readonly NodeResult[]): readonly Row[] {

@@ -1,3 +1,4 @@
+import { clientRules } from '../../../cluster/client/modes.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { Canvas, centred } from '../canvas.ts';
 import { beside, type Line, type Paint, type Span } from '../line.ts';
@@ -67,6 +68,7 @@ function inParts(scene: Scene, { columns, rows }: Size): readonly Line[] {
 function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size): readonly Line[] {
   const { glyphs, snapshot } = scene;
   const { writers } = snapshot.health.shards[0]!;
+  const { regional } = clientRules(snapshot.mode);
   const canvas = new Canvas(columns, rows);
   const labels = nodes.map((node) => labelOf(node, scene));
   const widest = Math.max(...labels.map(({ text }) => text.length));
@@ -83,11 +85,18 @@ function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size
     for (const [i, a] of nodes.entries()) {
       for (const [j, b] of nodes.entries()) {
         if (j <= i || wireBetween(a, b, scene) !== kind) continue;
+        const flows = [
+          [i, j],
+          [j, i],
+        ].filter(([from, to]) => regional?.sendsTo(snapshot, nodes[from!]!.id, nodes[to!]!.id));
+        if (regional !== undefined && flows.length === 0) continue;
         const isMain =
+          flows.length > 0 ||
           nodes.length <= mostMeshed ||
           (writers.length === 1 && (a.id === writers[0] || b.id === writers[0]));
         if (kind === 'passes' && isMain) canvas.line(places[i]!, places[j]!, glyphs.dot, 'dim', 2);
         if (kind === 'cut') canvas.line(places[i]!, places[j]!, glyphs.cut, 'bad', 4);
+        if (flows.length === 1) drawArrow(canvas, places[flows[0]![0]!]!, places[flows[0]![1]!]!);
       }
     }
   }
@@ -96,6 +105,18 @@ function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size
     canvas.text(centred(x, text, columns), y, text, paint);
   }
   return canvas.lines();
+}
+
+/** Marks the middle of a line on which data flow in only one direction. */
+function drawArrow(
+  canvas: Canvas,
+  [x, y]: readonly [number, number],
+  [toX, toY]: readonly [number, number],
+): void {
+  const [right, down] = [toX - x, toY - y];
+  const signs =
+    Math.abs(right) > 2 * Math.abs(down) ? (['<', '>', right] as const) : (['^', 'v', down] as const);
+  canvas.text(Math.round(x + right / 2), Math.round(y + down / 2), signs[signs[2] > 0 ? 1 : 0], 'bold');
 }
 
 /** `cut`: also if only one direction is cut. `down`: no line is drawn. */
@@ -109,7 +130,9 @@ function labelOf(node: NodeView, scene: Scene): { readonly text: string; readonl
   const sign = signOf(node, scene);
   const isSelected = node.id === scene.state.selected;
   const mark = isSelected ? scene.glyphs.selected : '';
-  const text = `${mark}[${typeof sign === 'string' ? sign : sign[1]} ${node.id}${lateWord(node)}]`;
+  const region =
+    node.region !== null && clientRules(scene.snapshot.mode).regional !== undefined ? ` ${node.region}` : '';
+  const text = `${mark}[${typeof sign === 'string' ? sign : sign[1]} ${node.id}${region}${lateWord(node)}]`;
   return { text, paint: isSelected ? 'bold' : typeof sign === 'string' ? null : sign[0] };
 }
 

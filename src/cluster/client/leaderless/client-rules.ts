@@ -1,8 +1,9 @@
 import { differentVersions } from '../../../replication/leaderless/observer.ts';
 import type { ClientRules } from '../modes.ts';
+import { leavesValues } from '../speech.ts';
 import { diffVersions } from './diff-versions.ts';
 import { whyNotKept } from './guarantees.ts';
-import { isOverruled, leavesValues } from './overruled.ts';
+import { isOverruled } from './overruled.ts';
 
 export const leaderlessClient: ClientRules = {
   hasLog: false,

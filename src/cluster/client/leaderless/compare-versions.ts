@@ -12,6 +12,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { covers, positionOfDot } from '../../../replication/version-vector.ts';
 import type { ClusterDiff, Holding, KeyDiff, NodeResult, PlacedKey } from '../diff-cluster.ts';
+import { showValues } from '../speech.ts';
 import { findVersions, type NodeVersions } from './read-versions.ts';
 
 /** If all nodes agree on all keys, the keys are listed only if there are at most this many. */
@@ -112,11 +113,13 @@ function keyDiff(key: string, all: KeyVersions, own: KeyVersions, rule: VersionR
   if (containsVersions(own, all, rule)) return [];
   const lacked = all.siblings.findLast((one) => !covers(own.clock, one));
   const changedAt = formatPosition(lacked === undefined ? newestPosition(all) : positionOfDot(lacked));
-  return [{ key, state: 'behind', reference: shown(all), node: shown(own), changedAt }];
-}
-
-/** The value, or a list of the siblings; null for a deleted key. */
-function shown(versions: KeyVersions): KeyDiff['node'] {
-  const values = valuesOf(versions);
-  return values.length > 1 ? values : (values[0] ?? null);
+  return [
+    {
+      key,
+      state: 'behind',
+      reference: showValues(valuesOf(all)),
+      node: showValues(valuesOf(own)),
+      changedAt,
+    },
+  ];
 }

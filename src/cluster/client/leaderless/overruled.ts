@@ -1,8 +1,7 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { parseContext } from '../../../replication/context.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../key-value.ts';
-import { keysOf, siblingsIn } from '../speech.ts';
+import { siblingsIn, leavesValues } from '../speech.ts';
 
 /**
  * True if the last write wins in this cluster, and the key has a newer value than this acknowledged write. This happens
@@ -15,9 +14,4 @@ export function isOverruled(
 ): boolean {
   if (options['versions'] !== 'lww') return false;
   return op.kind === 'put' ? siblingsIn(answered)?.includes(op.value) === false : leavesValues(op, answered);
-}
-
-/** True if a deletion left values that its client has not seen. */
-export function leavesValues(op: WriteOp, { context = '' }: Answered): boolean {
-  return (parseContext(keysOf(op)[0]!.toWellFormed(), context)?.hidden.length ?? 0) > 0;
 }

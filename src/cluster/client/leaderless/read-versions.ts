@@ -7,8 +7,7 @@ import {
   type KeyVersions,
 } from '../../../replication/leaderless/siblings.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
-import { ReplabError } from '../../control/errors.ts';
-import { openNodeReader, type VersionPage } from '../node-reader.ts';
+import { tryReading, type VersionPage } from '../node-reader.ts';
 
 const pageKeys = 1000;
 
@@ -36,25 +35,16 @@ export async function readVersions(
   cluster: string,
   prefix = '',
 ): Promise<NodeVersions | string> {
-  if (view.state !== 'running') return `it is ${view.state}`;
-  try {
-    const reader = openNodeReader(view, { cluster, shard: 0 });
-    try {
-      // A floor that is newer than the keys could cover a version that they lack.
-      const { floors } = await reader.versions(null, 1);
-      const keys = new Map<string, KeyVersions>();
-      for (let after = prefix === '' ? null : prefix; ;) {
-        const { rows, more } = await reader.versions(after, pageKeys);
-        const own = rows.filter(([key]) => key.startsWith(prefix));
-        for (const [key, text] of own) keys.set(key, parseVersions(text));
-        if (!more || own.length < rows.length) return { keys, floors };
-        after = rows.at(-1)![0];
-      }
-    } finally {
-      reader.close();
+  return await tryReading(view, cluster, async (reader) => {
+    // A floor that is newer than the keys could cover a version that they lack.
+    const { floors } = await reader.versions(null, 1);
+    const keys = new Map<string, KeyVersions>();
+    for (let after = prefix === '' ? null : prefix; ;) {
+      const { rows, more } = await reader.versions(after, pageKeys);
+      const own = rows.filter(([key]) => key.startsWith(prefix));
+      for (const [key, text] of own) keys.set(key, parseVersions(text));
+      if (!more || own.length < rows.length) return { keys, floors };
+      after = rows.at(-1)![0];
     }
-  } catch (error) {
-    if (error instanceof ReplabError && error.code !== 'internal') return 'it does not answer';
-    throw error;
-  }
+  });
 }

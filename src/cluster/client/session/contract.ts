@@ -41,6 +41,8 @@ export interface SessionOptions {
   readonly showEpoch?: boolean;
   /** The region of the client. If left out, the client is beside the nodes. */
   readonly region?: string | null;
+  /** These nodes count as the nearest ones. */
+  readonly near?: readonly NodeId[] | undefined;
   /**
    * How long a read waits at a replica that does not have the data that the session has seen yet; one second if left
    * out.

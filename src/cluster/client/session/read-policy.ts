@@ -1,12 +1,12 @@
-import type { ClientPlace } from '../../../model/place.ts';
-import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { ReplabError } from '../../control/errors.ts';
+import type { Chance } from '../../../lib/chance.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { hash48 } from '../../../lib/hash.ts';
-import type { Chance } from '../../../lib/chance.ts';
+import type { ClientPlace } from '../../../model/place.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { byDistance } from '../cluster-view.ts';
-import { hasOneWriter, type ClientRules } from '../modes.ts';
+import { ReplabError } from '../../control/errors.ts';
+import { byDistance, byPreference } from '../cluster-view.ts';
+import { hasOneWriter, clientRules, type ClientRules } from '../modes.ts';
 import { observedRoles, selectNode } from '../selectors.ts';
 import type { TokenCluster } from './token.ts';
 
@@ -69,7 +69,7 @@ function needsLeader({ kind }: ReadPolicy): boolean {
 /** Throws `unsupported` for a policy that needs a leader, if the cluster has none. */
 export function refusePolicy(policy: ReadPolicy, { name: cluster, spec }: TokenCluster): void {
   if (!needsLeader(policy) || hasOneWriter(spec.mode)) return;
-  const detail = `\`--read ${policy.kind}\` needs a leader, and the mode ${spec.mode} has none; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
+  const detail = `\`--read ${policy.kind}\` needs ${clientRules(spec.mode).regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
   throw new ReplabError('unsupported', { cluster, detail });
 }
 
@@ -81,6 +81,7 @@ export interface Reader {
   /** The time since its last write; null if it has not written. */
   readonly sinceWriteMs: number | null;
   readonly place: ClientPlace;
+  readonly near?: readonly NodeId[] | undefined;
   readonly chance: Chance;
 }
 
@@ -104,7 +105,7 @@ export function readOrder(policy: ReadPolicy, reader: Reader, snapshot: Snapshot
     case 'any':
       return { ...order(inTurn(policy.kind, reader.turn, snapshot)), turned: true };
     case 'nearest':
-      return order(idsOf(answering(snapshot), snapshot).toSorted(byDistance(snapshot, reader.place)));
+      return order(sortNearest(reader, snapshot));
     case 'sticky': {
       const nodes = byHash(
         reader.as,
@@ -123,6 +124,15 @@ export function readOrder(policy: ReadPolicy, reader: Reader, snapshot: Snapshot
 
 function order(nodes: ReadOrder['nodes']): ReadOrder {
   return { nodes, home: null, turned: false };
+}
+
+/** With several writers, a reader stays with the one that gets its writes. */
+function sortNearest({ place, near = [] }: Reader, snapshot: Snapshot): readonly NodeId[] {
+  const writers = hasOneWriter(snapshot.mode) ? [] : snapshot.health.shards[0]!.writers;
+  return idsOf(answering(snapshot), snapshot)
+    .toSorted(byPreference(writers))
+    .toSorted(byDistance(snapshot, place))
+    .toSorted(byPreference(near));
 }
 
 /** A round robin over the nodes that answer, or over the followers among them. */

@@ -9,5 +9,11 @@ import { ReplabError } from '../../control/errors.ts';
 export function withLeaders(snapshot: Snapshot, what: string): SingleLeaderSnapshot {
   if (hasSingleLeader(snapshot)) return snapshot;
   const { cluster, mode } = snapshot;
+  if (mode === 'multi-leader')
+    throw new ReplabError('unsupported', {
+      cluster,
+      detail:
+        'This command needs a single leader. With several, `conflicts` lists lost writes, and `diff` the missing ones',
+    });
   throw new ReplabError('unsupported', { cluster, detail: `A cluster of the mode ${mode} has no ${what}` });
 }

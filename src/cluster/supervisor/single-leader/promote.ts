@@ -33,9 +33,13 @@ import { findRunning, shardField } from './running-node.ts';
 
 export interface PromoteOptions {
   readonly settings?: SettingTexts;
+  /** The nodes that share the log, if not all do. */
+  readonly among?: readonly NodeId[];
   /** The command that asked for the promotion. It gets reports of progress, and cancels the promotion if it ends. */
   readonly call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>;
 }
+
+type Look = () => Promise<readonly AnsweredNode[]>;
 
 type Params = Methods['promote']['params'] & { readonly shard: number };
 
@@ -47,7 +51,7 @@ const sayEveryMs = 1000;
 export async function promoteNode(
   dependencies: OperatorDependencies,
   params: Params,
-  { settings, call }: PromoteOptions,
+  { settings, call, among }: PromoteOptions,
 ): Promise<Methods['promote']['result']> {
   const { spec, events, nodes } = dependencies;
   const { name: cluster, shards } = spec;
@@ -76,7 +80,8 @@ export async function promoteNode(
       call?.item({ progress: `${id} still lacks ${missing} entries of ${leader}'s log` });
     },
   });
-  const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps);
+  const look = async () => logsOf((await dependencies.sampler.fresh()).reports, shard, among);
+  const { promoted, heldMs, killed } = await carryOut(dependencies, shard, steps, look);
   if (promoted.type === 'promoted' || promoted.type === 'led-already') {
     const changed = promoted.type === 'promoted';
     const led = { node: nodeOfDisk(promoted.epoch.disk), shard, epoch: formatEpoch(promoted.epoch) };
@@ -85,7 +90,7 @@ export async function promoteNode(
   }
   const state = nodes.find((one) => one.id === id)?.state ?? null;
   const facts = { cluster, node: id, state, ...shardField(dependencies, shard) };
-  const error = await blameJoin(dependencies, shard, errorOf(promoted, facts));
+  const error = await blameJoin(look, errorOf(promoted, facts));
   if (event !== null)
     events.append(id, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
   throw error;
@@ -119,15 +124,15 @@ function drawEpoch(
 
 /** `heldMs`: how long the old leader delayed writes; null if it did not. */
 async function carryOut(
-  { nodes, sampler }: OperatorDependencies,
+  { nodes }: OperatorDependencies,
   shard: number,
   steps: PromotionSteps,
+  look: Look,
 ): Promise<{ readonly promoted: Promoted; readonly heldMs: number | null; readonly killed: boolean }> {
   let killed = false;
   const take = async (step: PromotionStep): Promise<StepResult> => {
     if (step.do === 'wait') return await wait(step.ms, null);
-    if (step.do === 'look')
-      return { answered: logsOf((await sampler.fresh()).reports, shard), nowMs: performance.now() };
+    if (step.do === 'look') return { answered: await look(), nowMs: performance.now() };
     if (step.do === 'kill') {
       const acted = await nodes.find(({ id }) => id === step.node)?.kill({ process: false, wipe: false });
       killed = acted?.changed === true;
@@ -155,13 +160,9 @@ async function carryOut(
 }
 
 /** A node that still joins may have no data at all, so its error must not offer `--force`. */
-async function blameJoin(
-  { sampler }: OperatorDependencies,
-  shard: number,
-  error: ReplabError,
-): Promise<ReplabError> {
+async function blameJoin(look: Look, error: ReplabError): Promise<ReplabError> {
   if (!forcibleErrors.includes(error.code)) return error;
-  const answered = logsOf((await sampler.fresh()).reports, shard);
+  const answered = await look();
   const own = answered.find(({ id }) => id === error.facts['node']);
   if (own === undefined) return error;
   const best = newestLeader(answered) ?? successorOf(answered)!;

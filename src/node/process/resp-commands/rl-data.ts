@@ -1,6 +1,9 @@
+import { editForms, parseEdit } from '../../../replication/edit.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import type { ReadOp, WriteOp } from '../../../replication/request.ts';
+import { formatHolders } from '../resp-outcome.ts';
+import { array, respBulk, error, respInteger, type RespValue } from '../resp-value.ts';
 import {
   many,
   noSuchShard,
@@ -12,8 +15,6 @@ import {
   type ServedNode,
 } from './command.ts';
 import { replyOf } from './result.ts';
-import { formatHolders } from '../resp-outcome.ts';
-import { array, respBulk, error, respInteger, type RespValue } from '../resp-value.ts';
 
 const readOptions = '[R level] [FROM node,…] [CONTEXT text]';
 const writeOptions = '[W level] [CONTEXT text]';
@@ -88,6 +89,20 @@ export const rlDataCommands: readonly RespCommand[] = [
     kind: 'write',
     keys: 'first',
     run: ([key, by, ...options]) => askWrite({ kind: 'incr', key: key!, by: by! }, options),
+  },
+  {
+    name: 'RL.EDIT',
+    usage: 'RL.EDIT key verb word [word]',
+    summary: 'Changes a set, a map or a text, as `replab edit` does: [position, copies, new value].',
+    arity: [3, 4],
+    kind: 'write',
+    keys: 'first',
+    run([key, ...words]) {
+      const edit = parseEdit(words);
+      return edit === null
+        ? error(`ERR syntax: the edits are ${editForms}`)
+        : askWithPosition({ kind: 'edit', key: key!, edit });
+    },
   },
   {
     name: 'RL.CAS',

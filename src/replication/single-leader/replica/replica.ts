@@ -1,16 +1,18 @@
 import { unreachable } from '../../../lib/assert.ts';
 import { nodeOfDisk } from '../../node-id.ts';
+import type { Epoch } from '../../position.ts';
 import type { Boot, Effect, Input, MessageInput, OperatorCommand, Replica } from '../../protocol.ts';
-import type { Request, RequestId } from '../../request.ts';
+import type { Request, RequestId, Outcome } from '../../request.ts';
+import type { EpochMessage, SingleLeaderMessage } from '../message.ts';
+import type { SingleLeaderStatus } from '../status.ts';
 import { Candidacy } from './candidacy.ts';
 import { Core } from './core.ts';
 import { Fencing } from './fencing.ts';
-import type { EpochMessage, SingleLeaderMessage } from '../message.ts';
+import { findFollowerRefusal } from './follower-refusal.ts';
 import { runOperatorCommand } from './operator-commands.ts';
 import { statusOf } from './read-status.ts';
 import { RoleGate } from './role-gate.ts';
 import { Roles } from './roles.ts';
-import type { SingleLeaderStatus } from '../status.ts';
 import { answerCandidate, answerPoll } from './voter.ts';
 
 /** Gives each input to the part of the replica that handles it. README.md has the rules. */
@@ -67,10 +69,26 @@ export class SingleLeaderReplica implements Replica {
 
   status(): SingleLeaderStatus {
     return statusOf(this.#core, this.#roles.current, {
-      holding: this.#gate.held.epoch !== null,
+      holding: this.isHolding,
       candidate: this.#candidate.isStanding,
       rival: this.#fencing.rival,
     });
+  }
+
+  /** The epoch that it leads, or null. This and the next two are for a mode that appends entries of its own. */
+  get ledEpoch(): Epoch | null {
+    return this.#roles.leader?.epoch ?? null;
+  }
+
+  /** True during a switchover. The log must not grow then. */
+  get isHolding(): boolean {
+    return this.#gate.held.epoch !== null;
+  }
+
+  /** Null if its role lets it serve the request. */
+  findRefusal(request: Request): Outcome | null {
+    const { follower } = this.#roles;
+    return follower === null ? null : findFollowerRefusal(this.#core, follower, request);
   }
 
   /** Any node may send: this log may not have the entry yet that made the sender a member. */

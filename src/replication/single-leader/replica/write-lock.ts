@@ -1,4 +1,4 @@
-import { isWrite, type Op, type Request, type RequestId } from '../../request.ts';
+import { isWrite, namedKeys, type Request, type RequestId } from '../../request.ts';
 
 interface Locked {
   readonly id: RequestId;
@@ -31,10 +31,4 @@ export class WriteLock {
     this.#keys.clear();
     return this.#waiting.splice(0);
   }
-}
-
-/** Null for an operation on all keys. */
-function namedKeys(op: Op): readonly string[] | null {
-  if ('keys' in op) return op.keys;
-  return 'key' in op ? [op.key] : null;
 }

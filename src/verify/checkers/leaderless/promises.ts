@@ -4,11 +4,18 @@ import {
   quorumsOverlap,
   type LeaderlessSettings,
 } from '../../../replication/leaderless/settings.ts';
+import { versionRules } from '../../../replication/leaderless/version-rules.ts';
+import { finalRepair } from '../../history/replica-facts.ts';
 import type { ClaimName } from '../checkers.ts';
 import { runsAfter } from '../node-events.ts';
-import { allowed, promised, type ModePromises, type Promised, type RecordedLoad } from '../promise.ts';
-import { finalRepair } from '../../history/replica-facts.ts';
-import { versionRules } from '../../../replication/leaderless/version-rules.ts';
+import {
+  allowed,
+  promised,
+  findReason,
+  type ModePromises,
+  type Promised,
+  type RecordedLoad,
+} from '../promise.ts';
 
 /** The facts that the promises depend on. A text is a clause that says why there is no promise; null: there is one. */
 interface Facts {
@@ -56,11 +63,6 @@ function listSettings({ setup, nodes, happened }: RecordedLoad): readonly Leader
       return leaderlessSettings(options, nodes);
     },
   );
-}
-
-/** The first reason that applies. */
-function findReason(...reasons: readonly (readonly [applies: boolean, why: string | null])[]): string | null {
-  return reasons.find(([applies, why]) => applies && why !== null)?.[1] ?? null;
 }
 
 /** A write under any of the settings can meet a read under any other, so the weakest ones count. */
@@ -169,6 +171,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   linearizable: noOrder,
   sequential: noOrder,
   'causal-convergence': noOrderOfKeys,
+  'causal-memory': noOrderOfKeys,
   causal: noOrderOfKeys,
   'strict-serializable': noTransactions,
   serializable: noTransactions,

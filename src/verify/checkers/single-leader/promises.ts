@@ -103,6 +103,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   linearizable: onlyAtOneLeader,
   sequential: onlyAtOneLeader,
   'causal-convergence': ofCauses,
+  'causal-memory': ofCauses,
   causal: ofCauses,
   'strict-serializable': onlyAtOneLeader,
   serializable: ofCommits,

@@ -1,26 +1,27 @@
 import type { Entry } from '../../../replication/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { compareEpochs, formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
-import { formatSync } from '../../../replication/single-leader/settings.ts';
 import type { Effect, Input } from '../../../replication/protocol.ts';
 import {
   isWrite,
+  namedKeys,
   type Op,
   type Outcome,
   type Request,
   type RequestId,
   type WriteOp,
 } from '../../../replication/request.ts';
-import { isCovered } from './covered.ts';
-import type { JudgedTurn } from './judged-turn.ts';
-import type { Ghost } from './ghost.ts';
-import { mirroredChanges, type Mirror } from './mirror.ts';
+import { formatSync } from '../../../replication/single-leader/settings.ts';
+import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
+import type { Turn } from '../turn.ts';
+import { tagIn } from '../values.ts';
+import { isCovered } from './covered.ts';
+import type { Ghost } from './ghost.ts';
+import type { JudgedTurn } from './judged-turn.ts';
+import { mirroredChanges, type Mirror } from './mirror.ts';
 import { ReadRules } from './read-rules.ts';
 import { sessionRules } from './session-rules.ts';
-import type { Turn } from '../turn.ts';
-import { must } from '../must.ts';
-import { tagIn } from '../values.ts';
 
 type Ok = Extract<Outcome, { type: 'ok' }>;
 
@@ -264,5 +265,5 @@ function saysIt(entry: Entry, op: WriteOp, { result }: Ok): boolean {
   if (op.kind === 'incr') return result.kind !== 'integer' || left(op.key, result.value);
   if (op.kind === 'cas')
     return result.kind !== 'cas' || !result.swapped || op.value === op.expected || left(op.key, op.value);
-  return result.kind !== 'count' || result.count === 0 || op.keys.some((key) => left(key, null));
+  return result.kind !== 'count' || result.count === 0 || namedKeys(op)!.some((key) => left(key, null));
 }

@@ -1,6 +1,7 @@
 import type { ModeName } from '../../../../src/replication/modes.ts';
 import type { SimOptions } from '../../../../src/verify/sim/options.ts';
 import { leaderlessBugs } from '../leaderless/planted/bugs.ts';
+import { multiLeaderBugs } from '../multi-leader/planted/bugs.ts';
 import { singleLeaderBugs } from '../single-leader/planted/bugs.ts';
 
 /** A change of the source: `from` stands exactly once in `src/<file>`. */
@@ -18,6 +19,7 @@ export interface Planted {
 /** One row for each mode, whose seeds find these bugs. */
 export const planted: Readonly<Record<ModeName, readonly Planted[]>> = {
   'single-leader': singleLeaderBugs,
+  'multi-leader': multiLeaderBugs,
   leaderless: leaderlessBugs,
 };
 

@@ -1,0 +1,120 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
+import { listConflicts } from '../../../cluster/client/multi-leader/list-conflicts.ts';
+import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
+import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import { count } from '../../../lib/text.ts';
+import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';
+import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
+import { policyIn } from '../../../replication/multi-leader/settings.ts';
+import { nodeList } from '../../../replication/node-id.ts';
+import { defineCommand } from '../command.ts';
+import { conflictPaints, describeWriter, describeWritten } from '../conflict-words.ts';
+import { opening } from '../opening.ts';
+import { flag, integerOr, optional } from '../params.ts';
+import { quoted } from '../quoted.ts';
+import type { Style } from '../style.ts';
+import { table, type TableCell } from '../table.ts';
+
+export const conflictsCommand = defineCommand({
+  name: 'conflicts',
+  summary: 'list the writes that leaders made concurrently, and how each conflict was resolved',
+  notes: [
+    `For multi-leader clusters. Two writes of a key conflict if neither leader had the other write; version vectors show that, and clocks play no part. A leader finds the conflict when the second write arrives. \`up --conflict\` says what reads show then:\n${Object.entries(
+      conflictPolicies,
+    )
+      .map(([name, { summary }]) => `  ${name.padEnd(10)}${summary}`)
+      .join('\n')}`,
+    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` of the key ends each of these states.',
+    'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
+    'The handler runs at each leader, without clock or random numbers, for at most 200 ms. If it fails, reads show all values. Each node reads the file when it starts.',
+    `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
+  ],
+  args: { key: optional('KEY', 'list only the conflicts of this key') },
+  options: {
+    open: flag('list only the conflicts that need a write: open and diverged ones'),
+    limit: integerOr('how many conflicts to show, the newest first', 0, 1_000_000, 20),
+  },
+  examples: [
+    { run: 'replab conflicts', does: 'list the newest conflicts (multi-leader)' },
+    {
+      run: 'replab conflicts title --json',
+      does: 'show all facts about the conflicts of one key (multi-leader)',
+    },
+  ],
+  run: (context, { args: { key }, options }) =>
+    withCluster(opening(context), async (cluster) => {
+      const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
+      context.progress('reading the conflicts of all nodes');
+      const { read, silent } = await readClusterRows(snapshot, key ?? '');
+      const all = listConflicts(read, readRegionSettings(snapshot)).filter(
+        (one) => (key ?? one.key) === one.key && (!options.open || needsWrite(one)),
+      );
+      const conflicts = all.slice(0, options.limit);
+      const lost = new Set(
+        all.flatMap(({ versions }) => versions.flatMap((one) => (one.lost ? [one.at] : []))),
+      ).size;
+      const open = all.filter(needsWrite).length;
+      const doubts = [
+        ...(silent.length > 0
+          ? [`${nodeList(silent.map(({ node }) => node))} did not answer, and may have more`]
+          : []),
+        ...(snapshot.nodes.some(({ behind }) => (behind ?? 0) > 0)
+          ? ['some changes have not reached all nodes, so more conflicts may appear']
+          : []),
+        ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
+          ? ['there were more, which the regions no longer remember']
+          : []),
+      ];
+      const none = `no ${options.open ? 'open ' : ''}conflict found`;
+      return {
+        kind: 'document',
+        json: {
+          schema: 'replab.conflicts/1',
+          cluster: cluster.name,
+          policy: policyIn(snapshot.options),
+          total: all.length,
+          open,
+          lost,
+          complete: doubts.length === 0,
+          conflicts,
+        },
+        text: (style) =>
+          [
+            [
+              all.length === 0
+                ? none
+                : `${count(all.length, 'conflict')}: ${open} open, ${count(lost, 'write')} lost`,
+              ...doubts.map((line) => style.caution(line)),
+            ].join('\n'),
+            ...conflicts.map((one) => tabulateConflict(one, style)),
+            ...(all.length > conflicts.length
+              ? [style.dim(`and ${all.length - conflicts.length} more; see --limit`)]
+              : []),
+          ].join('\n\n'),
+      };
+    }),
+});
+
+function needsWrite({ state }: ListedConflict): boolean {
+  return state === 'open' || state === 'diverged';
+}
+
+function tabulateConflict(
+  { key, state, versions, result, resolution, error }: ListedConflict,
+  style: Style,
+): string {
+  const rows = versions.map((one): readonly TableCell[] => [
+    `  ${one.at}`,
+    describeWriter(one),
+    new Date(one.time).toISOString().slice(-13, -1),
+    describeWritten(one),
+    one.lost ? { text: 'lost', paint: 'bad' } : '',
+  ]);
+  return [
+    `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
+    table(['  VERSION', 'WRITTEN BY', 'ITS CLOCK', 'VALUE', ''], rows, style),
+    `  result: ${result.map(quoted).join(', ') || 'deleted'}`,
+    ...(error === null ? [] : [style.caution(`  ${error}`)]),
+  ].join('\n');
+}

@@ -1,0 +1,29 @@
+import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
+import { conflictPaints, describeWriter, describeWritten } from '../../commands/conflict-words.ts';
+import { quoted } from '../../commands/quoted.ts';
+import { clip, safe, type Line, type Span } from '../line.ts';
+import type { Scene } from '../scene.ts';
+
+/** Two lines for each conflict: how it ended, and its versions side by side. */
+export function conflictLines(
+  conflicts: readonly ListedConflict[],
+  { ascii, glyphs }: Scene,
+  columns: number,
+): readonly Line[] {
+  return conflicts.flatMap(({ key, state, versions, result, resolution, error }): readonly Line[] => {
+    const width = Math.max(16, Math.min(48, Math.floor((columns - 2) / versions.length)));
+    const cells = versions.map((one): Span => {
+      const text = clip(
+        safe(`${one.lost ? 'lost ' : ''}${describeWritten(one)} by ${describeWriter(one)}`, ascii),
+        width - 2,
+        glyphs.more,
+      ).padEnd(width);
+      return one.lost ? ['bad', text] : text;
+    });
+    const outcome = `${result.map(quoted).join(', ') || 'deleted'}: ${error ?? resolution}`;
+    return [
+      [['bold', safe(key, ascii)], '  ', [conflictPaints[state], state], '  ', safe(outcome, ascii)],
+      ['  ', ...cells],
+    ];
+  });
+}

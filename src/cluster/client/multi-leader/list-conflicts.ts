@@ -1,0 +1,101 @@
+import { diskOfActor } from '../../../replication/actor.ts';
+import { compareStamps } from '../../../replication/multi-leader/data/change.ts';
+import { recordConflict, type ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
+import type { ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
+import { hasVersion } from '../../../replication/multi-leader/data/stored-key.ts';
+import { showKey, typeOfKey } from '../../../replication/multi-leader/data/views.ts';
+import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
+import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import { formatDot, sameDot } from '../../../replication/version-vector.ts';
+import type { ListedConflict } from '../listed-conflict.ts';
+import type { NodeRows } from './read-rows.ts';
+
+interface Sighting {
+  readonly node: NodeId;
+  readonly record: ConflictRecord;
+}
+
+/** Joins the conflicts that the regions have found, the newest first. */
+export function listConflicts(
+  read: readonly NodeRows[],
+  settings: MultiLeaderSettings,
+): readonly ListedConflict[] {
+  const sightings = read.flatMap((rows) =>
+    [...rows.conflicts, ...recordLive(rows, settings)].map((record) => ({ node: rows.node, record })),
+  );
+  const groups = [...Map.groupBy(sightings, ({ record }) => record.versions.map(formatDot).join()).values()];
+  const byDot = Map.groupBy(
+    groups.flatMap(([first]) =>
+      first!.record.versions.map((one) => ({ dot: formatDot(one), record: first!.record })),
+    ),
+    ({ dot }) => dot,
+  );
+  // Three concurrent writes are one conflict, although each leader first sees two of them.
+  const isPartial = ({ versions }: ConflictRecord): boolean =>
+    byDot
+      .get(formatDot(versions[0]!))!
+      .some(
+        ({ record }) =>
+          record.versions.length > versions.length && versions.every((one) => hasVersion(record, one)),
+      );
+  return groups
+    .filter(([first]) => !isPartial(first!.record))
+    .toSorted(([a], [b]) => compareStamps(b!.record.versions.at(-1)!, a!.record.versions.at(-1)!))
+    .map((same) => describeConflict(same, read, settings));
+}
+
+/** A key can keep its versions for longer than the record of their conflict, and a postponed handler answers later. */
+function recordLive({ keys }: NodeRows, rules: ConflictRules): readonly ConflictRecord[] {
+  return [...keys].flatMap(([key, stored]) =>
+    typeOfKey(stored) === null && stored.versions.length > 1
+      ? [recordConflict(key, stored.versions, stored, rules)]
+      : [],
+  );
+}
+
+function describeConflict(
+  same: readonly Sighting[],
+  read: readonly NodeRows[],
+  settings: MultiLeaderSettings,
+): ListedConflict {
+  const byNode = new Map(same.map(({ node, record }) => [node, record]));
+  const records = [...byNode.values()];
+  const { key, versions, losers, shown, resolution } = records[0]!;
+  const now = read.filter(({ node }) => byNode.has(node)).flatMap(({ keys }) => keys.get(key) ?? []);
+  const current = now.filter((stored) =>
+    versions.every(
+      (one) =>
+        one.value === null || hasVersion(stored, one) || (stored.winner && sameDot(stored.winner, one)),
+    ),
+  );
+  const isOpen = current.some((stored) => showKey(stored, settings).length > 1);
+  const differs =
+    settings.policy === 'custom' &&
+    versions.every(({ type }) => type === undefined) &&
+    new Set(records.map((one) => JSON.stringify(one.shown))).size > 1;
+  const answers = Array.from(
+    byNode,
+    ([node, one]) =>
+      `${node} ${one.error === undefined ? JSON.stringify(one.shown[0]) : `failed (${one.error})`}`,
+  );
+  const unsettled = differs ? 'diverged' : isOpen ? 'open' : 'resolved';
+  return {
+    key,
+    state: current.length === 0 ? 'replaced' : unsettled,
+    versions: versions.map((one) => ({
+      at: formatDot(one),
+      value: one.value,
+      type: one.type ?? null,
+      field: one.type === 'set' || one.type === 'map' ? one.field! : null,
+      node: nodeOfDisk(diskOfActor(one.actor)),
+      region: settings.regions.regionOfActor(one.actor),
+      user: one.client?.replace(/\.[\da-f]{8}$/, '') ?? null,
+      time: one.wall,
+      lost: losers.includes(formatDot(one)),
+    })),
+    result: shown,
+    resolution,
+    error: differs ? `the handler answered differently: ${answers.join(', ')}` : (records[0]!.error ?? null),
+    seenBy: [...byNode.keys()],
+  };
+}

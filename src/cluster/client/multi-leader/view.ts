@@ -1,0 +1,39 @@
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { parseActor } from '../../../replication/actor.ts';
+import { firstLayout } from '../../../replication/layout.ts';
+import type {
+  RegionReplicaReport,
+  RegionsReport,
+} from '../../../replication/multi-leader/observer/observer.ts';
+import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
+import { multiLeaderSettings, type MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { VersionVector } from '../../../replication/version-vector.ts';
+import { ReplabError } from '../../control/errors.ts';
+
+export type RegionsSnapshot = Snapshot & RegionsReport;
+
+/** Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `homes`. */
+export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'): RegionsSnapshot {
+  const { cluster, mode } = snapshot;
+  if (mode === 'multi-leader') return snapshot as RegionsSnapshot;
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `The mode ${mode} has no ${subject}; \`up --mode multi-leader\` has`,
+  });
+}
+
+export function readRegionSettings({ options, nodes }: Snapshot): MultiLeaderSettings {
+  const regions = Object.fromEntries(nodes.map(({ id, region }) => [id, region ?? id]));
+  return multiLeaderSettings(options as ModeOptions, firstLayout(Object.keys(regions), regions));
+}
+
+/** The changes that a node has applied; none if it did not answer. */
+export function readHave(node: NodeView & Partial<Pick<RegionReplicaReport, 'have'>>): VersionVector {
+  return Object.entries(node.have ?? {}).map(([origin, counter]) => [parseActor(origin)!, counter]);
+}
+
+export function regionOfNode(snapshot: Snapshot, node: NodeId): RegionView {
+  return withRegions(snapshot).regions.find(({ nodes }) => nodes.includes(node))!;
+}

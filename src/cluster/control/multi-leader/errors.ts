@@ -1,0 +1,35 @@
+import { c, detail, row, wordOf, type ErrorRow } from '../error-row.ts';
+import { exitCodes } from '../exit-codes.ts';
+
+const { refused } = exitCodes;
+
+/** Errors of clusters with several leaders. */
+export const conflictErrors = {
+  conflict: row(
+    refused,
+    'The write would conflict with another one, so it was not made.',
+    (f) => detail(f, 'Another leader has a write of this key that this one lacks.'),
+    (f) =>
+      `Read the key, and then write it again: \`replab get${c(f)}${typeof f.as === 'string' ? ` --as ${f.as}` : ''} ${wordOf(f.key)}\`.`,
+  ),
+  'not-confirmed': row(
+    refused,
+    'Not all leaders have confirmed the write, so it was not made.',
+    (f) => `With detection=sync each write needs every region${f.detail ? `, but ${f.detail}` : ''}.`,
+    (f) => `Bring the region back, or accept conflicts: \`replab set${c(f)} detection=async\`.`,
+  ),
+  'not-home': row(
+    refused,
+    'Only the home of the key takes its writes.',
+    (f) => `The write did not reach it${f.detail ? `: ${f.detail}` : ''}.`,
+    (f) =>
+      `Write without --at, or move the home: \`replab home${c(f)} ${wordOf(f.key)} ${f.node ?? 'REGION'}\`.`,
+  ),
+  'bad-edit': row(
+    refused,
+    'The edit does not fit the value of the key.',
+    (f) => detail(f, 'The key has another type, or the text is too short.'),
+    (f) =>
+      `Look at the value: \`replab get${c(f)} ${wordOf(f.key)}\`. A key loses its type when you delete it.`,
+  ),
+} as const satisfies Record<string, ErrorRow>;

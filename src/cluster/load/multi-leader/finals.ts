@@ -1,0 +1,41 @@
+import { someOf } from '../../../lib/text.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
+import { showKey } from '../../../replication/multi-leader/data/views.ts';
+import { registerValue } from '../../../verify/history/value.ts';
+import type { FinalPage } from '../../../verify/workloads/workload.ts';
+import { readClusterRows, type NodeRows } from '../../client/multi-leader/read-rows.ts';
+import { readRegionSettings } from '../../client/multi-leader/view.ts';
+import type { FinalPlan } from '../final-reading.ts';
+
+/** Any leader can have writes that no other node has yet, so values are final only if all nodes have the same changes. */
+export function planRegionFinals(snapshot: Snapshot): FinalPlan {
+  const { nodes, health, divergence } = snapshot;
+  const silent = nodes.filter(({ role }) => role === null).map(({ id }) => id);
+  if (silent.length > 0)
+    return {
+      readings: [],
+      doubt: `${someOf(silent)} did not answer, and may have writes that no other node has`,
+    };
+  const settings = readRegionSettings(snapshot);
+  const isSettled = nodes.every(({ behind, troubles }) => behind === 0 && !troubles!.includes('salvaging'));
+  if (!isSettled || (divergence.state === 'behind' && settings.policy === 'custom'))
+    return { readings: [], doubt: health.shards[0]!.difference };
+  const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
+    const rows = await readClusterRows(snapshot, prefix);
+    return nodes.map(({ id }) => {
+      const own = rows.read.find(({ node }) => node === id);
+      return own === undefined ? null : showPage(own, settings);
+    });
+  };
+  return { doubt: null, readings: [{ nodes: nodes.map(({ id }) => id), read }] };
+}
+
+function showPage({ keys }: NodeRows, rules: ConflictRules): FinalPage {
+  return new Map(
+    [...keys].flatMap(([key, stored]) => {
+      const value = registerValue(showKey(stored, rules));
+      return value === null ? [] : [[key, value] as const];
+    }),
+  );
+}

@@ -1,0 +1,64 @@
+import type { ActorId } from '../../actor.ts';
+import type { Entry } from '../../entry.ts';
+import { counterIn, includesClock, type Dot, type VersionVector } from '../../version-vector.ts';
+
+export type ValueType = 'counter' | 'set' | 'map' | 'text';
+
+/** The part of a key that a write replaces. Without a type, it is the whole key. */
+export interface KeyPart {
+  readonly type?: ValueType;
+  /** An element of a set, a field of a map, or the actor whose additions to a counter these are. */
+  readonly field?: string;
+}
+
+/** The result of one write. Its actor is the leadership that made it, which is called its origin. */
+export interface KeyVersion extends Dot, KeyPart {
+  /** Null: the write is a deletion. */
+  readonly value: string | null;
+  /** The hybrid logical clock of the origin, in microseconds. */
+  readonly stamp: number;
+  /** The wall clock of the origin, in ms. */
+  readonly wall: number;
+  /** The session that wrote, if it has a name. */
+  readonly client?: string;
+}
+
+/** M1: a write, as leaders send it to each other. */
+export interface Change {
+  readonly key: string;
+  readonly version: KeyVersion;
+  /** All changes that the origin had applied before. */
+  readonly causes: VersionVector;
+  /** The versions that the writer had seen, if these are not the causes. */
+  readonly context?: VersionVector;
+  /** The leaders that the change has passed, beginning with its origin. */
+  readonly path: readonly ActorId[];
+}
+
+export function contextOfChange({ context, causes }: Change): VersionVector {
+  return context ?? causes;
+}
+
+/** Null for other entries, such as that of a merge. */
+export function changeIn({ body }: Entry): Change | null {
+  return body.kind === 'rows' ? ((body.cause as Change | undefined) ?? null) : null;
+}
+
+/** About its size as JSON. */
+export function changeBytes({ key, version, causes }: Change): number {
+  return key.length + (version.value?.length ?? 0) + (version.field?.length ?? 0) + 20 * causes.length + 150;
+}
+
+/** M2, M4: whether a replica that has applied `have` may apply the change next. */
+export function isDeliverable({ version, causes }: Change, have: VersionVector, isCausal: boolean): boolean {
+  return version.counter === counterIn(have, version.actor) + 1 && (!isCausal || includesClock(have, causes));
+}
+
+/** Each comparison of versions ends with this one, because all replicas must decide a tie alike. */
+export function compareDots(a: Dot, b: Dot): number {
+  return a.actor - b.actor || a.counter - b.counter;
+}
+
+export function compareStamps(a: KeyVersion, b: KeyVersion): number {
+  return a.stamp - b.stamp || compareDots(a, b);
+}

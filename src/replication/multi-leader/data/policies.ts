@@ -1,0 +1,56 @@
+import { compareText } from '../../../lib/text.ts';
+import type { ActorId } from '../../actor.ts';
+import { compareDots, type KeyVersion } from './change.ts';
+
+export interface ConflictRules {
+  readonly policy: PolicyName;
+  readonly isEager: boolean;
+  /** The place of the actor's region in the order of regions. */
+  rankOf(actor: ActorId): number;
+}
+
+/** M6. A policy with neither `order` nor `combine` shows all values. */
+interface ConflictPolicy {
+  /** How it resolves a conflict, as a clause. */
+  readonly summary: string;
+  /** The last version in this order wins. Dots decide a tie. */
+  order?(a: KeyVersion, b: KeyVersion, rules: ConflictRules): number;
+  /** The order also decides against a write that has seen the other one. */
+  readonly ignoresCauses?: true;
+  /** Makes one value of several, which come in the same order on all replicas. */
+  combine?(values: readonly string[]): string;
+}
+
+/** One row for each policy. */
+export const conflictPolicies = {
+  'lww-hlc': { summary: 'the last write by the hybrid clock wins', order: (a, b) => a.stamp - b.stamp },
+  'lww-wall': {
+    summary: 'the last write by the wall clock wins',
+    order: (a, b) => a.wall - b.wall,
+    ignoresCauses: true,
+  },
+  priority: {
+    summary: 'the region with the highest-numbered first node wins',
+    order: (a, b, { rankOf }) => rankOf(a.actor) - rankOf(b.actor),
+  },
+  merge: {
+    summary: 'the values are sorted and joined with "/"',
+    combine: (values) => [...new Set(values)].toSorted(compareText).join('/'),
+  },
+  record: { summary: 'reads show all values, until a write replaces them' },
+  custom: { summary: 'the handler decides' },
+} as const satisfies Record<string, ConflictPolicy>;
+
+export type PolicyName = keyof typeof conflictPolicies;
+
+export function rowOfPolicy(name: PolicyName): ConflictPolicy {
+  return conflictPolicies[name];
+}
+
+/** For policies with an order. */
+export function pickWinner(versions: readonly KeyVersion[], rules: ConflictRules): KeyVersion {
+  const order = rowOfPolicy(rules.policy).order!;
+  return versions.reduce((best, one) =>
+    (order(one, best, rules) || compareDots(one, best)) > 0 ? one : best,
+  );
+}

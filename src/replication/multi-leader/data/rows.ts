@@ -1,0 +1,109 @@
+import type { Hash48 } from '../../../lib/hash.ts';
+import type { Entry } from '../../entry.ts';
+import { epochAt } from '../../position.ts';
+import type { Pair } from '../../read-answer.ts';
+import type { Result } from '../../request.ts';
+import { asKeyChange, changesOf } from '../../rows.ts';
+import type { Log, State, Store } from '../../store.ts';
+import type { VersionVector } from '../../version-vector.ts';
+import { parseStoredKey, type StoredKey } from './stored-key.ts';
+
+/**
+ * All data of this mode are rows of the store's table. So the followers of a region get them through the log, like the
+ * keys of a single leader. The prefix of a row's name says what it is.
+ */
+export const rowNames = {
+  /** A `ConflictRecord`, under its number. */
+  conflict: 'c/',
+  /** A `StoredKey`, under its key. */
+  key: 'k/',
+  /** The one `RegionTotals`. */
+  totals: 't/',
+  /** Marks a key that has early changes, or that waits for the handler. */
+  unfinished: 'u/',
+} as const;
+
+/** The facts about all keys of a region. Every entry changes this row. */
+export interface RegionTotals {
+  /** The changes that are applied. Those of each origin have no gaps. */
+  readonly have: VersionVector;
+  /** The hybrid logical clock. */
+  readonly stamp: number;
+  /** The sum of the hashes of all keys with their versions. */
+  readonly digest: Hash48;
+  /** The same for the computed values. */
+  readonly answers: Hash48;
+  readonly keys: number;
+  /** The keys that show several values. */
+  readonly open: number;
+  /** The keys that wait for the handler. */
+  readonly postponed: number;
+  /** The conflicts that the leaders of the region have found. */
+  readonly conflicts: number;
+}
+
+const noTotals: RegionTotals = {
+  have: [],
+  stamp: 0,
+  digest: 0,
+  answers: 0,
+  keys: 0,
+  open: 0,
+  postponed: 0,
+  conflicts: 0,
+};
+
+export function parseTotals(text: string | null): RegionTotals {
+  return text === null ? noTotals : (JSON.parse(text) as RegionTotals);
+}
+
+function readRow(state: State, name: string): string | null {
+  return (state.read({ kind: 'get', key: name }) as Extract<Result, { kind: 'value' }>).value;
+}
+
+export function readTotals(state: State): RegionTotals {
+  return parseTotals(readRow(state, rowNames.totals));
+}
+
+export function readStoredKey(state: State, key: string): StoredKey {
+  return parseStoredKey(readRow(state, rowNames.key + key));
+}
+
+/** The rows with this prefix in order, without the prefix. `after`: a name without the prefix. */
+export function* scanRows(state: State, prefix: string, after: string | null = null): Generator<Pair> {
+  for (let from = after === null ? prefix.slice(0, -1) : prefix + after; ;) {
+    const { pairs, more } = state.read({ kind: 'scan', after: from, limit: 64 }) as Extract<
+      Result,
+      { kind: 'page' }
+    >;
+    for (const [name, text] of pairs) {
+      if (!name.startsWith(prefix)) return;
+      yield [name.slice(prefix.length), text];
+    }
+    if (!more) return;
+    from = pairs.at(-1)![0];
+  }
+}
+
+/** `have` before and after an entry; null for an entry without rows. */
+export function haveAround({
+  body,
+}: Entry): { readonly before: VersionVector; readonly after: VersionVector } | null {
+  const last = changesOf(body).at(-1);
+  if (last === undefined) return null;
+  const totals = asKeyChange(last)!;
+  return { before: parseTotals(totals.old).have, after: parseTotals(totals.new).have };
+}
+
+/** `have` after the entry at this index. The log must contain the index, and have no uncommitted entries. */
+export function haveAtIndex({ log, state }: Store, index: number): VersionVector {
+  for (let at = index; at < log.last().index; at += 1) {
+    const around = haveAround(readAfter(log, at, 1)[0]!);
+    if (around !== null) return around.before;
+  }
+  return readTotals(state).have;
+}
+
+export function readAfter(log: Log, index: number, maxBytes: number): readonly Entry[] {
+  return log.read({ epoch: epochAt(log.epochs(), index), index }, maxBytes);
+}

@@ -1,0 +1,44 @@
+import type { Mode } from '../mode.ts';
+import { factsOf } from '../single-leader/facts.ts';
+import { multiLeaderFields } from './observer/fields.ts';
+import { MultiLeaderObserver } from './observer/observer.ts';
+import { multiLeaderOptions } from './options.ts';
+import { MultiLeaderReplica } from './replica/replica.ts';
+import { findSettingsMistake, policyIn } from './settings.ts';
+import type { MultiLeaderStatus } from './status.ts';
+
+export const multiLeader: Mode<MultiLeaderStatus> = {
+  name: 'multi-leader',
+  summary: 'each region has a leader that takes writes, and the leaders resolve conflicts',
+  options: multiLeaderOptions,
+  presets: [],
+  accepted: {
+    operations: ['get', 'mget', 'exists', 'size', 'scan', 'scan-versions', 'put', 'del', 'incr', 'edit'],
+    // Every read is local, so that part changes nothing.
+    parts: ['client', 'seq', 'context', 'local'],
+    without: {
+      cas: 'two leaders could both change the same old value',
+      copies: 'all replication is asynchronous: use `replab wait caught-up`',
+    },
+  },
+  keepsOrder: true,
+  hasShards: false,
+  roles: {
+    leaders: 'the leader of each region',
+    leader: 'the same',
+    followers: 'every follower that answers',
+    follower: 'the same',
+    minority: 'the largest minority',
+    majority: 'all other nodes',
+  },
+  readRoles: { leader: 'at leaders', follower: 'at followers' },
+  fields: multiLeaderFields,
+  findOptionsMistake: findSettingsMistake,
+  replicasOfKey: (_, members) => members.length,
+  hasSiblings: (options) => policyIn(options) === 'record',
+  create: (boot) => new MultiLeaderReplica(boot),
+  factsOf,
+  stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason }),
+  observe: (cluster) => new MultiLeaderObserver(cluster),
+  chooseReference: () => null,
+};

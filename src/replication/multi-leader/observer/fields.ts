@@ -1,0 +1,73 @@
+import { objectShape, scalar } from '../../../lib/shape.ts';
+import { someOf } from '../../../lib/text.ts';
+import type { ModeFields, ReplicaField } from '../../observer.ts';
+import { multiLeaderOptions } from '../options.ts';
+import { policyIn } from '../settings.ts';
+import { noTraffic } from '../status.ts';
+import type { RegionReplicaReport } from './observer.ts';
+
+const trafficNames = Object.keys(noTraffic);
+const trafficShape = objectShape(Object.fromEntries(trafficNames.map((name) => [name, scalar('number')])));
+const text = scalar('string');
+
+/** A column with a number that is 0 while all is well. */
+function countField(name: keyof RegionReplicaReport, means: string): ReplicaField {
+  return {
+    name,
+    shape: scalar('number'),
+    title: name.toUpperCase(),
+    means,
+    cell: (replica) => (replica[name] === 0 ? '-' : { text: String(replica[name]), paint: 'caution' }),
+  };
+}
+
+/** The fields of snapshots for a cluster with several leaders, and their form in tables. */
+export const multiLeaderFields: ModeFields = {
+  cluster: {
+    regions: objectShape({
+      name: text,
+      nodes: text,
+      leader: text,
+      offline: scalar('boolean'),
+      sendsTo: text,
+      reaches: text,
+    }),
+    traffic: trafficShape,
+  },
+  replica: [
+    {
+      name: 'sendsTo',
+      shape: text,
+      title: 'SENDS TO',
+      means: 'the regions to which this leader sends changes',
+      cell: ({ sendsTo }) => someOf(sendsTo as readonly string[]) || '-',
+    },
+    countField('behind', 'changes that another node has, and this one lacks'),
+    countField('held', 'changes that have arrived, and wait for their causes'),
+    countField('conflicts', 'the conflicts that its region has found'),
+    {
+      name: 'have',
+      shape: { kind: 'record', of: scalar('number') },
+      cell: ({ have }) =>
+        Object.entries(have as object)
+          .map((dot) => dot.join('/'))
+          .join(' ') || '-',
+    },
+    {
+      name: 'traffic',
+      shape: trafficShape,
+      unknown: Object.fromEntries(trafficNames.map((name) => [name, null])),
+    },
+  ],
+  briefOptions: (options) => [
+    `topology ${options['topology']}`,
+    `conflict ${policyIn(options)}`,
+    ...multiLeaderOptions
+      .filter(
+        ({ name, fallback }) =>
+          ['detection', 'avoid', 'causal', 'eager', 'loop-guard'].includes(name) &&
+          options[name] !== fallback,
+      )
+      .map(({ name }) => `${name} ${options[name]}`),
+  ],
+};

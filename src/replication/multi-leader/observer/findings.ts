@@ -1,0 +1,87 @@
+import { count, someOf } from '../../../lib/text.ts';
+import type { NodeId } from '../../node-id.ts';
+import type { HealthFinding } from '../../observer.ts';
+import { successorOf } from '../../single-leader/operator/promotion.ts';
+import { movingHome } from '../homes.ts';
+import {
+  findBeyondLog,
+  findDivergence,
+  isActiveRegion,
+  type RegionNode,
+  type RegionRound,
+} from './regions.ts';
+
+function caution(node: NodeId | null, text: string, next: string | null = null): HealthFinding {
+  return { level: 'caution', node, text, next };
+}
+
+/** The worst first. */
+export function listRegionFindings(round: RegionRound): readonly HealthFinding[] {
+  const { answered, regions, leaders, settings } = round;
+  const found: HealthFinding[] = [];
+  const diverged = findDivergence(answered);
+  if (leaders.length === 0)
+    found.push({ level: 'bad', node: null, text: 'no region has a leader', next: null });
+  if (diverged !== null)
+    found.push({ level: 'bad', node: null, text: `diverged: ${diverged}`, next: 'diff' });
+  for (const { name, nodes, leader, offline } of regions) {
+    const successor = successorOf(answered.filter(({ id }) => nodes.includes(id)));
+    if (leader === null && successor !== null && nodes.length > 1)
+      found.push(caution(null, `${name} has no leader`, `promote ${successor.id}`));
+    if (offline) found.push(caution(null, `${name} is offline`, `online ${name}`));
+  }
+  for (const [prefix, home] of settings.homes) {
+    if (home === movingHome)
+      found.push(caution(null, `the home of ${prefix} is moving, so its writes wait`, 'home'));
+  }
+  const open = countOpen(round);
+  if (open > 0 && settings.policy === 'custom')
+    found.push(caution(null, `the handler has not resolved ${count(open, 'key')}`, 'conflicts'));
+  return [...found, ...findBrokenPaths(round), ...answered.flatMap((node) => listNodeFindings(node, round))];
+}
+
+/** The most keys with several values on one node. */
+export function countOpen({ answered }: RegionRound): number {
+  return Math.max(0, ...answered.map(({ status }) => status.totals.open));
+}
+
+function findBrokenPaths({ regions }: RegionRound): readonly HealthFinding[] {
+  const active = regions.filter(isActiveRegion);
+  const broken = active.flatMap((from) =>
+    active
+      .filter((to) => to !== from && !from.reaches.includes(to.name))
+      .map((to) => `from ${from.name} to ${to.name}`),
+  );
+  if (broken.length === 0) return [];
+  const more = broken.length === 1 ? '' : `, and for ${count(broken.length - 1, 'more pair')}`;
+  return [caution(null, `the topology has no path ${broken[0]}${more}`, 'topology')];
+}
+
+function listNodeFindings(node: RegionNode, round: RegionRound): readonly HealthFinding[] {
+  const { id, status } = node;
+  const beyond = findBeyondLog(node, round);
+  const unheard = status.suspects.filter((other) => round.answered.some((one) => one.id === other));
+  return [
+    beyond.length > 0 && `has exceeded its log: ${someOf(beyond)} must merge its whole state`,
+    status.role === 'leader' && !round.leaders.includes(node) && 'still leads an old epoch',
+    status.stranded > 0 &&
+      `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks`,
+    unheard.length > 0 && `does not hear ${someOf(unheard)}`,
+  ].flatMap((text) => (text === false ? [] : [caution(id, text)]));
+}
+
+/** Why the nodes that answer do not all work together yet; null if they do. */
+export function findUnlinked({ regions, answered }: RegionRound): string | null {
+  for (const { id, status } of answered) {
+    const own = regions.find(({ nodes }) => nodes.includes(id))!;
+    if (own.leader === null) return `waiting for a leader of ${own.name}`;
+    if (status.leader !== own.leader || status.rewinding || status.applied.index === 0)
+      return `waiting for ${id} to follow ${own.leader}`;
+    if (id !== own.leader || own.offline) continue;
+    const other = regions.find(
+      (one) => one !== own && isActiveRegion(one) && !status.linked.includes(one.leader!),
+    );
+    if (other !== undefined) return `waiting for ${id} to hear ${other.leader}`;
+  }
+  return null;
+}

@@ -1,0 +1,165 @@
+import { formatHash, hash48 } from '../../../lib/hash.ts';
+import { count } from '../../../lib/text.ts';
+import { formatActor } from '../../actor.ts';
+import { firstLayout } from '../../layout.ts';
+import type {
+  ClusterReport,
+  ObservedCluster,
+  Observer,
+  ProbeAnswer,
+  ReplicaReport,
+  SeenNode,
+  ShardReport,
+} from '../../observer.ts';
+import { countLacking } from '../../version-vector.ts';
+import { multiLeaderSettings } from '../settings.ts';
+import { noTraffic, type ChangeTraffic, type MultiLeaderStatus } from '../status.ts';
+import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
+import {
+  findBacklog,
+  findBeyondLog,
+  findDivergence,
+  readRound,
+  type RegionNode,
+  type RegionRound,
+  type RegionView,
+} from './regions.ts';
+
+/** The facts about a replica that answered, as snapshots contain them. */
+export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStatus, 'held' | 'traffic'> {
+  /** The number of changes that it has of each origin. */
+  readonly have: Readonly<Record<string, number>>;
+  readonly sendsTo: readonly string[];
+  readonly conflicts: number;
+}
+
+/** The fields that this mode adds to a snapshot. */
+export interface RegionsReport {
+  readonly regions: readonly RegionView[];
+  /** The sum over the nodes that answer. */
+  readonly traffic: ChangeTraffic;
+}
+
+/** Judges a cluster by the changes that each node has applied. No node is the reference for the others. */
+export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
+  readonly #cluster: ObservedCluster;
+  #contents: readonly string[] = [];
+
+  constructor(cluster: ObservedCluster) {
+    this.#cluster = cluster;
+  }
+
+  note(answers: readonly ProbeAnswer<MultiLeaderStatus>[]): void {
+    this.#contents = [
+      describeContents(answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }))),
+      ...this.#contents.slice(0, 1),
+    ];
+  }
+
+  isMoving(): boolean {
+    return this.#contents[0] !== this.#contents[1];
+  }
+
+  forget(): void {
+    this.#contents = [];
+  }
+
+  report(nodes: readonly SeenNode<MultiLeaderStatus>[]): ClusterReport {
+    const { options, layout = firstLayout(nodes.map(({ id }) => id)) } = {
+      ...this.#cluster,
+      ...this.#cluster.readConfiguration?.(),
+    };
+    const answered = nodes.flatMap(({ id, replicas }) =>
+      replicas === null ? [] : [{ id, status: replicas[0]! }],
+    );
+    const round = readRound(answered, multiLeaderSettings(options, layout));
+    const traffic = { ...noTraffic };
+    for (const name of Object.keys(traffic) as (keyof ChangeTraffic)[]) {
+      for (const { status } of answered) traffic[name] += status.traffic[name];
+    }
+    const shard = reportRegions(nodes, round);
+    const open = countOpen(round);
+    return {
+      cluster: { regions: round.regions, traffic } satisfies RegionsReport,
+      options,
+      summary: shard.summary,
+      facts: { topology: round.settings.topology },
+      notes:
+        open === 0 || round.settings.policy === 'custom'
+          ? []
+          : [`${count(open, 'key')} with several values: \`replab conflicts\` lists them`],
+      shards: [shard],
+    };
+  }
+}
+
+function reportRegions(nodes: readonly SeenNode<MultiLeaderStatus>[], round: RegionRound): ShardReport {
+  const { answered, leaders, all } = round;
+  const ids = nodes.map(({ id }) => id);
+  const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
+  const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
+  const diverged = findDivergence(answered);
+  const difference =
+    unaudited === undefined
+      ? (diverged ?? findBacklog(round) ?? '')
+      : `${unaudited.id} has yet to check its data`;
+  const known = difference === '' ? 'equal' : 'behind';
+  const isUnknown = unaudited !== undefined || silent.length > 0;
+  const writers = leaders.filter(({ status }) => status.stopped === null).map(({ id }) => id);
+  const followers = answered.filter(({ status }) => status.role === 'follower').map(({ id }) => id);
+  const minority = Math.floor((ids.length - 1) / 2);
+  return {
+    summary: `${count(leaders.length, 'leader')}; ${difference || 'all nodes have the same data'}`,
+    findings: listRegionFindings(round),
+    missing: silent.length > 0 ? `waiting for an answer of ${silent.join(', ')}` : findUnlinked(round),
+    contents: diverged !== null ? 'diverged' : isUnknown ? 'unknown' : known,
+    difference,
+    fingerprint: describeContents(answered),
+    writers,
+    lastWriter: null,
+    writes: countLacking([], all),
+    roles: {
+      leaders: writers,
+      leader: writers,
+      followers,
+      follower: followers,
+      minority: ids.slice(0, minority),
+      majority: ids.slice(minority),
+    },
+    replicas: Object.fromEntries(answered.map((node) => [node.id, reportReplica(node, round)])),
+  };
+}
+
+function reportReplica(node: RegionNode, round: RegionRound): RegionReplicaReport {
+  const { role, keys, suspects, stopped, pending, held, traffic, totals, ...status } = node.status;
+  const region = round.regions.find(({ nodes }) => nodes.includes(node.id))!;
+  const troubles = {
+    offline: region.offline,
+    'log-exceeded': findBeyondLog(node, round).length > 0,
+    rewinding: status.rewinding,
+    copying: status.applied.index === 0,
+    salvaging: status.salvaging > 0,
+    'old-settings': status.configuration < round.settings.number,
+    stranded: status.stranded > 0,
+  };
+  return {
+    role,
+    behind: countLacking(totals.have, round.all),
+    troubles: Object.entries(troubles).flatMap(([name, applies]) => (applies ? [name] : [])),
+    keys,
+    suspects,
+    stopped,
+    pending,
+    held,
+    traffic,
+    have: Object.fromEntries(totals.have.map(([actor, counter]) => [formatActor(actor), counter])),
+    sendsTo: role === 'leader' && !region.offline ? region.sendsTo : [],
+    conflicts: totals.conflicts,
+  };
+}
+
+function describeContents(answered: readonly RegionNode[]): string {
+  return answered
+    .map(({ id, status: { totals } }) => `${id} ${formatHash(hash48(JSON.stringify(totals)))}`)
+    .join();
+}

@@ -1,0 +1,110 @@
+import { count, someOf } from '../../../lib/text.ts';
+import type { NodeId } from '../../node-id.ts';
+import { currentLeader } from '../../single-leader/operator/promotion.ts';
+import { countLacking, includesClock, joinClocks, type VersionVector } from '../../version-vector.ts';
+import type { MultiLeaderSettings } from '../settings.ts';
+import type { MultiLeaderStatus } from '../status.ts';
+import { countHops } from '../topology.ts';
+
+export interface RegionNode {
+  readonly id: NodeId;
+  readonly status: MultiLeaderStatus;
+}
+
+/** A region, as snapshots contain it. */
+export interface RegionView {
+  readonly name: string;
+  readonly nodes: readonly NodeId[];
+  /** Null: no leader answers. */
+  readonly leader: NodeId | null;
+  readonly offline: boolean;
+  /** Its edges in the topology. */
+  readonly sendsTo: readonly string[];
+  /** The regions to which a path of running, online leaders leads. Network faults do not count. */
+  readonly reaches: readonly string[];
+}
+
+/** The answers of one round of probes. */
+export interface RegionRound {
+  readonly settings: MultiLeaderSettings;
+  readonly answered: readonly RegionNode[];
+  readonly regions: readonly RegionView[];
+  /** The leader of each region that has one. */
+  readonly leaders: readonly RegionNode[];
+  /** All changes that the nodes have together. */
+  readonly all: VersionVector;
+}
+
+export function readRound(answered: readonly RegionNode[], settings: MultiLeaderSettings): RegionRound {
+  const { regions: map, edges, offline } = settings;
+  const led = map.names.map((name) => {
+    const leader = currentLeader(answered.filter(({ id }) => map.regionOf(id) === name))?.id ?? null;
+    return { name, nodes: map.nodesIn(name), leader, offline: offline.includes(name) };
+  });
+  const active = new Set(led.filter(isActiveRegion).map(({ name }) => name));
+  const working = edges.filter(({ from, to }) => active.has(from) && active.has(to));
+  const regions = led.map((region) => {
+    const hops = countHops(working, region.name);
+    return {
+      ...region,
+      sendsTo: edges.filter(({ from }) => from === region.name).map(({ to }) => to),
+      reaches: map.names.filter((name) => name !== region.name && hops.has(name)),
+    };
+  });
+  const leaders = led.flatMap(({ leader }) => answered.filter(({ id }) => id === leader));
+  return {
+    settings,
+    answered,
+    regions,
+    leaders,
+    all: answered.map(({ status }) => status.totals.have).reduce(joinClocks, []),
+  };
+}
+
+export function isActiveRegion({ leader, offline }: Pick<RegionView, 'leader' | 'offline'>): boolean {
+  return leader !== null && !offline;
+}
+
+/** M12: the leaders that lack writes of this leader's region which its log no longer has. */
+export function findBeyondLog(
+  { id, status }: RegionNode,
+  { leaders, settings: { regions } }: RegionRound,
+): readonly NodeId[] {
+  const own = status.trimmed.filter(([actor]) => regions.regionOfActor(actor) === regions.regionOf(id));
+  return status.role === 'leader'
+    ? leaders.filter((other) => !includesClock(other.status.totals.have, own)).map((other) => other.id)
+    : [];
+}
+
+/** I17: describes two nodes that have applied the same changes, and differ all the same. Null: there are none. */
+export function findDivergence(answered: readonly RegionNode[]): string | null {
+  const finished = answered.filter(({ status }) => status.totals.postponed === 0);
+  for (const [first, ...others] of Map.groupBy(finished, ({ status }) =>
+    String(status.totals.have),
+  ).values()) {
+    for (const { id, status } of others) {
+      const both = `${first!.id} and ${id} have the same changes`;
+      if (status.totals.digest !== first!.status.totals.digest) return `${both}, but different values`;
+      if (status.totals.answers !== first!.status.totals.answers)
+        return `${both}, but the handler gave them different answers`;
+    }
+  }
+  return null;
+}
+
+/** Describes work that is left before the nodes can be equal. Null: there is none. */
+export function findBacklog({ answered, leaders, all, settings }: RegionRound): string | null {
+  for (const node of answered) {
+    const { id, status } = node;
+    const lacks = countLacking(status.totals.have, all);
+    const why = settings.offline.length === 0 ? '' : ` (offline: ${someOf(settings.offline)})`;
+    if (lacks > 0) return `${id} lacks ${count(lacks, 'change')}${why}`;
+    if (status.role === 'leader' && !leaders.includes(node)) return `${id} still leads an old epoch`;
+    if (status.rewinding) return `${id} has yet to compare logs with its leader`;
+    if (status.salvaging > 0)
+      return `${id} has yet to return ${count(status.salvaging, 'change')} from before a failover`;
+    if (status.totals.postponed > 0)
+      return `${id} has yet to run the handler for ${count(status.totals.postponed, 'key')}`;
+  }
+  return null;
+}

@@ -1,0 +1,110 @@
+import type { OptionSpec } from '../mode.ts';
+import { durationFrom, electionTimeout, wordOption } from '../shared-options.ts';
+import { snapshotOptions } from '../single-leader/snapshot-options.ts';
+import { conflictPolicies } from './data/policies.ts';
+import { parseHomes } from './homes.ts';
+import { listTopologyNames, topologyKinds } from './topology.ts';
+
+export const handlerPrefix = 'custom=';
+
+const policyForms = Object.keys(conflictPolicies).map((name) =>
+  name === 'custom' ? `${handlerPrefix}FILE` : name,
+);
+
+/** An option that only `up` sets. The first word is the default. */
+function fixedWords(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {
+  return { ...wordOption(name, words, summary), live: false };
+}
+
+function liveDuration(name: string, fallback: string, summary: string): OptionSpec {
+  return { name, placeholder: 'DURATION', summary, fallback, live: true, check: durationFrom(1) };
+}
+
+export const multiLeaderOptions: readonly OptionSpec[] = [
+  {
+    name: 'topology',
+    placeholder: `${Object.keys(topologyKinds).join('|')}|EDGES`,
+    summary:
+      'which leaders send changes to which; star:HUB names the hub, and edges are written as eu:us,us:eu',
+    fallback: 'all-to-all',
+    live: true,
+    check: (text) =>
+      listTopologyNames(text) === null
+        ? `${Object.keys(topologyKinds).join(', ')}, star:HUB, or edges such as n1:n2,n2:n1`
+        : null,
+  },
+  {
+    name: 'conflict',
+    placeholder: policyForms.join('|'),
+    summary: 'what a read shows if leaders have written a key concurrently',
+    fallback: 'lww-hlc',
+    live: false,
+    pathAfter: handlerPrefix,
+    check: (text) =>
+      policyForms.includes(text) || (text.startsWith(handlerPrefix) && text !== handlerPrefix)
+        ? null
+        : policyForms.join(', '),
+  },
+  wordOption(
+    'detection',
+    ['async', 'sync'],
+    'leaders find conflicts after the write, or ask each other before it',
+  ),
+  wordOption('avoid', ['off', 'home'], 'with home, only one region takes the writes of each key'),
+  {
+    name: 'homes',
+    placeholder: 'PREFIX:REGION,…',
+    summary: 'the homes of keys under --avoid home; `replab home` changes one',
+    fallback: 'none',
+    live: true,
+    check: (text) => (parseHomes(text) === null ? 'none, or a list such as alice:eu,bob:us' : null),
+  },
+  {
+    name: 'offline',
+    placeholder: 'REGION,…',
+    summary: 'the regions that exchange nothing with the others; `replab offline` adds one',
+    fallback: 'none',
+    live: true,
+    check: (text) => (/^[\w-]+(,[\w-]+)*$/.test(text) ? null : 'none, or a list of regions or nodes'),
+  },
+  fixedWords(
+    'causal',
+    ['on', 'off'],
+    'whether a change waits for all changes that its origin had when it made it',
+  ),
+  fixedWords(
+    'eager',
+    ['off', 'on'],
+    'whether a leader picks the winner as each change arrives; replicas can then diverge',
+  ),
+  fixedWords(
+    'loop-guard',
+    ['on', 'off'],
+    'whether a change stops once it has passed all leaders of a circle',
+  ),
+  {
+    name: 'forward-after',
+    placeholder: 'DURATION|off',
+    summary: 'how long a leader waits for changes from their origin before it asks a third leader for them',
+    fallback: '300ms',
+    live: true,
+    check: (text) =>
+      text === 'off' || durationFrom(1)(text, []) === null ? null : `off, or ${durationFrom(1)(text, [])}`,
+  },
+  liveDuration(
+    'max-skew',
+    '1m',
+    "a leader's hybrid clock does not follow timestamps that are further ahead than this",
+  ),
+  liveDuration(
+    'write-timeout',
+    '5s',
+    'how long a write waits for the other leaders, or for its home to move',
+  ),
+  electionTimeout,
+  {
+    ...snapshotOptions.find(({ name }) => name === 'log-keep')!,
+    summary: 'how much of its log each node keeps; a leader that misses more must merge the whole state',
+    live: false,
+  },
+];

@@ -1,0 +1,186 @@
+import type { Entry } from '../../entry.ts';
+import type { NodeId } from '../../node-id.ts';
+import type { Epoch } from '../../position.ts';
+import type { MessageInput } from '../../protocol.ts';
+import { formatDot, includesClock, joinClocks } from '../../version-vector.ts';
+import type { Change } from '../data/change.ts';
+import type { ChangeBatch, Have, StatePart, StreamProbe } from '../message.ts';
+import type { MultiLeaderCore } from './core.ts';
+import { Delivery } from './delivery.ts';
+import { Detours } from './detours.ts';
+import { Ledger } from './ledger.ts';
+import { PeerLeader } from './peer.ts';
+
+/** M3: without the loop guard, a change would circle for ever. */
+const hopLimit = 100;
+
+/** Exchanges changes with the leaders of other regions, for as long as this node leads one epoch. */
+export class LeaderExchange {
+  readonly epoch: Epoch;
+  readonly ledger: Ledger;
+  readonly delivery: Delivery;
+  readonly #core: MultiLeaderCore;
+  readonly #life: string;
+  readonly #peers = new Map<NodeId, PeerLeader>();
+  readonly #detours: Detours;
+  /** The disk, the boot and the time of each node's newest `have`. */
+  readonly #newest = new Map<NodeId, readonly number[]>();
+  #committedIndex: number;
+
+  constructor(core: MultiLeaderCore, epoch: Epoch) {
+    this.#core = core;
+    this.epoch = epoch;
+    this.ledger = new Ledger(core, epoch);
+    this.delivery = new Delivery(core, this.ledger);
+    this.#life = core.drawId();
+    this.#detours = new Detours(core, this.ledger, this.#peers);
+    this.#committedIndex = core.regional.status().durable.index;
+  }
+
+  get peers(): readonly PeerLeader[] {
+    return [...this.#peers.values()];
+  }
+
+  /** The newest leader of a region that this one hears, or null. */
+  findLeader(region: string): PeerLeader | null {
+    const heard = this.peers.filter((peer) => peer.region === region && !peer.isSuspected);
+    return heard.toSorted((a, b) => b.actor - a.actor)[0] ?? null;
+  }
+
+  onHave({ from, disk, boot }: MessageInput, message: Have): void {
+    const age = [disk, boot, message.sentAt];
+    const order =
+      this.#newest
+        .get(from)
+        ?.map((known, i) => age[i]! - known)
+        .find((by) => by !== 0) ?? 0;
+    if (order < 0) return;
+    this.#newest.set(from, age);
+    if (this.#peers.get(from)?.life !== message.life) {
+      this.#forget(from);
+      this.#peers.set(from, new PeerLeader(this.#core, from, message));
+    }
+    const peer = this.#peers.get(from)!;
+    if (peer.isSuspected) this.#core.trace('unsuspected', { node: from });
+    peer.isSuspected = false;
+    peer.heardAtMs = this.#core.now;
+    peer.have = joinClocks(peer.have, message.have);
+    if (message.wish?.life === this.#life) peer.sender.onWish(message.wish);
+    this.#flush([peer]);
+  }
+
+  onStream(from: NodeId, message: ChangeBatch | StreamProbe | StatePart): void {
+    const peer = this.#peers.get(from);
+    const isNext = peer?.admit(message) === true;
+    if (message.class === 'state' && isNext) peer.addPart(message);
+    if (message.class === 'changes') {
+      if (!this.#core.settings.guardsLoops) this.#passAround(message.changes);
+      for (const change of message.changes) this.delivery.take(change, isNext);
+      if (isNext) {
+        peer.awaitsHave = true;
+        this.#detours.end((origin) => origin === peer.actor);
+      }
+    }
+    this.#applyWaiting();
+    if (peer !== undefined) this.#flush([peer]);
+  }
+
+  onAppended(entries: readonly Entry[]): void {
+    this.#committedIndex = this.#core.store.log.last().index;
+    this.#flush(this.peers, entries);
+  }
+
+  onConfigured(): void {
+    this.#detours.end(() => true);
+    for (const peer of this.peers) {
+      if (this.#core.isOnlineWith(peer.region)) peer.sender.lookAgain();
+      else this.#forget(peer.node);
+    }
+  }
+
+  tick(): void {
+    const { settings, otherRegions } = this.#core;
+    for (const peer of this.peers) this.#watch(peer);
+    this.#applyWaiting();
+    this.ledger.finishKeys();
+    this.#detours.check(this.delivery);
+    // Followers ignore it, but any of them may have become the leader.
+    for (const region of otherRegions.filter((one) => this.#core.isOnlineWith(one))) {
+      for (const node of settings.regions.nodesIn(region)) this.#sendHave(node);
+    }
+    this.#flush(this.peers);
+  }
+
+  #watch(peer: PeerLeader): void {
+    const silentMs = Math.round(this.#core.now - peer.heardAtMs);
+    if (!peer.isSuspected && silentMs > this.#core.settings.suspectMs) {
+      peer.isSuspected = true;
+      if (this.findLeader(peer.region) === null) this.#core.trace('suspected', { node: peer.node, silentMs });
+    }
+    if (!peer.isSuspected) peer.sender.probe();
+    else if (this.findLeader(peer.region) !== null) this.#forget(peer.node);
+  }
+
+  #forget(node: NodeId): void {
+    // The causes of its held changes may be lost with it.
+    if (this.#peers.delete(node)) this.#dropHeld();
+  }
+
+  #dropHeld(): void {
+    if (this.delivery.heldCount === 0) return;
+    this.delivery.clear();
+    for (const peer of this.#peers.values()) peer.askAgain();
+  }
+
+  #applyWaiting(): void {
+    for (const peer of this.#peers.values()) {
+      const { state } = peer;
+      if (state === null) continue;
+      if (!includesClock(this.ledger.have, state.have)) {
+        if (state.arrived < state.parts || !this.#core.canAppend) continue;
+        const changed = this.ledger.merge(peer.actor, state, state.rows);
+        this.#core.traffic.merges += 1;
+        this.#core.trace('state-merged', { from: peer.node, keys: state.rows.size, changed });
+        this.#dropHeld();
+      }
+      peer.state = null;
+    }
+    this.delivery.release();
+  }
+
+  /** In a turn that has written, this waits for `appended`: only committed entries may be sent. */
+  #flush(peers: readonly PeerLeader[], fresh: readonly Entry[] = []): void {
+    if (this.#core.store.log.last().index !== this.#committedIndex) return;
+    for (const peer of peers) {
+      if (peer.awaitsHave) this.#sendHave(peer.node);
+      peer.sender.pump(fresh);
+    }
+  }
+
+  #sendHave(node: NodeId): void {
+    const { actor, have } = this.ledger;
+    const peer = this.#peers.get(node);
+    if (peer !== undefined) peer.awaitsHave = false;
+    this.#core.send(node, {
+      class: 'have',
+      actor,
+      life: this.#life,
+      sentAt: this.#core.now,
+      have,
+      wish: peer?.wish ?? null,
+    });
+  }
+
+  /** M3: sends the changes that the loop guard would have stopped here. */
+  #passAround(changes: readonly Change[]): void {
+    const next = this.peers.find(({ region }) => this.#core.hasEdge(this.#core.region, region));
+    if (next === undefined) return;
+    const looping: Change[] = [];
+    for (const { path, ...change } of changes) {
+      if (path.length >= hopLimit)
+        this.#core.traceSome('hop-limit', { change: formatDot(change.version), hops: path.length });
+      else if (path.includes(next.actor)) looping.push({ ...change, path: [...path, this.ledger.actor] });
+    }
+    if (looping.length > 0) this.#core.sendChanges(next.node, null, looping);
+  }
+}

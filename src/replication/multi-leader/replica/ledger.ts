@@ -1,0 +1,225 @@
+import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
+import { actorOf, formatActor, type ActorId } from '../../actor.ts';
+import type { IdentifiedWrite } from '../../entry.ts';
+import type { Epoch } from '../../position.ts';
+import { pageOf } from '../../read-answer.ts';
+import {
+  counterIn,
+  formatDot,
+  joinClocks,
+  sameDot,
+  withDot,
+  type VersionVector,
+} from '../../version-vector.ts';
+import type { Assignment } from '../../write-plan.ts';
+import type { Change, KeyVersion } from '../data/change.ts';
+import { canConflict, findRivals, keptConflicts, recordConflict } from '../data/conflicts.ts';
+import { readStoredKey, readTotals, rowNames, scanRows, type RegionTotals } from '../data/rows.ts';
+import {
+  applyToKey,
+  describeVersions,
+  isNewTo,
+  keepEarly,
+  mergeKeys,
+  parseStoredKey,
+  type KeyAtReplica,
+  type StoredKey,
+} from '../data/stored-key.ts';
+import { showKey, typeOfKey } from '../data/views.ts';
+import { computeValue } from './compute-value.ts';
+import type { MultiLeaderCore } from './core.ts';
+import { OwnDeletions } from './deletions.ts';
+
+/** A larger merge becomes several entries, because each entry must fit into a message to a follower. */
+const mergeEntryChars = 4 * 1024 * 1024;
+const finishedPerTick = 64;
+
+/** Makes all writes of a leader to the rows of its region, and appends them to the log. */
+export class Ledger {
+  readonly actor: ActorId;
+  readonly deletions: OwnDeletions;
+  readonly #core: MultiLeaderCore;
+  readonly #epoch: Epoch;
+  readonly #totals: { -readonly [K in keyof RegionTotals]: RegionTotals[K] };
+  #rows: Assignment[] = [];
+  #lastFinished: string | null = null;
+
+  constructor(core: MultiLeaderCore, epoch: Epoch) {
+    // M11: an epoch has one log that only grows, so its counters are never used twice.
+    this.actor = actorOf(epoch.disk, epoch.number);
+    this.#core = core;
+    this.#epoch = epoch;
+    this.#totals = { ...readTotals(core.store.state) };
+    this.deletions = new OwnDeletions(counterIn(this.have, this.actor));
+  }
+
+  get have(): VersionVector {
+    return this.#totals.have;
+  }
+
+  /** The dot and the times for the next write of this leader. */
+  get next(): Omit<KeyVersion, 'value'> {
+    const { actor } = this;
+    const wall = Math.floor(this.#core.wall);
+    return {
+      actor,
+      counter: counterIn(this.have, actor) + 1,
+      stamp: Math.max(wall * 1000, this.#totals.stamp + 1),
+      wall,
+    };
+  }
+
+  read(key: string): KeyAtReplica {
+    return { stored: readStoredKey(this.#core.store.state, key), have: this.have };
+  }
+
+  /** Applies a deliverable change, and returns its key. `before`: the key as it is now. */
+  apply(change: Change, before: StoredKey, writes: readonly IdentifiedWrite[] = []): StoredKey {
+    const { key, version, path } = change;
+    this.#totals.have = withDot(this.have, version);
+    if (version.value === null && version.actor === this.actor) this.deletions.add(key, version.counter);
+    this.#followStamp(version.stamp, version.actor);
+    const after = this.#write(
+      key,
+      before,
+      applyToKey({ stored: before, have: this.have }, change, this.#core.settings),
+    );
+    const rivals = findRivals(before, after, change);
+    if (rivals.length > 0) this.#noteConflict(key, [...rivals, version], after);
+    this.#append({ ...change, path: [...path, this.actor] }, writes);
+    return after;
+  }
+
+  /** M12: merges all keys of another leader into the own ones. Returns the number of keys that changed. */
+  merge(
+    from: ActorId,
+    { have, stamp }: Pick<RegionTotals, 'have' | 'stamp'>,
+    rows: ReadonlyMap<string, string>,
+  ): number {
+    const ownRows = new Map(scanRows(this.#core.store.state, rowNames.key));
+    let [changed, chars] = [0, 0];
+    for (const key of new Set([...ownRows.keys(), ...rows.keys()])) {
+      const [ownText = null, otherText = null] = [ownRows.get(key), rows.get(key)];
+      if (
+        ownText === otherText ||
+        !this.#mergeKey(key, parseStoredKey(ownText), { stored: parseStoredKey(otherText), have })
+      )
+        continue;
+      changed += 1;
+      chars += 2 * key.length + (ownText?.length ?? 0) + (otherText?.length ?? 0);
+      if (chars < mergeEntryChars) continue;
+      this.#append(null);
+      chars = 0;
+    }
+    this.#totals.have = joinClocks(this.have, have);
+    this.#followStamp(stamp, from);
+    this.#append(null);
+    return changed;
+  }
+
+  /** Looks at some unfinished keys: forgets early changes whose causes have arrived, and asks the handler again. */
+  finishKeys(): void {
+    const { settings, store } = this.#core;
+    if ((settings.isCausal && this.#totals.postponed === 0) || !this.#core.canAppend) return;
+    const { pairs, more } = pageOf(
+      scanRows(store.state, rowNames.unfinished, this.#lastFinished),
+      finishedPerTick,
+    );
+    this.#lastFinished = more ? pairs.at(-1)![0] : null;
+    for (const [key] of pairs) {
+      const { stored } = this.read(key);
+      const early = keepEarly(stored.early ?? [], this.have);
+      const computed = stored.computed?.isPostponed ? computeValue(this.#core, key, stored) : stored.computed;
+      if (early?.length === stored.early?.length && computed?.isPostponed === stored.computed?.isPostponed)
+        continue;
+      this.#write(key, stored, { ...stored, early, computed });
+      this.#append(null);
+    }
+  }
+
+  #mergeKey(key: string, stored: StoredKey, other: KeyAtReplica): boolean {
+    const own = { stored, have: this.have };
+    const merged = mergeKeys(own, other, this.#core.settings);
+    if (merged.early === undefined && describeVersions(merged) === describeVersions(stored)) return false;
+    const after = this.#write(key, stored, merged);
+    const ours = after.versions.filter((one) => isNewTo(other, one));
+    const theirs = after.versions.filter(
+      (one) => isNewTo(own, one) && ours.some((rival) => canConflict(one, rival)),
+    );
+    const rivals = ours.filter((one) => theirs.some((rival) => canConflict(one, rival)));
+    if (rivals.length > 0) this.#noteConflict(key, [...rivals, ...theirs], after);
+    return true;
+  }
+
+  /** M8: one clock that is far ahead must not move the clocks of all leaders for good. */
+  #followStamp(stamp: number, origin: ActorId): void {
+    if (stamp <= this.#totals.stamp) return;
+    const aheadMs = Math.round(stamp / 1000 - this.#core.wall);
+    if (origin === this.actor || aheadMs <= this.#core.settings.maxSkewMs) this.#totals.stamp = stamp;
+    else this.#core.traceSome('stamp-ignored', { origin: formatActor(origin), aheadMs });
+  }
+
+  #write(key: string, before: StoredKey, changed: StoredKey): StoredKey {
+    const isSame =
+      before.versions.length === changed.versions.length &&
+      before.versions.every((one, i) => sameDot(one, changed.versions[i]!));
+    const after = {
+      ...changed,
+      computed: changed.computed ?? (isSame ? before.computed : computeValue(this.#core, key, changed)),
+    };
+    this.#count(key, before, -1);
+    this.#count(key, after, 1);
+    const isEmpty = after.versions.length === 0 && after.winner === undefined && after.early === undefined;
+    this.#rows.push({ key: rowNames.key + key, value: isEmpty ? null : JSON.stringify(after) });
+    if (isUnfinished(before) !== isUnfinished(after))
+      this.#rows.push({ key: rowNames.unfinished + key, value: isUnfinished(after) ? '' : null });
+    return after;
+  }
+
+  /** Adds a key to the totals, or takes it out. */
+  #count(key: string, stored: StoredKey, sign: 1 | -1): void {
+    const versions = describeVersions(stored);
+    if (versions === '') return;
+    const totals = this.#totals;
+    const change = sign === 1 ? addHash : subtractHash;
+    const { value, isPostponed } = stored.computed ?? {};
+    const values = typeOfKey(stored) === null ? showKey(stored, this.#core.settings).length : 1;
+    totals.digest = change(totals.digest, hash48(versions, hash48(key)));
+    if (value !== undefined) totals.answers = change(totals.answers, hash48(value, hash48(key)));
+    if (values > 0) totals.keys += sign;
+    if (values > 1) totals.open += sign;
+    if (isPostponed) totals.postponed += sign;
+  }
+
+  #noteConflict(key: string, versions: readonly KeyVersion[], stored: StoredKey): void {
+    const record = recordConflict(key, versions, stored, this.#core.settings);
+    this.#rows.push({
+      key: `${rowNames.conflict}${this.#totals.conflicts % keptConflicts}`,
+      value: JSON.stringify(record),
+    });
+    this.#totals.conflicts += 1;
+    this.#core.traceSome('conflict', {
+      key: key.slice(0, 100),
+      versions: record.versions.map(formatDot).join(' '),
+      resolution: record.resolution,
+    });
+  }
+
+  #append(cause: Change | null, writes: readonly IdentifiedWrite[] = []): void {
+    const { store, wall } = this.#core;
+    // `haveAround` expects the totals last.
+    this.#rows.push({ key: rowNames.totals, value: JSON.stringify(this.#totals) });
+    const changes = store.state.assign(this.#rows);
+    this.#rows = [];
+    store.log.append({
+      epoch: this.#epoch,
+      wall,
+      writes,
+      body: { kind: 'rows', changes, ...(cause !== null && { cause }) },
+    });
+  }
+}
+
+function isUnfinished({ early, computed }: StoredKey): boolean {
+  return early !== undefined || computed?.isPostponed === true;
+}

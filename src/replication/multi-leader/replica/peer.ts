@@ -1,0 +1,74 @@
+import type { ActorId } from '../../actor.ts';
+import type { NodeId } from '../../node-id.ts';
+import type { VersionVector } from '../../version-vector.ts';
+import type { ChangeBatch, Have, StatePart, StreamProbe, StreamWish } from '../message.ts';
+import type { MultiLeaderCore } from './core.ts';
+import { ChangeSender } from './sender.ts';
+
+interface IncomingState extends Pick<StatePart, 'id' | 'parts' | 'have' | 'stamp'> {
+  readonly rows: Map<string, string>;
+  arrived: number;
+}
+
+/** One life of the leader of another region, and the streams to and from it. */
+export class PeerLeader {
+  readonly node: NodeId;
+  readonly region: string;
+  readonly actor: ActorId;
+  readonly life: string;
+  readonly sender: ChangeSender;
+  have: VersionVector = [];
+  heardAtMs: number;
+  isSuspected = false;
+  /** It should get a `have` at the end of this turn. */
+  awaitsHave = true;
+  /** The origins for which it is asked in addition. */
+  origins: readonly ActorId[] = [];
+  state: IncomingState | null = null;
+  readonly #core: MultiLeaderCore;
+  #stream: string;
+  #nextSeq = 0;
+
+  constructor(core: MultiLeaderCore, node: NodeId, { actor, life }: Have) {
+    this.#core = core;
+    this.node = node;
+    this.region = core.settings.regions.regionOf(node);
+    this.actor = actor;
+    this.life = life;
+    this.heardAtMs = core.now;
+    this.sender = new ChangeSender(core, this);
+    this.#stream = core.drawId();
+  }
+
+  get wish(): StreamWish {
+    const { life, origins, state } = this;
+    return { stream: this.#stream, life, origins, state: state && { id: state.id, parts: state.arrived } };
+  }
+
+  /** Asks for everything that this leader lacks. Messages of the old stream then cause no further questions. */
+  askAgain(): void {
+    this.#stream = this.#core.drawId();
+    this.#nextSeq = 0;
+    this.awaitsHave = true;
+  }
+
+  /** True if the message is the next one of the current stream. */
+  admit({ class: kind, place }: ChangeBatch | StreamProbe | StatePart): boolean {
+    if (place?.stream !== this.#stream) return false;
+    if (place.seq !== this.#nextSeq) {
+      if (place.seq > this.#nextSeq) this.askAgain();
+      return false;
+    }
+    if (kind !== 'probe') this.#nextSeq += 1;
+    return true;
+  }
+
+  addPart({ id, part, parts, have, stamp, rows }: StatePart): void {
+    if (part === 0 && this.state?.id !== id)
+      this.state = { id, parts, have, stamp, rows: new Map(), arrived: 0 };
+    if (this.state?.id !== id || this.state.arrived !== part) return;
+    for (const [key, text] of rows) this.state.rows.set(key, text);
+    this.state.arrived += 1;
+    this.awaitsHave = true;
+  }
+}

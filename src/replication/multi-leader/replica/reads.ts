@@ -1,0 +1,55 @@
+import { assert } from '../../../lib/assert.ts';
+import { formatContext } from '../../context.ts';
+import { zeroPosition } from '../../position.ts';
+import { answerRead } from '../../read-answer.ts';
+import { readsState, type Outcome, type ReadOp, type Result } from '../../request.ts';
+import { positionOfDot } from '../../version-vector.ts';
+import { readStoredKey, readTotals, rowNames, scanRows } from '../data/rows.ts';
+import { contextOfKey, parseStoredKey, type StoredKey } from '../data/stored-key.ts';
+import { showKey } from '../data/views.ts';
+import type { MultiLeaderCore } from './core.ts';
+
+/** Answers a read from this node's own rows. */
+export function answerLocalRead(core: MultiLeaderCore, op: ReadOp): Outcome {
+  const {
+    settings,
+    store: { state },
+  } = core;
+  const answer = { type: 'ok', at: zeroPosition, copies: 1 } as const;
+  if (op.kind === 'get') {
+    const key = op.key.toWellFormed();
+    const stored = readStoredKey(state, key);
+    const newest = stored.winner ?? stored.versions.at(-1);
+    return { ...answer, ...(newest && { at: positionOfDot(newest) }), ...showWithContext(core, key, stored) };
+  }
+  if (op.kind === 'scan-versions') {
+    const { pairs, more } = state.read({ ...op, kind: 'scan' }) as Extract<Result, { kind: 'page' }>;
+    return { ...answer, at: state.applied(), result: { kind: 'version-page', rows: pairs, more } };
+  }
+  assert(readsState(op), 'a replica gets only operations of its mode');
+  const result = answerRead(op, {
+    get: (key) => showKey(readStoredKey(state, key), settings).at(-1) ?? null,
+    size: () => readTotals(state).keys,
+    *pairsAfter(after) {
+      for (const [key, text] of scanRows(state, rowNames.key, after)) {
+        const value = showKey(parseStoredKey(text), settings).at(-1);
+        if (value !== undefined) yield [key, value];
+      }
+    },
+  });
+  return { ...answer, result };
+}
+
+/** M5: a context goes only with an answer that shows all values, because the next write replaces what it covers. */
+export function showWithContext(
+  { settings, store, clusterId }: MultiLeaderCore,
+  key: string,
+  stored: StoredKey,
+): { readonly result: Result; readonly context?: string } {
+  const values = showKey(stored, settings);
+  const result = { kind: 'siblings', values } as const;
+  if (settings.policy !== 'record')
+    return { result: values.length > 1 ? result : { kind: 'value', value: values[0] ?? null } };
+  const seen = contextOfKey({ stored, have: readTotals(store.state).have });
+  return { result, context: formatContext(key, { clusterId, seen, hidden: [] }) };
+}

@@ -1,0 +1,137 @@
+import type { Configuration } from '../../layout.ts';
+import { compareNodes } from '../../node-id.ts';
+import { zeroPosition } from '../../position.ts';
+import type { Boot, Effect, Input, MessageInput, Replica, TraceName } from '../../protocol.ts';
+import type { RequestId } from '../../request.ts';
+import type { VersionVector } from '../../version-vector.ts';
+import { haveAtIndex, readTotals } from '../data/rows.ts';
+import { isForLeader, type MultiLeaderMessage } from '../message.ts';
+import type { MultiLeaderStatus } from '../status.ts';
+import { ClientGate } from './client-gate.ts';
+import { MultiLeaderCore } from './core.ts';
+import { LeaderExchange } from './exchange.ts';
+import { Salvage } from './salvage.ts';
+
+/** A replica of its region's log that, while it leads, also exchanges changes with other leaders. README.md has the rules. */
+export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
+  readonly #core: MultiLeaderCore;
+  readonly #gate: ClientGate;
+  readonly #salvage: Salvage;
+  #exchange: LeaderExchange | null = null;
+  #trimmed: { readonly index: number; readonly have: VersionVector } = { index: 0, have: [] };
+
+  constructor(boot: Boot) {
+    this.#core = new MultiLeaderCore(boot);
+    this.#gate = new ClientGate(this.#core);
+    this.#salvage = new Salvage(this.#core);
+  }
+
+  step(input: Input): readonly Effect[] {
+    const core = this.#core;
+    core.now = input.now;
+    core.wall = input.wall;
+    let regional: readonly Effect[] = [];
+    if (input.type === 'request') this.#gate.take(this.#exchange, input.id, input.request);
+    else if (input.type === 'message' && isForLeader(input.message)) this.#onMessage(input, input.message);
+    else if (input.type === 'operator' && input.command.kind === 'configure')
+      this.#configure(input.id, input.command);
+    else if (input.type === 'timer' && input.name === 'tick') regional = this.#tick();
+    else if (input.type === 'timer' && input.name === 'answers') this.#gate.serveWaiting(this.#exchange);
+    else regional = this.#stepRegional(input);
+    if (input.type === 'start') core.timer('tick', core.now);
+    if (input.type === 'appended') this.#exchange?.onAppended(input.entries);
+    return [...regional, ...core.takeEffects()];
+  }
+
+  status(): MultiLeaderStatus {
+    const { regional, store, traffic, settings } = this.#core;
+    const own = regional.status();
+    const totals = readTotals(store.state);
+    const peers = this.#exchange?.peers ?? [];
+    const { index } = own.base;
+    if (this.#exchange !== null && this.#trimmed.index !== index)
+      this.#trimmed = { index, have: haveAtIndex(store, index) };
+    return {
+      ...own,
+      keys: totals.keys,
+      pending: this.#gate.waitingWrites,
+      suspects: [
+        ...own.suspects,
+        ...peers.filter(({ isSuspected }) => isSuspected).map(({ node }) => node),
+      ].toSorted(compareNodes),
+      totals,
+      configuration: settings.number,
+      trimmed: this.#trimmed.have,
+      linked: peers
+        .filter(({ isSuspected, sender }) => !isSuspected && sender.isAsked)
+        .map(({ node }) => node),
+      held: this.#exchange?.delivery.heldCount ?? 0,
+      ...this.#salvage.count(),
+      traffic: { ...traffic },
+    };
+  }
+
+  #stepRegional(input: Input): readonly Effect[] {
+    const core = this.#core;
+    const wasHolding = core.regional.isHolding;
+    const effects = core.regional.step(input);
+    const epoch = core.regional.ledEpoch;
+    if (epoch !== (this.#exchange?.epoch ?? null)) {
+      this.#exchange = epoch === null ? null : new LeaderExchange(core, epoch);
+      core.timer('tick', core.now);
+    }
+    if (wasHolding && input.type !== 'appended') this.#gate.serveWaiting(this.#exchange);
+    if (effects.some((one) => isTrace(one, 'rewound') || isTrace(one, 'snapshot-installed')))
+      this.#salvage.noteRewind();
+    // These events would report writes as lost, although they are salvaged.
+    return effects.filter((one) => !isTrace(one, 'discarded'));
+  }
+
+  #onMessage(input: MessageInput, message: MultiLeaderMessage): void {
+    const { from } = input;
+    const exchange = this.#exchange;
+    if (exchange === null || !this.#core.isOnlineWith(this.#core.settings.regions.regionOf(from))) return;
+    if (message.class === 'have') exchange.onHave(input, message);
+    else if (message.class === 'prepare') this.#gate.detection.onPrepare(exchange, from, message);
+    else if (message.class === 'prepared') {
+      this.#gate.detection.onPrepared(from, message);
+      // One look at the waiting requests serves all answers of a turn.
+      this.#core.timer('answers', this.#core.now);
+    } else exchange.onStream(from, message);
+  }
+
+  #configure(id: RequestId, configuration: Configuration): void {
+    const core = this.#core;
+    if (configuration.layout.number > core.settings.number) {
+      core.configure(configuration);
+      this.#exchange?.onConfigured();
+      core.timer('tick', core.now);
+    }
+    core.reply(id, { type: 'ok', at: zeroPosition, copies: 1, result: { kind: 'written' } });
+  }
+
+  #tick(): readonly Effect[] {
+    const regional = this.#leadIfAlone();
+    this.#salvage.offer(this.#exchange);
+    this.#exchange?.tick();
+    this.#gate.serveWaiting(this.#exchange);
+    this.#core.timer('tick', this.#core.now + this.#core.tickMs);
+    return regional;
+  }
+
+  /** The only node of a region needs no operator to lead it, not even on a new disk. */
+  #leadIfAlone(): readonly Effect[] {
+    const { settings, region, store, now, wall } = this.#core;
+    if (this.#exchange !== null || settings.regions.nodesIn(region).length > 1 || store.local.isFull())
+      return [];
+    const { disk, voted } = store.local.get();
+    const command = { kind: 'promote', epoch: { number: voted.number + 1, disk } } as const;
+    return this.#stepRegional({ type: 'operator', id: 0, command, now, wall }).filter(
+      ({ type }) => type !== 'reply',
+    );
+  }
+}
+
+function isTrace(effect: Effect, name: TraceName): boolean {
+  return effect.type === 'trace' && effect.event.name === name;
+}

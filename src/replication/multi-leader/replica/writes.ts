@@ -1,0 +1,173 @@
+import { assert } from '../../../lib/assert.ts';
+import { exceedsJsonBytes } from '../../../lib/text.ts';
+import { formatContext, parseContext } from '../../context.ts';
+import type { IdentifiedWrite } from '../../entry.ts';
+import { maxKeyBytes } from '../../limits.ts';
+import { zeroPosition } from '../../position.ts';
+import type { Request, Outcome, Result, WriteOp } from '../../request.ts';
+import { covers, meetClocks, positionOfDot, sameDot, type VersionVector } from '../../version-vector.ts';
+import type { Change } from '../data/change.ts';
+import { applyToKey, contextOfKey, describeVersions, type StoredKey } from '../data/stored-key.ts';
+import { showKey } from '../data/views.ts';
+import type { MultiLeaderCore } from './core.ts';
+import type { Ledger } from './ledger.ts';
+import { showWithContext } from './reads.ts';
+import { planEdit, planIncrement, refusalOf, type PlannedVersion, type Refusal } from './typed-writes.ts';
+
+/** A leader must accept the concurrent versions of all others, and an entry with all of them must fit into a message. */
+export const maxVersionBytes = 1024 * 1024;
+const maxKeptChars = 2 * maxVersionBytes;
+const maxSiblings = 64;
+
+function keysOfWrite(op: WriteOp): readonly string[] {
+  return op.kind === 'del' ? [...new Set(op.keys.map((key) => key.toWellFormed()))] : [op.key.toWellFormed()];
+}
+
+/** Carries out one write of a client at a leader. A refused write changes nothing. */
+export class LocalWrite {
+  readonly #core: MultiLeaderCore;
+  readonly #ledger: Ledger;
+  readonly #request: Request;
+
+  constructor(core: MultiLeaderCore, ledger: Ledger, request: Request) {
+    this.#core = core;
+    this.#ledger = ledger;
+    this.#request = request;
+  }
+
+  /** The answer, if the region has made this write before. Its dot is not kept. */
+  findRepeated(): Outcome | null {
+    const { client, seq } = this.#request;
+    const found =
+      client === undefined || seq === undefined ? null : this.#core.store.state.repeated(client, seq);
+    return found && { type: 'ok', at: zeroPosition, copies: 1, result: found.result };
+  }
+
+  run(op: WriteOp): Outcome {
+    const targets: Target[] = [];
+    for (const key of keysOfWrite(op)) {
+      const target = this.#readTarget(op, key);
+      if ('code' in target) return target;
+      targets.push(target);
+    }
+    if (this.#core.store.local.isFull()) return refusalOf('turn-failed', 'database or disk is full');
+    return op.kind === 'del' ? this.#delete(targets) : this.#set(op, targets[0]!);
+  }
+
+  #readTarget(op: WriteOp, key: string): Target | Refusal {
+    const { settings, clusterId } = this.#core;
+    const { client, context: text } = this.#request;
+    const own = this.#ledger.read(key);
+    const { stored } = own;
+    const all = contextOfKey(own);
+    const given = text === undefined ? { clusterId, seen: [] } : parseContext(key, text);
+    if (given?.clusterId !== clusterId)
+      return refusalOf('unsupported', 'the context is not one of this key and this cluster');
+    const namesVersions =
+      settings.policy === 'record' &&
+      (op.kind === 'put' || op.kind === 'del') &&
+      (text ?? client) !== undefined;
+    if (!namesVersions) return { key, stored, context: all };
+    // M5: the client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
+    const context = meetClocks(given.seen, all);
+    const unseen = stored.versions.filter((one) => !covers(context, one));
+    if (settings.detectsAtWrite && unseen.length > 0)
+      return refusalOf('conflict', 'the key has a value that this session has not read');
+    if (op.kind === 'put' && unseen.length >= maxSiblings)
+      return { type: 'refused', code: 'too-many-siblings' };
+    return { key, stored, context };
+  }
+
+  #set(op: Exclude<WriteOp, { kind: 'del' }>, target: Target): Outcome {
+    const { key, stored } = target;
+    const planned = this.#plan(op, stored);
+    if ('code' in planned) return planned;
+    const change = this.#makeChange(target, planned.content);
+    if (this.#isTooLarge(change, stored))
+      return refusalOf(
+        'too-large',
+        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value 1 MiB, and a set, a map or all siblings together 2 MiB`,
+      );
+    const after = this.#ledger.apply(change, stored, this.#identify(planned.result));
+    const answer = {
+      type: 'ok',
+      at: positionOfDot(change.version),
+      copies: 1,
+      result: planned.result,
+    } as const;
+    if (op.kind === 'incr') return answer;
+    if (op.kind === 'edit' || this.#core.settings.policy === 'record')
+      return { ...answer, ...showWithContext(this.#core, key, after) };
+    const isOverruled = after.winner !== undefined && !sameDot(after.winner, change.version);
+    return isOverruled
+      ? { ...answer, result: { kind: 'siblings', values: showKey(after, this.#core.settings) } }
+      : answer;
+  }
+
+  #plan(op: Exclude<WriteOp, { kind: 'del' }>, stored: StoredKey): PlannedVersion | Refusal {
+    assert(op.kind !== 'cas', 'a replica gets only operations of its mode');
+    if (op.kind === 'incr') return planIncrement(this.#core, stored, op.by, this.#ledger.next);
+    if (op.kind === 'edit') return planEdit(this.#core, stored, op.edit, this.#ledger.next);
+    return { content: { value: op.value.toWellFormed() }, result: { kind: 'written' } };
+  }
+
+  #isTooLarge(change: Change, stored: StoredKey): boolean {
+    const { value, field = '' } = change.version;
+    if (exceedsJsonBytes(change.key, maxKeyBytes) || exceedsJsonBytes(field + (value ?? ''), maxVersionBytes))
+      return true;
+    if (value === null || (change.version.type === undefined && change.context === undefined)) return false;
+    return (
+      describeVersions(applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings)).length >
+      maxKeptChars
+    );
+  }
+
+  #delete(targets: readonly Target[]): Outcome {
+    const { settings, clusterId } = this.#core;
+    const present = targets.filter(({ stored }) => showKey(stored, settings).length > 0);
+    const result = { kind: 'count', count: present.length } as const;
+    let answer: Outcome = { type: 'ok', at: zeroPosition, copies: 1, result };
+    for (const target of present) {
+      const change = this.#makeChange(target, { value: null });
+      const after = this.#ledger.apply(
+        change,
+        target.stored,
+        target === present.at(-1) ? this.#identify(result) : [],
+      );
+      // The hidden part of a context tells the client that values are left.
+      const context = formatContext(target.key, {
+        clusterId,
+        seen: target.context,
+        hidden: this.#ledger.have,
+      });
+      const leavesValues = targets.length === 1 && showKey(after, settings).length > 0;
+      answer = {
+        type: 'ok',
+        at: positionOfDot(change.version),
+        copies: 1,
+        result,
+        ...(leavesValues && { context }),
+      };
+    }
+    return answer;
+  }
+
+  #makeChange({ key, context }: Target, content: PlannedVersion['content']): Change {
+    const { client } = this.#request;
+    const { next, have } = this.#ledger;
+    const version = { ...next, ...content, ...(client !== undefined && { client }) };
+    return { key, version, causes: have, ...(context !== have && { context }), path: [] };
+  }
+
+  #identify(result: Result): readonly IdentifiedWrite[] {
+    const { client, seq } = this.#request;
+    return client === undefined || seq === undefined ? [] : [{ client, seq, result }];
+  }
+}
+
+interface Target {
+  readonly key: string;
+  readonly stored: StoredKey;
+  /** The versions that the write replaces. */
+  readonly context: VersionVector;
+}

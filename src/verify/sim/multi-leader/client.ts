@@ -1,0 +1,78 @@
+import type { Rng } from '../../../lib/rng.ts';
+import { editVerbs, type ValueEdit } from '../../../replication/edit.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { namedKeys, type Op } from '../../../replication/request.ts';
+import type { SimOptions } from '../options.ts';
+import type { TrialClient, TrialOperation } from '../trial.ts';
+import { uniqueValues } from '../values.ts';
+
+/** Only increments change this key, so its value must be their sum. */
+export const summedKey = 'sum';
+
+/** Stays with one node for a while. It mostly uses plain keys, and sometimes uses a key as the wrong type. */
+export class RegionClient implements TrialClient {
+  readonly #name: string;
+  readonly #rng: Rng;
+  readonly #options: SimOptions;
+  readonly #value: () => string;
+  /** The newest context of each key; null for a client without a name. */
+  readonly #contexts: Map<string, string> | null;
+  #node: NodeId;
+  #seq = 0;
+
+  constructor(name: string, rng: Rng, options: SimOptions) {
+    this.#name = name;
+    this.#rng = rng;
+    this.#options = options;
+    this.#value = uniqueValues(name, rng, options.workload.valueChars);
+    this.#contexts = rng.chance(0.5) ? new Map() : null;
+    this.#node = rng.pick(options.nodes);
+  }
+
+  next(): TrialOperation {
+    const op = this.#drawOp();
+    const key = namedKeys(op)![0]!;
+    const context = this.#contexts?.get(key);
+    const request = {
+      op,
+      ...(this.#contexts !== null && { client: this.#name, seq: (this.#seq += 1) }),
+      ...(context !== undefined && { context }),
+    };
+    return {
+      ask: () => ({ to: this.#node, request }),
+      learn: (answer) => {
+        if (answer?.type === 'ok' && answer.context !== undefined) this.#contexts?.set(key, answer.context);
+        if (answer?.type !== 'ok' || this.#rng.chance(0.3)) this.#node = this.#rng.pick(this.#options.nodes);
+        if (answer?.type === 'refused') return answer.code === 'not-leader' || answer.code === 'not-home';
+        return answer?.type !== 'ok' && this.#contexts !== null;
+      },
+    };
+  }
+
+  #drawOp(): Op {
+    const rng = this.#rng;
+    const key = rng.chance(0.9)
+      ? `k${rng.below(this.#options.workload.keys)}`
+      : rng.pick(['set', 'map', 'text']);
+    const roll = rng.below(100);
+    if (roll < 40) return { kind: 'put', key, value: this.#value() };
+    if (roll < 52) return { kind: 'del', keys: [key] };
+    if (roll < 75) return { kind: 'get', key };
+    if (roll < 83)
+      return { kind: 'incr', key: rng.chance(0.8) ? summedKey : key, by: String(rng.between(-3, 9)) };
+    const edit = drawEdit(rng);
+    return { kind: 'edit', key: rng.chance(0.9) ? editVerbs[edit.verb].type : key, edit };
+  }
+}
+
+function drawEdit(rng: Rng): ValueEdit {
+  const name = rng.pick(['a', 'b', 'c']);
+  return rng.pick<ValueEdit>([
+    { verb: 'add', name },
+    { verb: 'remove', name },
+    { verb: 'set', name, value: String(rng.below(100)) },
+    { verb: 'unset', name },
+    { verb: 'insert', at: rng.below(2), text: name },
+    { verb: 'erase', at: rng.below(2), length: 1 },
+  ]);
+}

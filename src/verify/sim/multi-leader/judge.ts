@@ -1,0 +1,197 @@
+import { diskOfActor } from '../../../replication/actor.ts';
+import { parseContext } from '../../../replication/context.ts';
+import { readStoredKey } from '../../../replication/multi-leader/data/rows.ts';
+import { showKey } from '../../../replication/multi-leader/data/views.ts';
+import type { ChangeBatch } from '../../../replication/multi-leader/message.ts';
+import { findUnlinked } from '../../../replication/multi-leader/observer/findings.ts';
+import { findBacklog } from '../../../replication/multi-leader/observer/regions.ts';
+import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
+import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import type { TraceEvent } from '../../../replication/protocol.ts';
+import { isWrite, type Op, type Outcome, type RequestId } from '../../../replication/request.ts';
+import {
+  countLacking,
+  dotOfPosition,
+  includesClock,
+  withDot,
+  type VersionVector,
+} from '../../../replication/version-vector.ts';
+import { must } from '../must.ts';
+import type { TrialJudge } from '../trial.ts';
+import type { Turn } from '../turn.ts';
+import type { World } from '../world.ts';
+import { summedKey } from './client.ts';
+import { EntryRules } from './entry-rules.ts';
+import type { RegionOperator } from './operator.ts';
+
+const fullCheckSteps = 300;
+
+/** The rules of replication with several leaders, checked after every turn. */
+export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
+  readonly #world: World<MultiLeaderStatus>;
+  readonly #operator: RegionOperator;
+  readonly #entries: EntryRules;
+  readonly #requests = new Map<RequestId, Op>();
+  #acknowledged: VersionVector = [];
+  /** The sums of the increments that certainly happened, and of those that may have. */
+  readonly #sum = { least: 0, most: 0 };
+  #hasLostWrites = false;
+  #steps = 0;
+
+  constructor(world: World<MultiLeaderStatus>, operator: RegionOperator) {
+    this.#world = world;
+    this.#operator = operator;
+    this.#entries = new EntryRules(operator.settings);
+  }
+
+  turned(turn: Turn<MultiLeaderStatus>): void {
+    const { node, inputs, effects, failed } = turn;
+    // A turn can be committed although its effects are dropped.
+    if (failed && this.#world.faults.some(({ params }) => params.kind === 'skew'))
+      this.#entries.hasIgnoredStamp = true;
+    for (const input of inputs) if (input.type === 'request') this.#noteRequest(input.id, input.request.op);
+    for (const effect of effects) if (effect.type === 'trace') this.#checkEvent(effect.event);
+    if (failed || node.store.wrote()) this.#entries.checkNewEntries(node);
+    for (const effect of effects) {
+      if (effect.type === 'reply') this.#checkAnswer(effect.id, effect.outcome);
+      if (effect.type === 'send' && effect.message.class === 'changes')
+        this.#checkRoute(turn, effect.to, effect.message as ChangeBatch);
+    }
+    if ((this.#steps += 1) % fullCheckSteps === 0) this.#checkAll();
+  }
+
+  wiped(): void {
+    this.#hasLostWrites = true;
+  }
+
+  unrest(): string | null {
+    const round = this.#operator.readRound();
+    if (round.answered.length < this.#world.nodes.size) return 'a node has no replica';
+    if (round.settings.offline.length > 0) return 'a region is offline';
+    const busy = round.answered.find(
+      ({ status }) => status.pending + status.held + status.suspects.length > 0,
+    );
+    return (
+      findUnlinked(round) ?? findBacklog(round) ?? (busy === undefined ? null : `${busy.id} waits for others`)
+    );
+  }
+
+  restMark(): number {
+    return [...this.#world.nodes.values()].reduce((sum, { status }) => sum + (status?.applied.index ?? 0), 0);
+  }
+
+  conclude(): void {
+    this.#checkAll();
+    const { all, answered, settings } = this.#operator.readRound();
+    // The old leader cannot return changes that it has trimmed.
+    if (
+      this.#hasLostWrites ||
+      (this.#operator.hasReplacedLeader && answered.some(({ status }) => status.base.index > 0))
+    )
+      return;
+    must(
+      includesClock(all, this.#acknowledged),
+      'an acknowledged write reaches all nodes unless a disk loses it',
+      { lost: countLacking(all, this.#acknowledged) },
+    );
+    const sum = Number(
+      showKey(readStoredKey(this.#world.node('n1').store.state, summedKey), settings)[0] ?? 0,
+    );
+    must(sum >= this.#sum.least && sum <= this.#sum.most, 'a counter is the sum of its increments', {
+      sum,
+      ...this.#sum,
+    });
+  }
+
+  #noteRequest(id: RequestId, op: Op): void {
+    this.#requests.set(id, op);
+    const by = incrementIn(op);
+    this.#sum[by < 0 ? 'least' : 'most'] += by;
+  }
+
+  #checkAnswer(id: RequestId, outcome: Outcome): void {
+    const op = this.#requests.get(id);
+    this.#requests.delete(id);
+    if (op === undefined || outcome.type === 'unknown') return;
+    const by = incrementIn(op);
+    if (outcome.type === 'ok' && isWrite(op) && outcome.at.index > 0) {
+      this.#acknowledged = withDot(this.#acknowledged, dotOfPosition(outcome.at));
+      this.#sum[by < 0 ? 'most' : 'least'] += by;
+    } else this.#sum[by < 0 ? 'least' : 'most'] -= by;
+    if (
+      outcome.type !== 'ok' ||
+      outcome.context === undefined ||
+      !('key' in op) ||
+      !this.#operator.settings.isCausal
+    )
+      return;
+    const shown = outcome.result.kind === 'siblings' ? outcome.result.values : [];
+    const covered = this.#entries.made.listLive(op.key, parseContext(op.key, outcome.context)!.seen);
+    const showsAll =
+      covered.some(({ type }) => type !== undefined) || covered.every(({ value }) => shown.includes(value!));
+    must(showsAll, 'an answer shows all values that its context covers', {
+      key: op.key,
+      context: outcome.context,
+    });
+  }
+
+  #checkEvent({ name, fields }: TraceEvent): void {
+    if (name === 'stamp-ignored') this.#entries.hasIgnoredStamp = true;
+    const { settings, hasReplacedLeader } = this.#operator;
+    if (name !== 'conflict' || hasReplacedLeader || this.#hasLostWrites || settings.policy === 'lww-wall')
+      return;
+    must(!settings.detectsAtWrite, 'detection at write time leaves no conflict', fields);
+    must(!settings.usesHomes || settings.policy === 'record', 'a key with a home has no conflict', fields);
+  }
+
+  #checkRoute(
+    { node, before, after }: Turn<MultiLeaderStatus>,
+    receiver: NodeId,
+    { place, changes }: ChangeBatch,
+  ): void {
+    if (place === null) return;
+    const [from, to] = [node.id, receiver].map((id) => this.#operator.settings.regions.regionOf(id));
+    const isAllowed = this.#operator.history
+      .slice(before?.configuration ?? 1, after!.configuration + 1)
+      .some(
+        ({ edges, offline }) =>
+          edges.some((edge) => edge.from === from && edge.to === to) &&
+          !offline.includes(from!) &&
+          !offline.includes(to!),
+      );
+    must(isAllowed, 'changes travel only along the topology, between regions that are online', { from, to });
+    if (this.#operator.hasReplacedLeader || this.#hasLostWrites) return;
+    const returns = changes.some(({ version }) => nodeOfDisk(diskOfActor(version.actor)) === receiver);
+    must(!returns, 'no change is sent back to its origin', { from, to });
+  }
+
+  #checkAll(): void {
+    const { answered, settings } = this.#operator.readRound();
+    const { keys } = this.#entries.made;
+    const seen = new Map<string, string>();
+    for (const {
+      id,
+      status: { totals },
+    } of answered) {
+      const node = this.#world.node(id);
+      this.#entries.checkKeys(node, keys);
+      const values = keys.map((key) => showKey(readStoredKey(node.store.state, key), settings));
+      must(
+        totals.keys === values.filter((one) => one.length > 0).length,
+        'a region counts the keys that have a value',
+        { node: id },
+      );
+      const shown = JSON.stringify([totals.digest, totals.answers, values]);
+      must(
+        (seen.get(String(totals.have)) ?? shown) === shown,
+        'replicas with the same changes have the same values and digests',
+        { node: id },
+      );
+      seen.set(String(totals.have), shown);
+    }
+  }
+}
+
+function incrementIn(op: Op): number {
+  return op.kind === 'incr' && op.key === summedKey ? Number(op.by) : 0;
+}

@@ -1,0 +1,11 @@
+import type { conflictErrors } from '../../../src/cluster/control/multi-leader/errors.ts';
+import { inNewCluster, type Advice } from './recipe.ts';
+
+const two = '--mode multi-leader --nodes 2';
+
+export const conflictAdvice: Readonly<Record<keyof typeof conflictErrors, Advice>> = {
+  conflict: [inNewCluster(`${two} --detection sync --conflict record`, ['put x 1'], 'put x 2 --as bob')],
+  'not-confirmed': [inNewCluster(`${two} --detection sync`, ['offline n2'], 'put x 1')],
+  'not-home': [inNewCluster(`${two} --avoid home --homes x:n2`, ['kill n2'], 'put x 1')],
+  'bad-edit': [inNewCluster(two, ['put x 1'], 'edit x add a', ['del x'])],
+};

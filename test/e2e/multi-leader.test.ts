@@ -1,0 +1,134 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { tempDir } from '../support/until.ts';
+import { wordsOf } from './advice/ways-out.ts';
+import { shell } from './replab.ts';
+import { startInMode } from './typing.ts';
+
+const twoRegions = '--regions eu:n1,n2/us:n3 --latency 10ms';
+const start = (flags = twoRegions) => startInMode('multi-leader', flags);
+
+test.for([
+  ['lww-hlc', ['1'], 1],
+  ['lww-wall', ['1'], 1],
+  ['priority', ['2'], 1],
+  ['merge', ['1/2'], 0],
+  ['record', ['2', '1'], 0],
+  ['custom=labs/handlers/highest-bid.ts', ['2'], 0],
+] as const)(
+  '%s: a conflict across a partition is listed, and all nodes converge',
+  async ([policy, result, lost]) => {
+    const { type, ok, run, say, json } = await start(`${twoRegions} --conflict ${policy}`);
+    await type('partition n1,n2/n3', 'put x 2 --region us --as bob', 'put x 1 --region eu');
+    expect(await say(['diff'])).toMatchObject({ exit: 2 });
+    expect(await json('conflicts')).toMatchObject({ total: 0, complete: false });
+    await type('heal', 'wait converged', 'diff');
+    const versions = [
+      { value: '2', node: 'n3', region: 'us', user: 'bob' },
+      { value: '1', node: 'n1', region: 'eu', user: null },
+    ];
+    expect(await json('conflicts')).toMatchObject({
+      lost,
+      complete: true,
+      conflicts: [{ key: 'x', versions, result }],
+    });
+    expect(await ok('get', 'x', '--read', 'n2')).toBe(`${result.join('\n')}\n`);
+    expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(
+      /"2" by bob at n3 in us .*"1" by n1 in eu/,
+    );
+  },
+);
+
+test('an offline region goes on taking edits, and its follower gets them', async () => {
+  const { type, ok, json } = await start();
+  await type('edit note insert 0 b', 'wait converged');
+  expect(await json('offline', 'n2')).toMatchObject({ region: 'eu', nodes: ['n1', 'n2'] });
+  await type('edit note insert 0 a --region eu', 'wait caught-up n2');
+  expect(await json('edit', ...wordsOf('note insert end c --region us'))).toMatchObject({ value: 'bc' });
+  await type('online eu', 'wait converged');
+  expect(await ok('get', 'note', '--read', 'n2')).toBe('abc\n');
+});
+
+test('the writes of a replaced leader return with it', async () => {
+  const { type, ok } = await start();
+  await type(
+    'isolate n1',
+    'incr c 5 --at n1',
+    'kill n1',
+    'heal',
+    'failover',
+    'incr c 2 --region eu',
+    'start n1',
+    'wait converged',
+  );
+  expect(await ok('get', 'c', '--read', 'n3')).toBe('7\n');
+  await type('switchover', 'kill n3 --wipe', 'start n3', 'wait leader', 'incr c --at n3', 'wait converged');
+  expect(await ok('get', 'c', '--read', 'n2')).toBe('8\n');
+});
+
+test('settings from concurrent commands all count, and outlive the supervisor until a reset', async () => {
+  const { type, run, json } = await start('--nodes 3');
+  await Promise.all(
+    ['offline n2', 'offline n3', 'home a n2', 'home b n3', 'topology circular'].map((line) => type(line)),
+  );
+  await type('put x 1 --at n3', 'down --keep', 'up');
+  expect(await json('set')).toMatchObject({
+    settings: { topology: 'circular', homes: 'a:n2,b:n3', offline: expect.stringMatching(/^n\d,n\d$/) },
+  });
+  expect(await json('online', 'n3')).toMatchObject({ changed: true, backlog: { toSend: 1, toReceive: 0 } });
+  await type('online n2', 'wait converged');
+  expect(
+    (await run(wordsOf('watch --once --view map'))).stdout.match(/(?<=[ ·])[<>^v](?=[ ·]|$)/gm),
+  ).toHaveLength(3);
+  await type('reset');
+  expect(await json('topology')).toMatchObject({ topology: 'all-to-all', pairs: { connected: 6, of: 6 } });
+});
+
+test('a drain that cannot finish leaves the home where it was', async () => {
+  const { type, say, json } = await start(`${twoRegions} --avoid home --homes a/:eu`);
+  await type('partition n1,n2/n3', 'put a/x 1');
+  expect(await say(wordsOf('home a/ us --drain --timeout 1s'))).toMatchObject({ exit: 5 });
+  expect(await json('put', 'a/x', '2', '--region', 'us')).toMatchObject({ node: 'n1' });
+  expect(await json('home')).toMatchObject({ homes: [{ key: 'a/', region: 'eu' }] });
+});
+
+test('a handler that answers differently is reported, and a write ends that', async () => {
+  const path = join(tempDir(), 'counts.js');
+  writeFileSync(path, 'let calls = 0; export default () => String((calls += 1));');
+  const { type, ok, say, json } = await start(`--nodes 2 --conflict custom=${path}`);
+  const collide = (key: string) =>
+    type('offline n2', `put ${key} a --at n1`, `put ${key} b --at n2`, 'online n2', 'wait caught-up');
+  await collide('x');
+  await type('restart n2');
+  await collide('y');
+  expect(await json('conflicts', '--open')).toMatchObject({
+    conflicts: [{ key: 'y', state: 'diverged', versions: [{ value: 'a' }, { value: 'b' }] }],
+  });
+  expect(await ok('status')).toContain('the handler gave them different answers');
+  expect(await say(['diff'])).toMatchObject({ exit: 1 });
+  await type('put y c', 'wait converged');
+});
+
+test.for([
+  ['off', 1],
+  ['on', 0],
+] as const)('with causal %s, the check of a load behind a cut link exits %i', async ([causal, exit]) => {
+  const { type, say } = await start(`--causal ${causal} --forward-after off`);
+  await type('cut n1:n3', 'load set --keys 1 --reads 50% --clients 3 --ops 240 --settle 1ms');
+  expect(await say(wordsOf('check l1 --as causal'))).toMatchObject({ exit });
+});
+
+test.for([
+  ['--conflict custom=missing.ts', 'does not exist'],
+  ['--topology star:mars', '"mars" is no node'],
+  ['--loop-guard off', 'needs topology=circular'],
+  ['--shards 2', 'has no shards'],
+])('up refuses %s, and leaves nothing', async ([flags, reason]) => {
+  const { say, json } = shell();
+  expect(await say(wordsOf(`up --mode multi-leader ${flags}`))).toMatchObject({
+    exit: 3,
+    stderr: expect.stringContaining(reason!),
+  });
+  expect(await json('ls')).toMatchObject({ clusters: [] });
+});

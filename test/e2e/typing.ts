@@ -1,0 +1,12 @@
+import type { ModeName } from '../../src/replication/modes.ts';
+import { wordsOf } from './advice/ways-out.ts';
+import { cluster } from './replab.ts';
+
+/** A cluster whose `type` runs command lines, and throws unless each exits 0. */
+export async function startInMode(mode: ModeName, flags = '') {
+  const own = await cluster('--mode', mode, ...wordsOf(flags));
+  const type = async (...lines: readonly string[]): Promise<void> => {
+    for (const line of lines) await own.ok(...wordsOf(line));
+  };
+  return { ...own, type };
+}

@@ -1,0 +1,47 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { HandlerThread } from '../../../../src/node/process/multi-leader/handler-thread.ts';
+import { atEnd, tempDir, until } from '../../../support/until.ts';
+
+const versions = ['a', 'b'].map((value, time) => ({ value, node: 'n1', region: 'eu', time }));
+
+function openHandler(source: string): HandlerThread {
+  const path = join(tempDir(), 'handler.ts');
+  writeFileSync(path, source);
+  const thread = new HandlerThread(path);
+  atEnd(() => thread.close());
+  return thread;
+}
+
+test.for([
+  ['return key + versions[1].value + new Date(versions[1].time).getTime()', /^kb1$/],
+  ['return typeof process + typeof require + typeof fetch', /^(undefined){3}$/],
+  ['return globalThis.constructor.constructor("return typeof process")()', /^undefined$/],
+  ['throw new RangeError("no")', /threw RangeError: no/],
+  ['return String(Math.random())', /would differ between nodes/],
+  ['return String(new Date())', /would differ between nodes/],
+  ['return Promise.reject(1)', /returned a promise/],
+  ['return "v".repeat(2e6)', /more than 1 MiB/],
+  ['const all = []; for (;;) all.push(Array(1e5).fill(1))', /needed more than/],
+] as const)('a handler with `%s`', ([body, expected]) => {
+  const { value, error } = openHandler(
+    `export default (versions: any[], key: string) => { ${body} }`,
+  ).resolve(versions, 'k');
+  expect(value ?? error).toMatch(expected);
+});
+
+test('after a handler has hung, other keys are postponed and not failed', async () => {
+  const thread = openHandler('export default (_, key) => { while (key === "hang"); return key; }');
+  expect(thread.resolve(versions, 'hang')).toEqual({ error: expect.stringContaining('needed more than') });
+  expect(thread.resolve(versions, 'k').isPostponed).toBe(true);
+  expect(await until('the handler to run again', () => thread.resolve(versions, 'k').value)).toBe('k');
+});
+
+test.for([
+  ['import "node:fs"; export default () => ""', 'cannot import node:fs'],
+  ['export const resolve = () => ""', 'export default'],
+  ['export default (', 'SyntaxError'],
+])('`%s` is no handler', ([source, reason]) => {
+  expect(openHandler(source!).load()).toContain(reason);
+});

@@ -1,0 +1,156 @@
+import { expect, test } from 'vitest';
+import { parseEdit } from '../../../src/replication/edit.ts';
+import { changeIn, isDeliverable, type Change } from '../../../src/replication/multi-leader/data/change.ts';
+import type { ConflictRules } from '../../../src/replication/multi-leader/data/policies.ts';
+import { readAfter, readStoredKey } from '../../../src/replication/multi-leader/data/rows.ts';
+import {
+  applyToKey,
+  mergeKeys,
+  type KeyAtReplica,
+} from '../../../src/replication/multi-leader/data/stored-key.ts';
+import type { NodeId } from '../../../src/replication/node-id.ts';
+import type { WriteOp } from '../../../src/replication/request.ts';
+import { covers, joinClocks, withDot } from '../../../src/replication/version-vector.ts';
+import { fc } from '../../support/property.ts';
+import { QuietWorld } from './quiet-world.ts';
+
+const ids = ['n1', 'n2', 'n3'];
+const key = 'k';
+const name = fc.constantFrom('a', 'b', '__proto__');
+
+function editOf(...words: readonly (string | number)[]): WriteOp {
+  return { kind: 'edit', key, edit: parseEdit(words.map(String))! };
+}
+
+const writesByType = {
+  register: fc.oneof(
+    fc.nat(99).map((n): WriteOp => ({ kind: 'put', key, value: String(n) })),
+    fc.constant<WriteOp>({ kind: 'del', keys: [key] }),
+  ),
+  counter: fc.integer({ min: -9, max: 9 }).map((by): WriteOp => ({ kind: 'incr', key, by: String(by) })),
+  set: fc.tuple(fc.constantFrom('add', 'remove'), name).map((words) => editOf(...words)),
+  map: fc.oneof(
+    fc.tuple(name, fc.nat(9)).map((words) => editOf('set', ...words)),
+    name.map((one) => editOf('unset', one)),
+  ),
+  text: fc.oneof(
+    fc
+      .tuple(fc.constantFrom(0, 1, 'end'), fc.constantFrom('x', 'yz', '😀'))
+      .map((words) => editOf('insert', ...words)),
+    fc.nat(2).map((at) => editOf('erase', at, 1)),
+  ),
+};
+
+/** Real replicas make the changes. The pauses decide which of them are concurrent. */
+function makeChanges(steps: readonly (readonly [NodeId, WriteOp, number])[]) {
+  const cluster = new QuietWorld(3);
+  for (const [node, op, pauseMs] of steps) {
+    cluster.ask(node, op);
+    cluster.pass(pauseMs);
+  }
+  cluster.pass(100);
+  const { log, state } = cluster.world.node('n1').store;
+  return {
+    cluster,
+    changes: readAfter(log, 0, Infinity).flatMap((entry) => changeIn(entry) ?? []),
+    final: readStoredKey(state, key),
+  };
+}
+
+/** Applies one change for each pick. Only the order within each origin is kept. */
+function deliver(changes: readonly Change[], picks: readonly number[], rules: ConflictRules): KeyAtReplica {
+  return picks.reduce<KeyAtReplica>(
+    (at, pick) => {
+      const ready = changes.filter((one) => isDeliverable(one, at.have, false));
+      const change = ready[pick % ready.length];
+      if (change === undefined) return at;
+      const have = withDot(at.have, change.version);
+      return { have, stored: applyToKey({ stored: at.stored, have }, change, rules) };
+    },
+    { stored: { versions: [] }, have: [] },
+  );
+}
+
+test.for(Object.entries({ ...writesByType, mixed: fc.oneof(...Object.values(writesByType)) }))(
+  '%s: deliveries commute, and a merge is commutative, associative and idempotent',
+  ([, write]) => {
+    const steps = fc.array(fc.tuple(fc.constantFrom(...ids), write, fc.constantFrom(0, 2, 20)), {
+      minLength: 3,
+      maxLength: 10,
+    });
+    const some = fc.array(fc.nat(5), { maxLength: 8 });
+    const all = fc.array(fc.nat(5), { minLength: 10 });
+    const property = fc.property(steps, all, some, some, some, (made, order, ...parts) => {
+      const { cluster, changes, final } = makeChanges(made);
+      const rules = cluster.operator.settings;
+      const merge = (x: KeyAtReplica, y: KeyAtReplica): KeyAtReplica => ({
+        stored: mergeKeys(x, y, rules),
+        have: joinClocks(x.have, y.have),
+      });
+      const [a, b, c] = parts.map((picks) => deliver(changes, picks, rules)) as [
+        KeyAtReplica,
+        KeyAtReplica,
+        KeyAtReplica,
+      ];
+      const ofBoth = changes.filter(({ version }) => covers(a.have, version) || covers(b.have, version));
+      expect(new Set(ids.map((id) => cluster.get(id, key))).size).toBe(1);
+      expect(deliver(changes, order, rules).stored.versions).toEqual(final.versions);
+      for (const [left, right] of [
+        [merge(a, b), merge(b, a)],
+        [merge(merge(a, b), c), merge(a, merge(b, c))],
+        [merge(a, a), a],
+        [merge(a, b), deliver(ofBoth, order, rules)],
+      ])
+        expect(left!.stored.versions).toEqual(right!.stored.versions);
+    });
+    fc.assert(property, { numRuns: 60 });
+  },
+);
+
+const increment = (by: number): WriteOp => ({ kind: 'incr', key, by: String(by) });
+
+test.for<
+  readonly [string, first: WriteOp, atN1: WriteOp, laterAtN2: WriteOp, value: string, conflicts: number]
+>([
+  ['increments add up', { kind: 'put', key, value: '10' }, increment(2), increment(-5), '7', 0],
+  ['an addition beats a removal', editOf('add', 'a'), editOf('add', 'a'), editOf('remove', 'a'), '["a"]', 0],
+  [
+    'fields are independent',
+    editOf('set', 'a', 1),
+    editOf('unset', 'a'),
+    editOf('set', 'b', 2),
+    '{"b":"2"}',
+    0,
+  ],
+  [
+    'the last value of a field wins',
+    editOf('set', 'a', 1),
+    editOf('set', 'a', 3),
+    editOf('set', 'a', 2),
+    '{"a":"2"}',
+    1,
+  ],
+  [
+    'an insertion keeps its place',
+    editOf('insert', 0, '😀bc'),
+    editOf('erase', 0, 1),
+    editOf('insert', 2, '!'),
+    'b!c',
+    0,
+  ],
+  [
+    'a deletion spares unseen elements',
+    editOf('add', 'a'),
+    editOf('add', 'b'),
+    { kind: 'del', keys: [key] },
+    '["b"]',
+    1,
+  ],
+])('M7: %s', ([, first, atN1, laterAtN2, value, conflicts]) => {
+  const { cluster } = makeChanges([
+    ['n3', first, 50],
+    ['n1', atN1, 2],
+    ['n2', laterAtN2, 0],
+  ]);
+  expect([cluster.get('n2', key), cluster.status('n1').totals.conflicts]).toEqual([value, conflicts]);
+});

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import type { ModeOptions } from '../../../src/replication/protocol.ts';
+import { multiLeaderPromises } from '../../../src/verify/checkers/multi-leader/promises.ts';
+import type { RecordedLoad } from '../../../src/verify/checkers/promise.ts';
+
+const setup = {
+  mode: 'multi-leader',
+  shards: 1,
+  writers: [['n1', 'n2']],
+  roles: [],
+  down: [],
+  troubles: [],
+  read: 'nearest',
+  guarantees: [],
+};
+const claims = [
+  'causal',
+  'causal-convergence',
+  'read-your-writes',
+  'lost-writes',
+  'convergence',
+  'staleness',
+] as const;
+
+test.for<readonly [ModeOptions, Partial<RecordedLoad>, string]>([
+  [{}, {}, 'causal causal-convergence read-your-writes convergence'],
+  [{}, { sessionsStayed: false }, 'convergence'],
+  [{ causal: 'off' }, { model: 'set' }, 'read-your-writes lost-writes convergence'],
+  [{ conflict: 'record' }, { sessionsStayed: false }, 'lost-writes convergence'],
+  [{ conflict: 'record' }, { happened: [{ name: 'reset', node: null, fields: {} }] }, ''],
+  [{ conflict: 'lww-wall' }, {}, 'convergence'],
+  [{ conflict: 'priority', eager: 'on' }, {}, ''],
+])('%j with %j promises: %s', ([options, more, expected]) => {
+  const promiseOf = multiLeaderPromises.of({
+    setup: { ...setup, options },
+    nodes: ['n1', 'n2'],
+    model: 'register',
+    happened: [],
+    sessionsStayed: true,
+    ...more,
+  });
+  expect(claims.filter((claim) => promiseOf(claim).state === 'promised').join(' ')).toBe(expected);
+});
