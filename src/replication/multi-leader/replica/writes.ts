@@ -65,8 +65,7 @@ export class LocalWrite {
       return refusalOf('unsupported', 'the context is not one of this key and this cluster');
     const namesVersions =
       settings.policy === 'record' &&
-      (op.kind === 'put' || op.kind === 'del') &&
-      (text ?? client) !== undefined;
+      ((op.kind === 'put' && (text ?? client) !== undefined) || (op.kind === 'del' && text !== undefined));
     if (!namesVersions) return { key, stored, context: all };
     // M5: the client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
     const context = meetClocks(given.seen, all);

@@ -87,9 +87,7 @@ const ofSession: Rule = ({ forgets }) => unless(forgets, 'each session stayed wi
 const ofCauses: Rule = ({ reorders }) =>
   unless(reorders, 'each session stayed with one node, which applies causes first');
 const keepsWrites: Rule = ({ loses }) =>
-  loses === null
-    ? { ...promised('every change reaches all leaders, and concurrent ones are all kept'), inTheEnd: true }
-    : allowed(loses);
+  unless(loses, 'every change reaches all leaders, and concurrent ones are all kept');
 
 const rules: Readonly<Record<ClaimName, Rule>> = {
   linearizable: noOrder,
@@ -109,7 +107,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   'writes-follow-reads': ofCauses,
   'consistent-prefix': noOrder,
   'lost-writes': keepsWrites,
-  'lost-updates': keepsWrites,
+  'lost-updates': (doubts) => ({ ...keepsWrites(doubts), inTheEnd: true }),
   convergence: ({ diverges }) => unless(diverges, 'nodes with the same changes show the same values'),
   staleness: () => allowed('leaders replicate asynchronously'),
 };
