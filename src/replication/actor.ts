@@ -1,4 +1,4 @@
-import { diskName, parseDisk, type DiskId } from './node-id.ts';
+import { diskName, parseDisk, nodeOfDisk, type DiskId, type NodeId } from './node-id.ts';
 
 /**
  * The maker of versions: a disk and a term. The clock entry `n1:7` covers all earlier writes of n1, so n1 must know these
@@ -32,4 +32,8 @@ export function parseActor(text: string): ActorId | null {
   const [, term = '0', name = ''] = /^(?:([1-9]\d{0,5})@)?(.+)$/.exec(text) ?? [];
   const disk = parseDisk(name);
   return disk === null ? null : actorOf(disk, Number(term));
+}
+
+export function nodeOfActor(actor: ActorId): NodeId {
+  return nodeOfDisk(diskOfActor(actor));
 }

@@ -28,8 +28,8 @@ export interface RowChange {
 
 /** The content of an entry. Stores do not look into `config`, because each mode defines its own. */
 export type EntryBody =
-  /** `cause`: a mode's own record of why the rows changed. */
-  | { readonly kind: 'rows'; readonly changes: readonly RowChange[]; readonly cause?: unknown }
+  /** `source`: a mode's own record of the write that changed the rows. */
+  | { readonly kind: 'rows'; readonly changes: readonly RowChange[]; readonly source?: unknown }
   | { readonly kind: 'epochStart' }
   | { readonly kind: 'config'; readonly config: unknown };
 

@@ -17,3 +17,6 @@ export const maxPageChars = 1024 * 1024;
 
 /** A repeated write is recognised while its seq is within this many of the client's newest. */
 export const dedupeWindow = 128;
+
+/** A put is refused if it would leave this many other values of its key. */
+export const maxSiblings = 64;

@@ -15,7 +15,7 @@ test.for([
   ['priority', ['2'], 1],
   ['merge', ['1/2'], 0],
   ['record', ['2', '1'], 0],
-  ['custom=labs/handlers/highest-bid.ts', ['2'], 0],
+  ['custom=labs/handlers/highest-bid.ts', ['2'], 1],
 ] as const)(
   '%s: a conflict across a partition is listed, and all nodes converge',
   async ([policy, result, lost]) => {
@@ -35,7 +35,7 @@ test.for([
     });
     expect(await ok('get', 'x', '--read', 'n2')).toBe(`${result.join('\n')}\n`);
     expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(
-      /"2" by bob at n3 in us .*"1" by n1 in eu/,
+      /bob at n3 in us: "2" .*n1 in eu: "1"/,
     );
   },
 );
@@ -63,7 +63,15 @@ test('the writes of a replaced leader return with it', async () => {
     'wait converged',
   );
   expect(await ok('get', 'c', '--read', 'n3')).toBe('7\n');
-  await type('switchover', 'kill n3 --wipe', 'start n3', 'wait leader', 'incr c --at n3', 'wait converged');
+  await type(
+    'switchover',
+    'promote n2 --force',
+    'kill n3 --wipe',
+    'start n3',
+    'wait leader',
+    'incr c --at n3',
+    'wait converged',
+  );
   expect(await ok('get', 'c', '--read', 'n2')).toBe('8\n');
 });
 
@@ -85,12 +93,32 @@ test('settings from concurrent commands all count, and outlive the supervisor un
   expect(await json('topology')).toMatchObject({ topology: 'all-to-all', pairs: { connected: 6, of: 6 } });
 });
 
-test('a drain that cannot finish leaves the home where it was', async () => {
+test('drains that cannot finish leave the home where it was', async () => {
   const { type, say, json } = await start(`${twoRegions} --avoid home --homes a/:eu`);
   await type('partition n1,n2/n3', 'put a/x 1');
-  expect(await say(wordsOf('home a/ us --drain --timeout 1s'))).toMatchObject({ exit: 5 });
+  const drains = await Promise.all([1, 2].map(() => say(wordsOf('home a/ us --drain --timeout 1s'))));
+  expect(drains).toContainEqual(
+    expect.objectContaining({ exit: 5, stderr: expect.stringContaining('the home stays') }),
+  );
   expect(await json('put', 'a/x', '2', '--region', 'us')).toMatchObject({ node: 'n1' });
   expect(await json('home')).toMatchObject({ homes: [{ key: 'a/', region: 'eu' }] });
+});
+
+test('a corrected handler resolves the open conflicts after a restart', async () => {
+  const path = join(tempDir(), 'handler.js');
+  writeFileSync(path, 'export default () => 1;');
+  const { type, ok } = await start(`--nodes 2 --offline n2 --conflict custom=${path}`);
+  await type('put x a --at n1', 'put x b --at n2', 'online n2', 'wait converged');
+  expect(await ok('get', 'x')).toBe('a\nb\n');
+  writeFileSync(path, 'export default () => "mended";');
+  await type('restart n1 n2', 'wait converged');
+  expect(await ok('get', 'x')).toBe('mended\n');
+});
+
+test('a load with siblings keeps its promises', async () => {
+  const { type, ok } = await start('--conflict record');
+  await type('load register --ops 300 --rate 600/s');
+  expect(await ok('check')).toMatch(/^valid +lost-writes/m);
 });
 
 test('a handler that answers differently is reported, and a write ends that', async () => {

@@ -13,9 +13,6 @@ export function describeWriter({ user, node, region }: ConflictVersion): string 
   return `${user === null ? '' : `${user} at `}${node}${region === node ? '' : ` in ${region}`}`;
 }
 
-export function describeWritten({ value, type, field }: ConflictVersion): string {
-  if (type === null) return value === null ? 'deleted' : quoted(value);
-  if (field === null) return type === 'text' ? 'an edit of the text' : `increments of ${value}`;
-  if (value === null) return `${quoted(field)} removed`;
-  return type === 'set' ? `${quoted(field)} added` : `${quoted(field)} = ${quoted(value)}`;
+export function describeWritten({ value, edit }: ConflictVersion, quote = quoted): string {
+  return edit ?? (value === null ? 'deleted' : quote(value));
 }

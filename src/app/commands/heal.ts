@@ -2,10 +2,11 @@ import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { findLosses, waitUntilBack } from '../../cluster/client/mode-rules.ts';
 import { listRemedies, needsSetting } from '../../cluster/client/trouble.ts';
 import { fold } from '../../lib/fold.ts';
+import { someOf } from '../../lib/text.ts';
 import { defineCommand } from './command.ts';
+import { faultWords } from './completes.ts';
 import { effectText } from './fault-text.ts';
 import { opening } from './opening.ts';
-import { faultWords } from './completes.ts';
 import { completing, several } from './params.ts';
 
 export const healCommand = defineCommand({
@@ -30,6 +31,9 @@ export const healCommand = defineCommand({
       const before = await cluster.freshSnapshot();
       const answer = await cluster.request('heal', { ids: isAll ? null : args.faults });
       const losses = await findLosses(cluster, before);
+      const offline = before.nodes
+        .filter(({ troubles }) => troubles?.includes('offline') === true)
+        .map(({ id }) => id);
       const remedies = listRemedies(await cluster.recentSnapshot(), needsSetting);
       return {
         kind: 'document',
@@ -40,6 +44,9 @@ export const healCommand = defineCommand({
           );
           return [
             ...(lines.length === 0 ? ['There were no faults to heal.'] : lines),
+            ...(offline.length === 0
+              ? []
+              : [style.caution(`still offline, until \`replab online\`: ${someOf(offline)}`)]),
             ...losses.lines.map((line) => style.caution(line)),
             style.dim(`event ${answer.event}`),
           ].join('\n');

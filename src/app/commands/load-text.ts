@@ -51,7 +51,7 @@ function costLines({
   sessions: { waits, waitedMs, moves, losses },
 }: LoadReport): readonly string[] {
   // Without a log, a session asks more replicas instead. That shows in the latency of reads.
-  if (plan.guarantee === '' || !clientRules(mode).hasLog) return [];
+  if (plan.guarantee === '' || !clientRules(mode).hasCommonLog) return [];
   const lost = losses === 0 ? '' : `, ${count(losses, 'loss')} reported`;
   return [
     `  ${plan.guarantee}: ${count(waits, 'wait')} (${formatDuration(waitedMs)} in total), ${count(moves, 'change')} to another replica${lost}`,

@@ -4,9 +4,10 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { ErrorCode } from '../control/error-table.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
-import type { ClusterConnection } from './cluster-connection.ts';
 import { errorsWithoutWriter } from '../control/single-leader/errors.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
 import { isDown } from './cluster-view.ts';
+import { clientRules } from './modes.ts';
 import { findElectionTrouble, findVoterTrouble, offerFailover } from './single-leader/election-trouble.ts';
 import { diskTrouble, troubleOf, type Trouble } from './trouble.ts';
 
@@ -57,7 +58,8 @@ export async function explained(
   try {
     const whole = await (late.includes(code) ? cluster.recentSnapshot() : cluster.freshSnapshot());
     const shard = typeof facts['shard'] === 'number' ? facts['shard'] : 0;
-    const found = find(ofShard(whole, shard), from);
+    const found =
+      clientRules(whole.mode).regional?.explain(whole, thrown) ?? find(ofShard(whole, shard), from);
     return new ReplabError(code, { ...facts, ...found }, { cause: thrown });
   } catch {
     // The supervisor is gone or silent, but the caller still gets the original error.
@@ -71,6 +73,8 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
   const { node, selector, remedy, awaited, asker, ahead, holders } = facts;
   // The command has already given the remedy.
   if (typeof remedy === 'string') return null;
+  // Only the mode can explain this one.
+  if (code === 'not-home') return () => ({});
   if (code === 'selector-empty' && selector !== '@leader') return null;
   if (code === 'no-majority' || code === 'no-follower')
     return (snapshot) => ({ ...findVoterTrouble(snapshot, typeof node === 'string' ? node : null) });

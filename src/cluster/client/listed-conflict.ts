@@ -18,9 +18,8 @@ export interface ConflictVersion {
   readonly at: string;
   /** Null for a deletion. */
   readonly value: string | null;
-  /** The conflict-free type that the write edited, and the element or field. */
-  readonly type: string | null;
-  readonly field: string | null;
+  /** For a conflict-free type: the operation in words. */
+  readonly edit: string | null;
   readonly node: NodeId;
   readonly region: string;
   readonly user: string | null;

@@ -12,7 +12,7 @@ export async function readLogRecords(
   { nodes, mode }: Pick<Snapshot, 'nodes' | 'mode'>,
   cluster: string,
 ): Promise<readonly LogRecord[]> {
-  if (!clientRules(mode).hasLog) return [];
+  if (!clientRules(mode).hasCommonLog) return [];
   const replicas = nodes.flatMap((view) => view.replicas.map(({ shard, role }) => ({ view, shard, role })));
   return Promise.all(
     replicas.map(async ({ view, shard, role }) => ({

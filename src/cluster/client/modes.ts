@@ -21,8 +21,8 @@ import type { WriterSearch } from './single-leader/find-writer.ts';
 
 /** The rules for clients that depend on the mode. */
 export interface ClientRules {
-  /** Nodes keep a log of all writes. Only then do positions say what a session has seen, and which writes are lost. */
-  readonly hasLog: boolean;
+  /** All nodes keep the same log of writes. Only then do positions say what a session has seen, and which writes are lost. */
+  readonly hasCommonLog: boolean;
   /** For modes whose nodes do not catch up by themselves: true if `repair` ends this difference between them. */
   needsRepair?(difference: string): boolean;
   /**
@@ -74,6 +74,8 @@ export interface WriterRules {
 interface RegionalRules {
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
+  /** Facts about the cause of an error; null leaves that to the general rules. */
+  explain(snapshot: Snapshot, error: ReplabError): Facts | null;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
   /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */

@@ -223,7 +223,7 @@ class ClusterSession implements Session {
         const kind = of === 'read' ? 'read' : 'wrote';
         const { at, context } = answered;
         this.#learnContext(op, context);
-        if (this.#rules.hasLog)
+        if (this.#rules.hasCommonLog)
           this.#change({ seen: afterAnswer(this.#state.seen, kinds, kind, { shard, at, after }) });
         return { answered, lost };
       } catch (error) {

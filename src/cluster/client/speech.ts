@@ -1,6 +1,13 @@
 import { assert } from '../../lib/assert.ts';
 import { parseContext } from '../../replication/context.ts';
-import type { Outcome, ReadOp, Request, Result, WriteOp } from '../../replication/request.ts';
+import {
+  namedKeys,
+  type Outcome,
+  type ReadOp,
+  type Request,
+  type Result,
+  type WriteOp,
+} from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
@@ -62,8 +69,7 @@ export function isDone(exchange: Exchange): exchange is Exchange & { readonly ou
 
 /** The keys that an operation names. */
 export function keysOf(op: ClientOp): readonly string[] {
-  if (op.kind === 'del') return op.keys;
-  return 'key' in op ? [op.key] : [];
+  return namedKeys(op) ?? [];
 }
 
 /** The shard that an operation goes to. Nodes refuse an operation whose keys are in several shards. */

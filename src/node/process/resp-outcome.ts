@@ -35,7 +35,8 @@ export function formatFailure(failure: Failure, self: NodeId, ports: ClientPorts
   if (code === 'not-leader') return formatRedirect(self, writer ?? null, ports);
   const where = lost === undefined ? '' : `${formatPosition(lost.token)} ${formatPosition(lost.forkedAt)} `;
   const suspected = suspects === undefined ? '' : `SUSPECTS ${suspects.join(',')} `;
-  return `REFUSED ${code} ${where}${suspected}${detail ?? sentences[code]}`;
+  const home = code === 'not-home' && writer ? `; ask ${writer} at 127.0.0.1:${ports[writer]}` : '';
+  return `REFUSED ${code} ${where}${suspected}${detail ?? sentences[code]}${home}`;
 }
 
 type Holders = Pick<Extract<Outcome, { type: 'ok' }>, 'holders' | 'standIns'>;

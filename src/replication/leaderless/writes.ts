@@ -1,6 +1,6 @@
 import { exceedsJsonBytes } from '../../lib/text.ts';
 import { describeQuorum, isRegional, unmetIn } from '../levels.ts';
-import { maxEntryBytes } from '../limits.ts';
+import { maxEntryBytes, maxSiblings } from '../limits.ts';
 import { nodeList } from '../node-id.ts';
 import { zeroPosition } from '../position.ts';
 import type { Result } from '../request.ts';
@@ -29,7 +29,6 @@ import {
 import { StandIns } from './stand-ins.ts';
 import type { Task } from './task.ts';
 
-const maxSiblings = 64;
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
 const maxSkip = 2 ** 40;
 

@@ -1,4 +1,5 @@
 import { hash48 } from '../../lib/hash.ts';
+import { splitList } from './list-setting.ts';
 import type { MultiLeaderSettings } from './settings.ts';
 
 /** Stands in place of a region while a home moves. No region takes the writes then. */
@@ -25,15 +26,6 @@ export function findHome(
   return regions.names[hash48(key.split('/')[0]!) % regions.names.length]!;
 }
 
-/** The items of a setting that is a list. */
-export function splitList(text: string): readonly string[] {
-  return text === 'none' ? [] : text.split(',');
-}
-
-export function joinList(items: readonly string[]): string {
-  return items.join(',') || 'none';
-}
-
 /** The regions that may have taken writes of keys with this prefix. Without a slash, it can begin the names of many users. */
 export function listHomesUnder(
   settings: Pick<MultiLeaderSettings, 'homes' | 'regions'>,
@@ -41,5 +33,5 @@ export function listHomesUnder(
 ): readonly string[] {
   const home = findHome(settings, prefix);
   const isOne = prefix.includes('/') || [...settings.homes.keys()].some((one) => prefix.startsWith(one));
-  return isOne && home !== movingHome ? [home] : settings.regions.names;
+  return isOne ? [home] : settings.regions.names;
 }

@@ -1,5 +1,6 @@
 import type { Mode } from '../mode.ts';
 import { factsOf } from '../single-leader/facts.ts';
+import { rowOfPolicy } from './data/policies.ts';
 import { multiLeaderFields } from './observer/fields.ts';
 import { MultiLeaderObserver } from './observer/observer.ts';
 import { multiLeaderOptions } from './options.ts';
@@ -14,18 +15,17 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   presets: [],
   accepted: {
     operations: ['get', 'mget', 'exists', 'size', 'scan', 'scan-versions', 'put', 'del', 'incr', 'edit'],
-    // Every read is local, so that part changes nothing.
+    // `local` is accepted and ignored, because every read shows the node's own state.
     parts: ['client', 'seq', 'context', 'local'],
     without: {
       cas: 'two leaders could both change the same old value',
-      copies: 'all replication is asynchronous: use `replab wait caught-up`',
+      copies: 'all replication is asynchronous: instead of WAIT, use `replab wait caught-up`',
     },
   },
   keepsOrder: true,
   hasShards: false,
   roles: {
     leaders: 'the leader of each region',
-    leader: 'the same',
     followers: 'every follower that answers',
     follower: 'the same',
     minority: 'the largest minority',
@@ -35,7 +35,7 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   fields: multiLeaderFields,
   findOptionsMistake: findSettingsMistake,
   replicasOfKey: (_, members) => members.length,
-  hasSiblings: (options) => policyIn(options) === 'record',
+  hasSiblings: (options) => rowOfPolicy(policyIn(options)).showsAll === true,
   create: (boot) => new MultiLeaderReplica(boot),
   factsOf,
   stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason }),

@@ -3,7 +3,7 @@ import { durationFrom, electionTimeout, wordOption } from '../shared-options.ts'
 import { snapshotOptions } from '../single-leader/snapshot-options.ts';
 import { conflictPolicies } from './data/policies.ts';
 import { parseHomes } from './homes.ts';
-import { listTopologyNames, topologyKinds } from './topology.ts';
+import { listNamedRegions, topologyKinds } from './topology.ts';
 
 export const handlerPrefix = 'custom=';
 
@@ -29,7 +29,7 @@ export const multiLeaderOptions: readonly OptionSpec[] = [
     fallback: 'all-to-all',
     live: true,
     check: (text) =>
-      listTopologyNames(text) === null
+      listNamedRegions(text) === null
         ? `${Object.keys(topologyKinds).join(', ')}, star:HUB, or edges such as n1:n2,n2:n1`
         : null,
   },

@@ -3,9 +3,10 @@ import { firstLayout, type Layout, type NodeRegions } from '../layout.ts';
 import type { NodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { rowOfPolicy, type ConflictRules, type PolicyName } from './data/policies.ts';
-import { movingHome, parseHomes, splitList, type HomeTable } from './homes.ts';
+import { movingHome, parseHomes, type HomeTable } from './homes.ts';
+import { splitList } from './list-setting.ts';
 import { handlerPrefix, multiLeaderOptions } from './options.ts';
-import { RegionMap, listEdges, listTopologyNames, type TopologyEdge } from './topology.ts';
+import { RegionMap, listEdges, listNamedRegions, type TopologyEdge } from './topology.ts';
 
 export interface MultiLeaderSettings extends ConflictRules {
   /** Each change of the settings has a higher number. */
@@ -77,7 +78,7 @@ export function findSettingsMistake(
     return 'eager: on needs a policy that picks a winner, such as conflict=priority';
   if (regions === undefined) return null;
   const named = {
-    topology: listTopologyNames(settings.topology)!,
+    topology: listNamedRegions(settings.topology)!,
     offline: splitList(options['offline'] ?? 'none'),
     homes: [...settings.homes.values()].filter((word) => word !== movingHome),
   };

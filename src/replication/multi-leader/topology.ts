@@ -1,6 +1,6 @@
-import { diskOfActor, type ActorId } from '../actor.ts';
+import { nodeOfActor, type ActorId } from '../actor.ts';
 import type { Layout, NodeRegions } from '../layout.ts';
-import { nodeOfDisk, type NodeId } from '../node-id.ts';
+import type { NodeId } from '../node-id.ts';
 
 /** The regions that have nodes, in the order of their first nodes. A node without a region is a region of its own. */
 export class RegionMap {
@@ -19,7 +19,7 @@ export class RegionMap {
   }
 
   regionOfActor(actor: ActorId): string {
-    return this.regionOf(nodeOfDisk(diskOfActor(actor)));
+    return this.regionOf(nodeOfActor(actor));
   }
 
   nodesIn(region: string): readonly NodeId[] {
@@ -59,7 +59,7 @@ export const topologyKinds: Readonly<Record<string, TopologyKind>> = {
 };
 
 /** The words in a topology that must name regions; null if the text is no topology. */
-export function listTopologyNames(text: string): readonly string[] | null {
+export function listNamedRegions(text: string): readonly string[] | null {
   const [kind = '', ...hub] = text.split(':');
   if (Object.hasOwn(topologyKinds, kind))
     return hub.length <= (topologyKinds[kind]!.hasHub ? 1 : 0) ? hub : null;

@@ -6,6 +6,13 @@ const two = '--mode multi-leader --nodes 2';
 export const conflictAdvice: Readonly<Record<keyof typeof conflictErrors, Advice>> = {
   conflict: [inNewCluster(`${two} --detection sync --conflict record`, ['put x 1'], 'put x 2 --as bob')],
   'not-confirmed': [inNewCluster(`${two} --detection sync`, ['offline n2'], 'put x 1')],
-  'not-home': [inNewCluster(`${two} --avoid home --homes x:n2`, ['kill n2'], 'put x 1')],
+  'not-home': [
+    inNewCluster(
+      '--mode multi-leader --regions eu:n1,n2/us:n3 --avoid home --homes x:eu',
+      ['kill n1'],
+      'put x 1',
+    ),
+  ],
+  'bad-handler': { forPeople: 'what the handler should do' },
   'bad-edit': [inNewCluster(two, ['put x 1'], 'edit x add a', ['del x'])],
 };

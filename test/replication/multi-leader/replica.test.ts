@@ -3,6 +3,7 @@ import type { FaultParams } from '../../../src/faults/fault.ts';
 import { parseFault } from '../../../src/faults/faults.ts';
 import { actorOf } from '../../../src/replication/actor.ts';
 import { formatContext } from '../../../src/replication/context.ts';
+import type { ConflictRecord } from '../../../src/replication/multi-leader/data/conflicts.ts';
 import { rowNames, scanRows } from '../../../src/replication/multi-leader/data/rows.ts';
 import { maxVersionBytes } from '../../../src/replication/multi-leader/replica/writes.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
@@ -123,4 +124,19 @@ test('values and sets that would outgrow a message are refused', () => {
       cluster.ask('n1', { kind: 'edit', key: 's', edit: { verb: 'add', name: one.repeat(900_000) } }).type,
   );
   expect(added).toEqual(['ok', 'ok', 'refused']);
+});
+
+test('M12: a merge of states lists a write that loses against a deletion', () => {
+  const cluster = new QuietWorld(2, { conflict: 'lww-wall', 'log-keep': '1KB' });
+  cluster.put('n1', 'x', 'old');
+  cluster.pass();
+  cluster.apart(() => {
+    cluster.put('n1', 'x', 'precious');
+    cluster.pass();
+    cluster.ask('n2', { kind: 'del', keys: ['x'] });
+    for (const id of ['n1', 'n2']) cluster.put(id, id, 'v'.repeat(2000));
+  });
+  const records = [...scanRows(cluster.world.node('n1').store.state, rowNames.conflict)];
+  expect(cluster.sum('merges')).toBe(2);
+  expect(records.map(([, text]) => (JSON.parse(text) as ConflictRecord).losers)).toEqual([['1@n1/2']]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { nodeOfActor } from '../../../src/replication/actor.ts';
 import { parseEdit } from '../../../src/replication/edit.ts';
 import { changeIn, isDeliverable, type Change } from '../../../src/replication/multi-leader/data/change.ts';
 import type { ConflictRules } from '../../../src/replication/multi-leader/data/policies.ts';
@@ -6,6 +7,7 @@ import { readAfter, readStoredKey } from '../../../src/replication/multi-leader/
 import {
   applyToKey,
   mergeKeys,
+  serializeVersions,
   type KeyAtReplica,
 } from '../../../src/replication/multi-leader/data/stored-key.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
@@ -94,14 +96,14 @@ test.for(Object.entries({ ...writesByType, mixed: fc.oneof(...Object.values(writ
       ];
       const ofBoth = changes.filter(({ version }) => covers(a.have, version) || covers(b.have, version));
       expect(new Set(ids.map((id) => cluster.get(id, key))).size).toBe(1);
-      expect(deliver(changes, order, rules).stored.versions).toEqual(final.versions);
+      expect(serializeVersions(deliver(changes, order, rules).stored)).toBe(serializeVersions(final));
       for (const [left, right] of [
         [merge(a, b), merge(b, a)],
         [merge(merge(a, b), c), merge(a, merge(b, c))],
         [merge(a, a), a],
         [merge(a, b), deliver(ofBoth, order, rules)],
       ])
-        expect(left!.stored.versions).toEqual(right!.stored.versions);
+        expect(serializeVersions(left!.stored)).toBe(serializeVersions(right!.stored));
     });
     fc.assert(property, { numRuns: 60 });
   },
@@ -113,6 +115,15 @@ test.for<
   readonly [string, first: WriteOp, atN1: WriteOp, laterAtN2: WriteOp, value: string, conflicts: number]
 >([
   ['increments add up', { kind: 'put', key, value: '10' }, increment(2), increment(-5), '7', 0],
+  [
+    'a put resets the increments that it has seen',
+    increment(100),
+    increment(1),
+    { kind: 'put', key, value: '5' },
+    '6',
+    1,
+  ],
+  ['so does a deletion', increment(100), increment(1), { kind: 'del', keys: [key] }, '1', 1],
   ['an addition beats a removal', editOf('add', 'a'), editOf('add', 'a'), editOf('remove', 'a'), '["a"]', 0],
   [
     'fields are independent',
@@ -148,9 +159,59 @@ test.for<
   ],
 ])('M7: %s', ([, first, atN1, laterAtN2, value, conflicts]) => {
   const { cluster } = makeChanges([
-    ['n3', first, 50],
+    ['n1', first, 50],
     ['n1', atN1, 2],
     ['n2', laterAtN2, 0],
   ]);
   expect([cluster.get('n2', key), cluster.status('n1').totals.conflicts]).toEqual([value, conflicts]);
+});
+
+test('M7: a counter is the sum of the increments that no deletion has seen', () => {
+  const write = fc.oneof(
+    writesByType.counter,
+    writesByType.counter,
+    fc.constant<WriteOp>({ kind: 'del', keys: [key] }),
+  );
+  const steps = fc.array(fc.tuple(fc.constantFrom(...ids), write, fc.constantFrom(0, 2, 20)), {
+    minLength: 8,
+  });
+  fc.assert(
+    fc.property(steps, (made) => {
+      const { cluster, changes } = makeChanges(made);
+      const seen = changes
+        .filter(({ version }) => version.value === null)
+        .map(({ causes }) => causes)
+        .reduce(joinClocks, []);
+      const left = ids.flatMap((id) => {
+        const own = changes.filter(
+          ({ version }) => version.value !== null && nodeOfActor(version.actor) === id,
+        );
+        return made
+          .flatMap(([node, op]) => (node === id && op.kind === 'incr' ? [Number(op.by)] : []))
+          .filter((_, i) => !covers(seen, own[i]!.version));
+      });
+      expect(Number(cluster.get('n3', key))).toBe(left.reduce((sum, by) => sum + by, 0));
+    }),
+  );
+});
+
+test.for(['lww-hlc', 'lww-wall'])('M7: under %s, a put that lost against a set stays lost', (conflict) => {
+  const cluster = new QuietWorld(2, { conflict });
+  cluster.apart(() => [cluster.ask('n1', editOf('add', 'a')), cluster.put('n2', key, 'plain')]);
+  cluster.ask('n1', editOf('remove', 'a'));
+  expect(cluster.get('n1', key)).toBeNull();
+});
+
+test('M7: under record, increments hide no sibling, and a user replaces its own increment', () => {
+  const cluster = new QuietWorld(2, { conflict: 'record' });
+  cluster.ask('n1', increment(5), { client: 'a', seq: 1 });
+  cluster.apart(() => {
+    expect(cluster.ask('n1', { kind: 'put', key, value: '10' }, { client: 'a', seq: 2 })).toMatchObject({
+      result: { values: ['10'] },
+    });
+    cluster.pass();
+    cluster.put('n2', key, '20');
+    cluster.ask('n2', increment(1));
+  });
+  expect(cluster.ask('n1', { kind: 'get', key })).toMatchObject({ result: { values: ['11', '21'] } });
 });

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { joinList, splitList } from '../../../replication/multi-leader/homes.ts';
+import { joinList, splitList } from '../../../replication/multi-leader/list-setting.ts';
 import type { Context } from '../command.ts';
 
 /** Changes a setting that is a list. If another command has changed it meanwhile, this begins again from that value. */

@@ -3,6 +3,7 @@ import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts'
 import { listConflicts } from '../../../cluster/client/multi-leader/list-conflicts.ts';
 import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
 import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import { wordOf } from '../../../cluster/control/error-row.ts';
 import { count } from '../../../lib/text.ts';
 import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
@@ -25,12 +26,14 @@ export const conflictsCommand = defineCommand({
     )
       .map(([name, { summary }]) => `  ${name.padEnd(10)}${summary}`)
       .join('\n')}`,
-    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` of the key ends each of these states.',
+    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
-    'The handler runs at each leader, without clock or random numbers, for at most 200 ms. If it fails, reads show all values. Each node reads the file when it starts.',
+    'The handler runs at each leader, without clock or random numbers, for at most 200 ms. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
     `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
   ],
-  args: { key: optional('KEY', 'list only the conflicts of this key') },
+  args: {
+    key: optional('KEY', 'list only the conflicts of this key, with up to 500 characters of each value'),
+  },
   options: {
     open: flag('list only the conflicts that need a write: open and diverged ones'),
     limit: integerOr('how many conflicts to show, the newest first', 0, 1_000_000, 20),
@@ -65,6 +68,9 @@ export const conflictsCommand = defineCommand({
         ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
           ? ['there were more, which the regions no longer remember']
           : []),
+        ...(snapshot.traffic.merges > 0
+          ? ['leaders have merged whole states, which shows only conflicts between the last versions']
+          : []),
       ];
       const none = `no ${options.open ? 'open ' : ''}conflict found`;
       return {
@@ -79,6 +85,10 @@ export const conflictsCommand = defineCommand({
           complete: doubts.length === 0,
           conflicts,
         },
+        next: all
+          .filter(needsWrite)
+          .slice(0, 1)
+          .map((one) => `replab put -c ${cluster.name} ${wordOf(one.key)} VALUE`),
         text: (style) =>
           [
             [
@@ -87,7 +97,9 @@ export const conflictsCommand = defineCommand({
                 : `${count(all.length, 'conflict')}: ${open} open, ${count(lost, 'write')} lost`,
               ...doubts.map((line) => style.caution(line)),
             ].join('\n'),
-            ...conflicts.map((one) => tabulateConflict(one, style)),
+            ...conflicts.map((one) =>
+              tabulateConflict(one, style, key === null ? quoted : (value) => JSON.stringify(value)),
+            ),
             ...(all.length > conflicts.length
               ? [style.dim(`and ${all.length - conflicts.length} more; see --limit`)]
               : []),
@@ -103,18 +115,19 @@ function needsWrite({ state }: ListedConflict): boolean {
 function tabulateConflict(
   { key, state, versions, result, resolution, error }: ListedConflict,
   style: Style,
+  quote: typeof quoted,
 ): string {
   const rows = versions.map((one): readonly TableCell[] => [
     `  ${one.at}`,
     describeWriter(one),
     new Date(one.time).toISOString().slice(-13, -1),
-    describeWritten(one),
-    one.lost ? { text: 'lost', paint: 'bad' } : '',
+    one.lost ? { text: 'lost', paint: 'bad' } : 'kept',
+    describeWritten(one, quote),
   ]);
   return [
     `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
-    table(['  VERSION', 'WRITTEN BY', 'ITS CLOCK', 'VALUE', ''], rows, style),
-    `  result: ${result.map(quoted).join(', ') || 'deleted'}`,
+    table(['  VERSION', 'WRITTEN BY', 'ITS CLOCK', 'FATE', 'VALUE'], rows, style),
+    `  ${state === 'replaced' ? 'result until then' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
     ...(error === null ? [] : [style.caution(`  ${error}`)]),
   ].join('\n');
 }

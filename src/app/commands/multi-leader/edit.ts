@@ -15,7 +15,7 @@ export const editCommand = defineCommand({
       .map(([verb, { type, words }]) => `  ${`${verb} ${words}`.padEnd(26)}${type}`)
       .join('\n')}`,
     '`get` shows sets and maps as JSON. In a set, an addition wins against a concurrent removal. In a map, the last write of each field wins. A text keeps the insertions of all leaders; positions count characters from 0.',
-    'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones. `check` does not know edits, so it takes their results for values that no client wrote.',
+    'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones; but a concurrent edit of a text keeps the whole text. `check` does not know edits, so it takes their results for values that no client wrote.',
   ],
   args: {
     key: required('KEY', 'text', (word) => checkWord(word, 'key')),
@@ -41,7 +41,7 @@ export const editCommand = defineCommand({
     if (edit === null)
       throw new ReplabError('usage', {
         command: 'edit',
-        message: `The form is: edit KEY ${verb} ${editVerbs[verb].words}.`,
+        message: `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
       });
     const { json, place, answered } = await writeKeys(context, { kind: 'edit', key, edit }, null, options);
     const value = valueIn(answered);

@@ -7,6 +7,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findHome, listHomesUnder, movingHome, parseHomes } from '../../../replication/multi-leader/homes.ts';
+import { joinList } from '../../../replication/multi-leader/list-setting.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
@@ -22,7 +23,7 @@ export const homeCommand = defineCommand({
   name: 'home',
   summary: 'show or move the region that takes the writes of some keys',
   notes: [
-    'For multi-leader clusters with `avoid=home`. Only the home of a key takes its writes, so they cannot conflict. replab sends each write there; reads stay at the nearest node.',
+    'For multi-leader clusters with `avoid=home`. Only the home of a key takes its writes, so they cannot conflict. The commands of replab send each write there, and a Redis client gets a refusal with its address. Reads stay at the nearest node.',
     'A home belongs to all keys that begin with KEY, and the longest such prefix counts. Other keys are spread over the regions by their user, which is the part before the first slash, as in `alice/cart`.',
     'Without `--drain` the new home takes writes at once, and they conflict with writes that are still on their way from the old one. With `--drain`, writes wait until those have arrived. If that takes longer than --timeout, the home stays where it was.',
   ],
@@ -32,6 +33,8 @@ export const homeCommand = defineCommand({
   },
   options: { drain: flag('let writes wait until the new home has all writes of the old one') },
   look: () => 'home',
+  goesOn:
+    'A drain needs the leaders of both homes, and a path between them. If it does not finish, the home stays.',
   unwindMs: 6000,
   examples: [
     { run: 'replab home alice/cart', does: 'show the home of a key (multi-leader)' },
@@ -73,7 +76,7 @@ function showHomes(cluster: string, settings: MultiLeaderSettings, asked: string
     json,
     text: (style) =>
       rows.length === 0
-        ? 'No home was set, so the user of each key decides.'
+        ? 'No homes are set. Keys are spread by the part before the first slash.'
         : table(['KEY', 'HOME'], rows, style),
   };
 }
@@ -90,29 +93,37 @@ async function moveHome(context: Context, cluster: ClusterConnection, move: Move
   const { key, to, drain, settings } = move;
   if (parseHomes(`${key}:${to}`)?.has(key) !== true)
     throw usage('The prefix of a home cannot contain a comma or a line break.');
-  const setHome = (home: string | undefined) =>
+  /** `holds`: false if another command has moved the home meanwhile. */
+  const setHome = (home: string | undefined, holds: (now: string) => boolean) =>
     changeList(
       cluster,
       'homes',
-      (items) =>
-        [
+      (items) => {
+        if (!holds(findHome({ ...settings, homes: parseHomes(joinList(items))! }, key))) return items;
+        return [
           ...items.filter((item) => !parseHomes(item)!.has(key)),
           ...(home === undefined ? [] : [`${key}:${home}`]),
-        ].toSorted(),
+        ].toSorted();
+      },
       forCleanup(context),
     );
+  const from = findHome(settings, key);
+  const isMoving = (now: string): boolean => now === movingHome;
+  const overtaken = usage(
+    'Another command is moving this home, or has just moved it. Without --drain, the home moves at once.',
+  );
   let drainedMs: number | null = null;
   if (drain) {
-    await setHome(movingHome);
+    if (isMoving(from) || !(await setHome(movingHome, (now) => now === from)).changed) throw overtaken;
     try {
       drainedMs = await awaitDrain(context, cluster, move);
     } catch (error) {
-      await setHome(settings.homes.get(key));
+      await setHome(settings.homes.get(key), isMoving);
       throw error;
     }
   }
-  const answer = await setHome(to);
-  const from = findHome(settings, key);
+  const answer = await setHome(to, (now) => !drain || isMoving(now));
+  if (drain && !answer.changed) throw overtaken;
   const json = { schema: 'replab.home/1', cluster: cluster.name, ...answer, key, from, to, drainedMs };
   const moved = from === to || from === movingHome ? `is ${to}` : `moved from ${from} to ${to}`;
   const waited = drainedMs === null ? '' : `; writes waited ${formatDuration(drainedMs)}`;
@@ -149,16 +160,14 @@ async function awaitDrain(
     const lacks = countLacking(readHave(target), [...marks.values()].reduce(joinClocks));
     return lacks === 0 ? null : `${target.id} lacks ${count(lacks, 'change')}`;
   };
-  context.progress(`waiting until ${to} has the writes of ${someOf(olds)}`);
-  const { missing, waitedMs } = await waitFor(cluster.freshSnapshot, findMissing, context.timeoutMs);
-  if (missing === null) return waitedMs;
-  const detail = `${missing}, so the home stays. Without --drain it moves at once`;
-  throw new ReplabError('timeout', {
-    cluster: cluster.name,
-    what: 'Draining the old home',
-    within: formatDuration(context.timeoutMs),
-    detail,
-  });
+  const report = (snapshot: Snapshot): Missing => {
+    // The time limit of the command ends the wait.
+    context.signal.throwIfAborted();
+    const missing = findMissing(snapshot);
+    if (missing !== null) context.progress(`draining ${someOf(olds)}: ${missing}`);
+    return missing;
+  };
+  return (await waitFor(cluster.freshSnapshot, report, Infinity)).waitedMs;
 }
 
 function usage(message: string): ReplabError {

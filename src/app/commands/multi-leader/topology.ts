@@ -63,7 +63,7 @@ export const topologyCommand = defineCommand({
         },
         text: (style) =>
           [
-            `${style.bold(topology)}: ${style[isBroken ? 'caution' : 'good'](`${pairs.connected} of ${count(pairs.of, 'path')} between running leaders exist`)}`,
+            `${style.bold(topology)}: ${style[isBroken ? 'caution' : 'good'](`${pairs.connected} of ${count(pairs.of, 'path')} between online leaders exist`)}`,
             table(
               ['REGION', 'LEADER', 'SENDS TO', 'REACHES', 'SENT', 'HOPS'],
               regions.map((one) => tabulateRegion(one, snapshot)),

@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules, hasOneWriter } from '../../../cluster/client/modes.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../cluster/client/single-leader/election-trouble.ts';
 import { listLost } from '../../../cluster/client/single-leader/losses.ts';
@@ -30,9 +30,10 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       discards,
       snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
     );
-    const missing = asked.force
-      ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
-      : null;
+    const missing =
+      asked.force && hasOneWriter(snapshot.mode)
+        ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
+        : null;
     const warnings =
       missing === null
         ? []
@@ -75,7 +76,7 @@ function describeRisks(
 ): readonly string[] {
   if (replaced === null || replaced === from || replaced === node) return [];
   return [
-    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they ${discards ? 'are lost' : 'return when it does'}`,
+    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they ${discards ? 'are lost' : `come back when ${replaced} follows ${node}`}`,
     ...(leadsUnfenced && !killed ? [`fencing is off, so ${replaced} does not step down`] : []),
   ];
 }

@@ -100,13 +100,13 @@ async function add(
     onItem: ({ progress }) => context.progress(progress),
   });
   const { node, nodes, region, fault, event } = answer;
-  const { hasLog } = clientRules(spec.mode);
+  const { hasCommonLog } = clientRules(spec.mode);
   const { moved } = waits
     ? await cluster.request('node-keys', { node }, { onItem: ({ progress }) => context.progress(progress) })
     : { moved: null };
-  if (waits && hasLog) await awaitJoin(cluster, node, context);
+  if (waits && hasCommonLog) await awaitJoin(cluster, node, context);
   const tookMs = Math.round(performance.now() - beganMs);
-  const copies = waits && hasLog ? await readCopies(cluster, node, event) : null;
+  const copies = waits && hasCommonLog ? await readCopies(cluster, node, event) : null;
   const state = waits ? `joined after ${formatDuration(tookMs)}` : 'is joining';
   const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, moved, tookMs };
   return {
@@ -127,7 +127,7 @@ async function add(
       ].join('\n'),
     next: waits
       ? [`replab status -c ${name}`, `replab diff -c ${name}`]
-      : [`replab watch -c ${name}`, `replab wait -c ${name} ${hasLog ? `caught-up ${node}` : 'moved'}`],
+      : [`replab watch -c ${name}`, `replab wait -c ${name} ${hasCommonLog ? `caught-up ${node}` : 'moved'}`],
   };
 }
 

@@ -14,13 +14,16 @@ export function conflictLines(
     const width = Math.max(16, Math.min(48, Math.floor((columns - 2) / versions.length)));
     const cells = versions.map((one): Span => {
       const text = clip(
-        safe(`${one.lost ? 'lost ' : ''}${describeWritten(one)} by ${describeWriter(one)}`, ascii),
+        safe(`${one.lost ? 'lost, ' : ''}${describeWriter(one)}: ${describeWritten(one)}`, ascii),
         width - 2,
         glyphs.more,
       ).padEnd(width);
       return one.lost ? ['bad', text] : text;
     });
-    const outcome = `${result.map(quoted).join(', ') || 'deleted'}: ${error ?? resolution}`;
+    const outcome =
+      state === 'replaced'
+        ? resolution
+        : `${result.map(quoted).join(', ') || 'deleted'}: ${error ?? resolution}`;
     return [
       [['bold', safe(key, ascii)], '  ', [conflictPaints[state], state], '  ', safe(outcome, ascii)],
       ['  ', ...cells],

@@ -25,7 +25,15 @@ const mostMeshed = 6;
 export const mapView: View = (scene, { columns, rows }) => {
   const { snapshot } = scene;
   const faults = faultLines(scene, columns).slice(0, 4);
-  const below: Line[] = [[], groupLine(scene), ...faults];
+  const gaps = snapshot.health.shards[0]!.findings.filter(({ kind }) => kind === 'no-path')
+    .slice(0, 2)
+    .map(({ text }): Line => [['caution', text]]);
+  const below: Line[] = [
+    [],
+    ...(gaps.length === 0 || scene.wires.groups.length > 1 ? [groupLine(scene)] : []),
+    ...gaps,
+    ...faults,
+  ];
   const room = rows - below.length;
   if (snapshot.nodes.length > mostDrawn || room < 7)
     return body([...listed(scene, columns), ...below].slice(0, rows));
@@ -81,7 +89,7 @@ function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size
     const angle = (2 * Math.PI * i) / nodes.length - Math.PI / 2;
     return [Math.round(cx + wide * Math.cos(angle)), Math.round(cy + high * Math.sin(angle))];
   });
-  for (const kind of ['passes', 'cut'] as const) {
+  for (const kind of ['down', 'passes', 'cut'] as const) {
     for (const [i, a] of nodes.entries()) {
       for (const [j, b] of nodes.entries()) {
         if (j <= i || wireBetween(a, b, scene) !== kind) continue;
@@ -96,6 +104,7 @@ function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size
           (writers.length === 1 && (a.id === writers[0] || b.id === writers[0]));
         if (kind === 'passes' && isMain) canvas.line(places[i]!, places[j]!, glyphs.dot, 'dim', 2);
         if (kind === 'cut') canvas.line(places[i]!, places[j]!, glyphs.cut, 'bad', 4);
+        if (kind === 'down' && flows.length > 0) canvas.line(places[i]!, places[j]!, glyphs.cut, 'dim', 4);
         if (flows.length === 1) drawArrow(canvas, places[flows[0]![0]!]!, places[flows[0]![1]!]!);
       }
     }
@@ -119,7 +128,7 @@ function drawArrow(
   canvas.text(Math.round(x + right / 2), Math.round(y + down / 2), signs[signs[2] > 0 ? 1 : 0], 'bold');
 }
 
-/** `cut`: also if only one direction is cut. `down`: no line is drawn. */
+/** `cut`: also if only one direction is cut. `down`: only edges of a topology are drawn. */
 function wireBetween(a: NodeView, b: NodeView, { wires }: Scene): 'passes' | 'cut' | 'down' {
   if (wires.cutBy(a.id, b.id).length + wires.cutBy(b.id, a.id).length > 0) return 'cut';
   const isDown = ({ state }: NodeView): boolean => state === 'killed' || state === 'stopped';

@@ -6,7 +6,7 @@ import { whyNotKept } from './guarantees.ts';
 import { isOverruled } from './overruled.ts';
 
 export const leaderlessClient: ClientRules = {
-  hasLog: false,
+  hasCommonLog: false,
   needsRepair: (difference) => difference.endsWith(differentVersions),
   writer: null,
   losses: null,

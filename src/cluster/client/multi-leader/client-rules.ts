@@ -1,4 +1,5 @@
 import { firstLayout } from '../../../replication/layout.ts';
+import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import { findHome } from '../../../replication/multi-leader/homes.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
@@ -8,10 +9,11 @@ import type { ClientRules } from '../modes.ts';
 import { leavesValues, siblingsIn } from '../speech.ts';
 import { regionConditions } from './conditions.ts';
 import { diffRegions } from './diff-regions.ts';
+import { explainRegions } from './explain-regions.ts';
 import { readRegionSettings, regionOfNode } from './view.ts';
 
 export const multiLeaderClient: ClientRules = {
-  hasLog: false,
+  hasCommonLog: false,
   writer: null,
   losses: null,
   back: 'caught-up',
@@ -21,11 +23,12 @@ export const multiLeaderClient: ClientRules = {
   whyNotKept: () =>
     'a node does not know what a session has seen at other nodes, so let the session stay with one leader (--region, or --at)',
   isOverruled: ({ options }, op, answered) =>
-    policyIn(options) === 'lww-wall' &&
+    rowOfPolicy(policyIn(options)).ignoresCauses === true &&
     (op.kind === 'put' ? siblingsIn(answered) !== null : leavesValues(op, answered)),
   leavesValues,
   regional: {
     refusals: ['no-leader', 'fenced'],
+    explain: explainRegions,
     listGroups({ nodes, regions }) {
       const map = new RegionMap(firstLayout(nodes, regions?.of));
       return map.names.map((name) => map.nodesIn(name));

@@ -13,7 +13,7 @@ export const regionConditions: NonNullable<ClientRules['conditions']> = {
   leader: {
     create: (named) => (snapshot) => {
       const unled = withRegions(snapshot).regions.find(({ leader }) => leader === null);
-      if (named.length === 0) return unled === undefined ? null : `${unled.name} has no leader`;
+      if (named.length === 0) return unled === undefined ? null : `the region ${unled.name} has no leader`;
       return firstMissing(chosen(snapshot.nodes, named), ({ id }) =>
         regionOfNode(snapshot, id).leader === id ? null : 'does not lead its region',
       );

@@ -2,7 +2,7 @@ import { compareText } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import {
-  describeVersions,
+  serializeVersions,
   parseStoredKey,
   type StoredKey,
 } from '../../../replication/multi-leader/data/stored-key.ts';
@@ -56,7 +56,10 @@ function diffKeys(own: NodeRows, best: NodeRows, rules: ConflictRules): readonly
       own.keys.get(key),
       best.keys.get(key),
     ];
-    if (describeVersions(here) === describeVersions(there) && here.computed?.value === there.computed?.value)
+    if (
+      serializeVersions(here) === serializeVersions(there) &&
+      here.computed?.value === there.computed?.value
+    )
       return [];
     const lacked = there.versions.findLast((one) => !covers(own.totals.have, one));
     return [

@@ -1,11 +1,12 @@
-import { diskOfActor } from '../../../replication/actor.ts';
-import { compareStamps } from '../../../replication/multi-leader/data/change.ts';
+import { nodeOfActor } from '../../../replication/actor.ts';
+import { compareStamps, isCollectionType } from '../../../replication/multi-leader/data/change.ts';
 import { recordConflict, type ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
-import type { ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
+import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { hasVersion } from '../../../replication/multi-leader/data/stored-key.ts';
-import { showKey, typeOfKey } from '../../../replication/multi-leader/data/views.ts';
+import { collectionTypes } from '../../../replication/multi-leader/data/types.ts';
+import { showKey, versionsOfType, viewKey } from '../../../replication/multi-leader/data/views.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
-import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import { formatDot, sameDot } from '../../../replication/version-vector.ts';
 import type { ListedConflict } from '../listed-conflict.ts';
 import type { NodeRows } from './read-rows.ts';
@@ -46,11 +47,10 @@ export function listConflicts(
 
 /** A key can keep its versions for longer than the record of their conflict, and a postponed handler answers later. */
 function recordLive({ keys }: NodeRows, rules: ConflictRules): readonly ConflictRecord[] {
-  return [...keys].flatMap(([key, stored]) =>
-    typeOfKey(stored) === null && stored.versions.length > 1
-      ? [recordConflict(key, stored.versions, stored, rules)]
-      : [],
-  );
+  return [...keys].flatMap(([key, stored]) => {
+    const puts = versionsOfType(stored, null);
+    return puts.length > 1 ? [recordConflict(key, puts, stored, rules)] : [];
+  });
 }
 
 function describeConflict(
@@ -70,7 +70,7 @@ function describeConflict(
   );
   const isOpen = current.some((stored) => showKey(stored, settings).length > 1);
   const differs =
-    settings.policy === 'custom' &&
+    rowOfPolicy(settings.policy).usesHandler === true &&
     versions.every(({ type }) => type === undefined) &&
     new Set(records.map((one) => JSON.stringify(one.shown))).size > 1;
   const answers = Array.from(
@@ -85,16 +85,25 @@ function describeConflict(
     versions: versions.map((one) => ({
       at: formatDot(one),
       value: one.value,
-      type: one.type ?? null,
-      field: one.type === 'set' || one.type === 'map' ? one.field! : null,
-      node: nodeOfDisk(diskOfActor(one.actor)),
+      edit: isCollectionType(one.type)
+        ? collectionTypes[one.type].describe(one)
+        : one.type === undefined
+          ? null
+          : 'increments',
+      node: nodeOfActor(one.actor),
       region: settings.regions.regionOfActor(one.actor),
       user: one.client?.replace(/\.[\da-f]{8}$/, '') ?? null,
       time: one.wall,
-      lost: losers.includes(formatDot(one)),
+      // A loser shows again if the winner is deleted by a leader that has not seen the loser.
+      lost:
+        losers.includes(formatDot(one)) &&
+        !(
+          current.length === 0 &&
+          now.some((stored) => hasVersion({ versions: viewKey(stored, settings).sources }, one))
+        ),
     })),
     result: shown,
-    resolution,
+    resolution: current.length === 0 ? 'a later write has changed the key' : resolution,
     error: differs ? `the handler answered differently: ${answers.join(', ')}` : (records[0]!.error ?? null),
     seenBy: [...byNode.keys()],
   };

@@ -7,7 +7,7 @@ import { listLost, lossesSince } from './losses.ts';
 import { writerAhead } from './writer-ahead.ts';
 
 export const singleLeaderClient: ClientRules = {
-  hasLog: true,
+  hasCommonLog: true,
   writer: {
     noun: 'leader',
     find: findWriter,

@@ -13,7 +13,7 @@ export function withLeaders(snapshot: Snapshot, what: string): SingleLeaderSnaps
     throw new ReplabError('unsupported', {
       cluster,
       detail:
-        'This command needs a single leader. With several, `conflicts` lists lost writes, and `diff` the missing ones',
+        'This command needs a single leader. With several, `conflicts` lists the writes that lost a conflict, and only `load` with `check` finds those that a disk has lost',
     });
   throw new ReplabError('unsupported', { cluster, detail: `A cluster of the mode ${mode} has no ${what}` });
 }

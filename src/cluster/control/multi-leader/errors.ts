@@ -1,4 +1,4 @@
-import { c, detail, row, wordOf, type ErrorRow } from '../error-row.ts';
+import { c, detail, row, wordOf, because, endCause, type ErrorRow } from '../error-row.ts';
 import { exitCodes } from '../exit-codes.ts';
 
 const { refused } = exitCodes;
@@ -21,15 +21,23 @@ export const conflictErrors = {
   'not-home': row(
     refused,
     'Only the home of the key takes its writes.',
-    (f) => `The write did not reach it${f.detail ? `: ${f.detail}` : ''}.`,
+    (f) => `${detail(f, 'The write went to another region.')} ${because(f, '')}`.trim(),
     (f) =>
-      `Write without --at, or move the home: \`replab home${c(f)} ${wordOf(f.key)} ${f.node ?? 'REGION'}\`.`,
+      endCause(
+        f,
+        f.writer ? `Write at ${f.writer}, which replab does without --at.` : `See \`replab home${c(f)}\`.`,
+      ),
+  ),
+  'bad-handler': row(
+    exitCodes.usage,
+    (f) => `${f.path} cannot be used as a conflict handler.`,
+    (f) => detail(f, 'It cannot be loaded.'),
+    'Write a file such as "export default (versions) => versions[0].value". The help of the command conflicts says more.',
   ),
   'bad-edit': row(
     refused,
     'The edit does not fit the value of the key.',
     (f) => detail(f, 'The key has another type, or the text is too short.'),
-    (f) =>
-      `Look at the value: \`replab get${c(f)} ${wordOf(f.key)}\`. A key loses its type when you delete it.`,
+    (f) => `Look at the value: \`replab get${c(f)} ${wordOf(f.key)}\`.`,
   ),
 } as const satisfies Record<string, ErrorRow>;

@@ -1,6 +1,6 @@
 import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
+import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
 import { registerValue } from '../../../verify/history/value.ts';
 import type { FinalPage } from '../../../verify/workloads/workload.ts';
@@ -19,7 +19,7 @@ export function planRegionFinals(snapshot: Snapshot): FinalPlan {
     };
   const settings = readRegionSettings(snapshot);
   const isSettled = nodes.every(({ behind, troubles }) => behind === 0 && !troubles!.includes('salvaging'));
-  if (!isSettled || (divergence.state === 'behind' && settings.policy === 'custom'))
+  if (!isSettled || (divergence.state === 'behind' && rowOfPolicy(settings.policy).usesHandler === true))
     return { readings: [], doubt: health.shards[0]!.difference };
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {
     const rows = await readClusterRows(snapshot, prefix);

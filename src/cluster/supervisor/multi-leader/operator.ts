@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { HandlerThread } from '../../../node/process/multi-leader/handler-thread.ts';
+import { HandlerProcess } from '../../../node/process/multi-leader/handler-process.ts';
 import { handlerPathIn } from '../../../replication/multi-leader/settings.ts';
 import { RegionMap } from '../../../replication/multi-leader/topology.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -102,14 +102,10 @@ function chooseGroup(
 function refuseBadHandler({ options }: ClusterSpec): void {
   const path = handlerPathIn(options);
   if (path === null) return;
-  const thread = new HandlerThread(path);
-  const failure = thread.load();
-  thread.close();
-  if (failure !== null)
-    throw new ReplabError('usage', {
-      command: 'conflicts',
-      message: `${path} is no conflict handler: ${failure}.`,
-    });
+  const handler = new HandlerProcess(path);
+  const failure = handler.load();
+  handler.close();
+  if (failure !== null) throw new ReplabError('bad-handler', { path, detail: failure });
 }
 
 function unsupported({ name: cluster }: ClusterSpec, detail: string): ReplabError {

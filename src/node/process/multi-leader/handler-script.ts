@@ -1,29 +1,19 @@
+// Both scripts are text, so that they work from the sources and from the bundle.
+
 /**
- * The code of the thread that runs a conflict handler. It is text, so that it works from the sources and from the bundle.
- * The handler gets a context without modules, clock or random numbers, and only text passes in and out.
+ * The process that runs a conflict handler. The handler gets a context without modules, clock or random numbers, and only
+ * text passes in and out. All its code runs under a time limit, so the process always notices the end of its parent.
  */
 export const handlerScript = String.raw`
-const { workerData: { source, path, port, signal, limitMs } } = require('node:worker_threads');
 const vm = require('node:vm');
-const context = vm.createContext(Object.create(null));
-const run = (code) => vm.runInContext(code, context, { timeout: limitMs });
-
-function answer(message) {
-  port.postMessage(message);
-  Atomics.store(signal, 0, 1);
-  Atomics.notify(signal, 0);
-}
-
-function describe(error) {
-  return error?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? { isLate: true } : { error: String(error).split('\n')[0] };
-}
+const context = vm.createContext(Object.create(null), { microtaskMode: 'afterEvaluate' });
 
 function prepareContext() {
-  const refuse = (name) => () => {
+  const refuse = (name) => function () {
     throw new Error(name + ' would differ between nodes, so a handler cannot use it');
   };
   Math.random = refuse('Math.random()');
-  Date.now = refuse('The current time');
+  Date.now = Intl.DateTimeFormat = refuse('The current time');
   globalThis.Date = new Proxy(Date, {
     apply: Date.now,
     construct: (target, args) => (args.length === 0 ? Date.now() : new target(...args)),
@@ -34,31 +24,51 @@ function callHandler() {
   try {
     const value = $handler(...JSON.parse($input));
     if (typeof value === 'string') return JSON.stringify({ value });
-    const kind = value instanceof Promise ? 'a promise' : value === null ? 'null' : typeof value;
-    return JSON.stringify({ error: 'the handler returned ' + kind + ', and not a string' });
+    const kind = value instanceof Promise ? 'a promise' : value == null ? value : 'a value of the type ' + typeof value;
+    return JSON.stringify({ error: 'the handler returned ' + kind + '; it must return a string' });
   } catch (error) {
     return JSON.stringify({ error: 'the handler threw ' + String(error) });
   }
 }
 
-async function load() {
-  run('(' + prepareContext + ')()');
+async function load({ source, path, limitMs }) {
+  vm.runInContext('(' + prepareContext + ')()', context);
   const code = /\.[cm]?ts$/.test(path) ? require('node:module').stripTypeScriptTypes(source) : source;
   const module = new vm.SourceTextModule(code, { context, identifier: path });
   await module.link((name) => Promise.reject('a handler cannot import ' + name));
-  await module.evaluate({ timeout: 4 * limitMs });
-  if (typeof module.namespace.default !== 'function') throw 'it needs "export default function (versions, key)"';
+  // A promise of this context settles only while code runs there.
+  await Promise.race([module.evaluate({ timeout: limitMs }), new Promise(setImmediate)]);
+  if (module.status === 'errored') throw module.error;
+  if (typeof module.namespace.default !== 'function') throw 'it has no "export default" of a function';
   context.$handler = module.namespace.default;
+  return {};
+}
+
+async function call({ input, limitMs }) {
+  context.$input = input;
+  return JSON.parse(vm.runInContext('(' + callHandler + ')()', context, { timeout: limitMs }));
+}
+
+function describe(error) {
+  return error?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? { isLate: true } : { error: String(error).split('\n')[0] };
 }
 
 process.on('unhandledRejection', () => {});
-load().then(() => answer({}), (error) => answer(describe(error)));
-port.on('message', (input) => {
-  context.$input = input;
-  try {
-    answer(JSON.parse(run('(' + callHandler + ')()')));
-  } catch (error) {
-    answer(describe(error));
-  }
-});
+process.on('disconnect', () => process.exit());
+process.on('message', async (order) => process.send(await ('source' in order ? load : call)(order).catch(describe)));
+`;
+
+/** The thread that talks to that process, because the main thread blocks while it waits for an answer. */
+export const relayScript = `
+const { workerData: { args, port, signal } } = require('node:worker_threads');
+const child = require('node:child_process').spawn(process.execPath, args, { env: {}, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
+
+function answer(message) {
+  port.postMessage(message);
+  Atomics.store(signal, 0, 1);
+  Atomics.notify(signal, 0);
+}
+
+child.on('message', answer).on('error', () => answer(null)).on('exit', () => answer(null));
+port.on('message', (order) => child.send(order)).on('close', () => child.kill('SIGKILL'));
 `;

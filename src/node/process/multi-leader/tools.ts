@@ -2,15 +2,15 @@ import type { ConflictTools } from '../../../replication/multi-leader/data/tools
 import { yjsText } from '../../../replication/multi-leader/data/yjs-text.ts';
 import { handlerPathIn } from '../../../replication/multi-leader/settings.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { HandlerThread } from './handler-thread.ts';
+import { HandlerProcess } from './handler-process.ts';
 
-let thread: HandlerThread | null = null;
+let current: HandlerProcess | null = null;
 
 /** A `reset` calls this again in the same process, and so reads the handler's file again. */
 export function loadConflictTools(options: ModeOptions): ConflictTools {
   const path = handlerPathIn(options);
-  thread?.close();
-  const own = path === null ? null : new HandlerThread(path);
-  thread = own;
+  current?.close();
+  const own = path === null ? null : new HandlerProcess(path);
+  current = own;
   return { text: yjsText, handler: own && ((versions, key) => own.resolve(versions, key)) };
 }

@@ -1,8 +1,16 @@
 import type { ActorId } from '../../actor.ts';
+import type { editVerbs, ValueEdit } from '../../edit.ts';
 import type { Entry } from '../../entry.ts';
 import { counterIn, includesClock, type Dot, type VersionVector } from '../../version-vector.ts';
+import type { CounterReset } from './resets.ts';
 
-export type ValueType = 'counter' | 'set' | 'map' | 'text';
+export type CollectionType = (typeof editVerbs)[ValueEdit['verb']]['type'];
+
+export type ValueType = 'counter' | CollectionType;
+
+export function isCollectionType(type: ValueType | undefined): type is CollectionType {
+  return type !== undefined && type !== 'counter';
+}
 
 /** The part of a key that a write replaces. Without a type, it is the whole key. */
 export interface KeyPart {
@@ -29,8 +37,9 @@ export interface Change {
   readonly version: KeyVersion;
   /** All changes that the origin had applied before. */
   readonly causes: VersionVector;
-  /** The versions that the writer had seen, if these are not the causes. */
+  /** The versions that the writer had seen. It is left out if it equals the causes. */
   readonly context?: VersionVector;
+  readonly resets?: readonly CounterReset[];
   /** The leaders that the change has passed, beginning with its origin. */
   readonly path: readonly ActorId[];
 }
@@ -41,7 +50,7 @@ export function contextOfChange({ context, causes }: Change): VersionVector {
 
 /** Null for other entries, such as that of a merge. */
 export function changeIn({ body }: Entry): Change | null {
-  return body.kind === 'rows' ? ((body.cause as Change | undefined) ?? null) : null;
+  return body.kind === 'rows' ? ((body.source as Change | undefined) ?? null) : null;
 }
 
 /** About its size as JSON. */

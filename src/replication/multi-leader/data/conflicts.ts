@@ -1,9 +1,9 @@
-import { addInt64 } from '../../../lib/int64.ts';
 import { covers, formatDot, sameDot } from '../../version-vector.ts';
-import { compareStamps, contextOfChange, type Change, type KeyVersion } from './change.ts';
-import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
-import type { StoredKey } from './stored-key.ts';
-import { showKey, typeOfKey, versionsOfType } from './views.ts';
+import { compareStamps, contextOfChange, isCollectionType, type Change, type KeyVersion } from './change.ts';
+import { rowOfPolicy, type ConflictRules } from './policies.ts';
+import { hasVersion, isNewTo, type StoredKey, type KeyAtReplica } from './stored-key.ts';
+import { collectionTypes } from './types.ts';
+import { collectionsOf, viewKey } from './views.ts';
 
 /** A conflict, as one leader found it. Long values are cut. */
 export interface ConflictRecord {
@@ -23,9 +23,13 @@ export interface ConflictRecord {
 export const keptConflicts = 1000;
 const keptChars = 500;
 
-/** Concurrent edits of one type merge without loss, except two values for the same field of a map. */
-export function canConflict(a: KeyVersion, b: KeyVersion): boolean {
-  return a.type === undefined || a.type !== b.type || (a.type === 'map' && a.field === b.field);
+/** Concurrent edits of one type merge without loss, unless the row of the type says otherwise. */
+function canConflict(a: KeyVersion, b: KeyVersion): boolean {
+  return (
+    a.type === undefined ||
+    a.type !== b.type ||
+    (isCollectionType(a.type) && collectionTypes[a.type].fieldsConflict === true && a.field === b.field)
+  );
 }
 
 /** M5: the versions with which a change conflicts. `before` and `after`: its key without and with the change. */
@@ -42,35 +46,38 @@ export function findRivals(before: StoredKey, after: StoredKey, change: Change):
   return isOverruled ? [...rivals, winner] : rivals;
 }
 
+/** M12: the versions that conflict when two states are merged. A deletion takes part only if it is a stored winner. */
+export function findMergeRivals(own: KeyAtReplica, other: KeyAtReplica): readonly KeyVersion[] {
+  const listNew = ({ stored }: KeyAtReplica, to: KeyAtReplica): readonly KeyVersion[] => {
+    const { versions, winner } = stored;
+    return (winner === undefined || hasVersion(stored, winner) ? versions : [...versions, winner]).filter(
+      (one) => isNewTo(to, one),
+    );
+  };
+  const [ours, theirs] = [listNew(own, other), listNew(other, own)];
+  const clashes = (one: KeyVersion, rivals: readonly KeyVersion[]): boolean =>
+    rivals.some((rival) => canConflict(one, rival) && (one.value ?? rival.value) !== null);
+  return [...ours.filter((one) => clashes(one, theirs)), ...theirs.filter((one) => clashes(one, ours))];
+}
+
 export function recordConflict(
   key: string,
   versions: readonly KeyVersion[],
   stored: StoredKey,
   rules: ConflictRules,
 ): ConflictRecord {
+  const { values, sources } = viewKey(stored, rules);
   const { error } = stored.computed ?? {};
   return {
     key,
     versions: versions
       .toSorted(compareStamps)
       .map((one) => ({ ...one, value: one.type === 'text' ? '' : one.value && shorten(one.value) })),
-    shown: showKey(stored, rules).map(shorten),
-    losers: versions.filter((one) => !isShown(one, stored, rules)).map(formatDot),
+    shown: values.map(shorten),
+    losers: versions.filter((one) => !hasVersion({ versions: sources }, one)).map(formatDot),
     resolution: describeResolution(versions, stored, rules),
     ...(error !== undefined && { error }),
   };
-}
-
-function isShown(version: KeyVersion, stored: StoredKey, rules: ConflictRules): boolean {
-  const type = typeOfKey(stored);
-  if (type === null && rowOfPolicy(rules.policy).order !== undefined)
-    return sameDot(version, stored.winner ?? pickWinner(stored.versions, rules));
-  const own = versionsOfType(stored, type);
-  if (type === 'map') return own.findLast(({ field }) => field === version.field) === version;
-  return (
-    own.includes(version) ||
-    (type === 'counter' && version.type === undefined && addInt64(version.value ?? '', '0').ok)
-  );
 }
 
 function describeResolution(
@@ -78,14 +85,19 @@ function describeResolution(
   stored: StoredKey,
   { policy }: ConflictRules,
 ): string {
-  const type = typeOfKey(stored);
-  if (versions.some(({ value }) => value === null) && (type !== null || stored.winner === undefined))
-    return 'a write survives a concurrent deletion';
-  if (versions.every((one) => one.type === 'map')) return 'the last write of the field wins';
-  if (type !== null) return `the key is a ${type}, because the newest edit decides the type`;
-  return stored.computed?.error === undefined
-    ? rowOfPolicy(policy).summary
-    : 'the handler gave no value, so all values stay';
+  const { summary, showsAll } = rowOfPolicy(policy);
+  const collection = collectionsOf(stored).at(-1);
+  const puts = versions.filter(({ type }) => type === undefined);
+  if (stored.winner !== undefined && puts.length === versions.length) return summary;
+  if (versions.some(({ value }) => value === null)) return 'a write survives a concurrent deletion';
+  if (collection !== undefined) {
+    if (versions.every(({ type }) => type === collection)) return 'the last write of the field wins';
+    return showsAll
+      ? summary
+      : `the key is a ${collection}: an edit beats a put, and an older edit of another type`;
+  }
+  if (puts.length < 2) return 'increments add to a concurrent put if its value is an integer';
+  return stored.computed?.error === undefined ? summary : 'the handler gave no value, so all values stay';
 }
 
 function shorten(value: string): string {

@@ -9,7 +9,7 @@ export interface ConflictRules {
   rankOf(actor: ActorId): number;
 }
 
-/** M6. A policy with neither `order` nor `combine` shows all values. */
+/** M6. A policy has one of `order`, `combine`, `usesHandler` and `showsAll`. The promises of `check` follow from its row. */
 interface ConflictPolicy {
   /** How it resolves a conflict, as a clause. */
   readonly summary: string;
@@ -17,13 +17,22 @@ interface ConflictPolicy {
   order?(a: KeyVersion, b: KeyVersion, rules: ConflictRules): number;
   /** The order also decides against a write that has seen the other one. */
   readonly ignoresCauses?: true;
+  /** In this order, each write comes after all its causes. */
+  readonly followsCauses?: true;
+  readonly usesHandler?: true;
+  /** Reads show all values with a context, and writes replace what their context covers. */
+  readonly showsAll?: true;
   /** Makes one value of several, which come in the same order on all replicas. */
   combine?(values: readonly string[]): string;
 }
 
 /** One row for each policy. */
 export const conflictPolicies = {
-  'lww-hlc': { summary: 'the last write by the hybrid clock wins', order: (a, b) => a.stamp - b.stamp },
+  'lww-hlc': {
+    summary: 'the last write by the hybrid clock wins',
+    order: (a, b) => a.stamp - b.stamp,
+    followsCauses: true,
+  },
   'lww-wall': {
     summary: 'the last write by the wall clock wins',
     order: (a, b) => a.wall - b.wall,
@@ -37,8 +46,8 @@ export const conflictPolicies = {
     summary: 'the values are sorted and joined with "/"',
     combine: (values) => [...new Set(values)].toSorted(compareText).join('/'),
   },
-  record: { summary: 'reads show all values, until a write replaces them' },
-  custom: { summary: 'the handler decides' },
+  record: { summary: 'reads show all values, until a write replaces them', showsAll: true },
+  custom: { summary: 'the handler decides', usesHandler: true },
 } as const satisfies Record<string, ConflictPolicy>;
 
 export type PolicyName = keyof typeof conflictPolicies;

@@ -19,7 +19,7 @@ export const rowNames = {
   key: 'k/',
   /** The one `RegionTotals`. */
   totals: 't/',
-  /** Marks a key that has early changes, or that waits for the handler. */
+  /** Marks a key that has early changes, or no answer of the handler. */
   unfinished: 'u/',
 } as const;
 

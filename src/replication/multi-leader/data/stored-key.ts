@@ -8,14 +8,17 @@ import {
 } from '../../version-vector.ts';
 import { compareStamps, contextOfChange, type Change, type KeyPart, type KeyVersion } from './change.ts';
 import { pickWinner, rowOfPolicy, type ConflictRules } from './policies.ts';
+import { joinResets, type CounterReset } from './resets.ts';
 import type { HandlerAnswer } from './tools.ts';
 
-/** A key at one replica. A deletion leaves no tombstone, because `have` says that the versions were seen (M12). */
+/** A key at one replica. A deletion leaves no version, because `have` says that the deleted ones were seen (M12). */
 export interface StoredKey {
   /** The versions that no applied change has replaced, in the order of their stamps. */
   readonly versions: readonly KeyVersion[];
   /** Only under `lww-wall` and `eager`, whose winner cannot be computed from the versions. It may be a deletion. */
   readonly winner?: KeyVersion | undefined;
+  /** Only for keys that were counters. */
+  readonly resets?: readonly CounterReset[] | undefined;
   /** Only without causal delivery: changes that came before versions which they replace. */
   readonly early?: readonly EarlyChange[] | undefined;
   /** The answer of the handler, or a text. It is stored, so that a read runs neither the handler nor Yjs. */
@@ -37,8 +40,9 @@ export function parseStoredKey(text: string | null): StoredKey {
 }
 
 function replaces(part: KeyPart, context: VersionVector, version: KeyVersion): boolean {
-  const isSamePart = part.type === undefined || (part.type === version.type && part.field === version.field);
-  return isSamePart && covers(context, version);
+  // An edit also replaces values of other types, or they would show again when the collection is empty.
+  const isMeant = part.type === version.type ? part.field === version.field : part.type !== 'counter';
+  return isMeant && covers(context, version);
 }
 
 function wasReplaced({ early = [] }: StoredKey, version: KeyVersion): boolean {
@@ -60,14 +64,16 @@ export function applyToKey({ stored, have }: KeyAtReplica, change: Change, rules
   return {
     versions: (isLive ? [...kept, version] : kept).toSorted(compareStamps),
     winner: findNextWinner(stored, change, rules),
+    resets: joinResets(stored.resets, change.resets),
     early: keepEarly([...(stored.early ?? []), { ...part, context }], have),
   };
 }
 
 function findNextWinner({ winner }: StoredKey, change: Change, rules: ConflictRules): KeyVersion | undefined {
-  const { version } = change;
   const { ignoresCauses = false } = rowOfPolicy(rules.policy);
-  if (version.type !== undefined || (!rules.isEager && !ignoresCauses)) return winner;
+  if (change.version.type === 'counter' || (!rules.isEager && !ignoresCauses)) return winner;
+  // For the plain value, an edit is a deletion.
+  const version = change.version.type === undefined ? change.version : { ...change.version, value: null };
   if (winner === undefined || (!ignoresCauses && covers(contextOfChange(change), winner))) return version;
   return pickWinner([winner, version], rules);
 }
@@ -94,6 +100,7 @@ export function mergeKeys(own: KeyAtReplica, other: KeyAtReplica, rules: Conflic
       ...other.stored.versions.filter((one) => isNewTo(own, one)),
     ].toSorted(compareStamps),
     winner: winners.length === 0 ? undefined : pickWinner(winners, rules),
+    resets: joinResets(own.stored.resets, other.stored.resets),
     early: keepEarly(
       [...(own.stored.early ?? []), ...(other.stored.early ?? [])],
       joinClocks(own.have, other.have),
@@ -110,6 +117,8 @@ export function isNewTo({ stored, have }: KeyAtReplica, version: KeyVersion): bo
 }
 
 /** Equal on all replicas that have applied the same changes. Empty if the key does not exist. */
-export function describeVersions({ versions, winner }: StoredKey): string {
-  return versions.length === 0 && winner === undefined ? '' : JSON.stringify([versions, winner]);
+export function serializeVersions({ versions, winner, resets }: StoredKey): string {
+  return versions.length === 0 && (winner ?? resets) === undefined
+    ? ''
+    : JSON.stringify([versions, winner, resets]);
 }

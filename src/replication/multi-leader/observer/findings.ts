@@ -2,6 +2,7 @@ import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { HealthFinding } from '../../observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
+import { rowOfPolicy } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
 import {
   findBeyondLog,
@@ -27,15 +28,15 @@ export function listRegionFindings(round: RegionRound): readonly HealthFinding[]
   for (const { name, nodes, leader, offline } of regions) {
     const successor = successorOf(answered.filter(({ id }) => nodes.includes(id)));
     if (leader === null && successor !== null && nodes.length > 1)
-      found.push(caution(null, `${name} has no leader`, `promote ${successor.id}`));
-    if (offline) found.push(caution(null, `${name} is offline`, `online ${name}`));
+      found.push(caution(null, `the region ${name} has no leader`, `promote ${successor.id}`));
+    if (offline) found.push({ ...caution(null, `${name} is offline`, `online ${name}`), kind: 'no-path' });
   }
   for (const [prefix, home] of settings.homes) {
     if (home === movingHome)
       found.push(caution(null, `the home of ${prefix} is moving, so its writes wait`, 'home'));
   }
   const open = countOpen(round);
-  if (open > 0 && settings.policy === 'custom')
+  if (open > 0 && rowOfPolicy(settings.policy).usesHandler === true)
     found.push(caution(null, `the handler has not resolved ${count(open, 'key')}`, 'conflicts'));
   return [...found, ...findBrokenPaths(round), ...answered.flatMap((node) => listNodeFindings(node, round))];
 }
@@ -53,8 +54,8 @@ function findBrokenPaths({ regions }: RegionRound): readonly HealthFinding[] {
       .map((to) => `from ${from.name} to ${to.name}`),
   );
   if (broken.length === 0) return [];
-  const more = broken.length === 1 ? '' : `, and for ${count(broken.length - 1, 'more pair')}`;
-  return [caution(null, `the topology has no path ${broken[0]}${more}`, 'topology')];
+  const more = broken.length === 1 ? '' : ` (${broken.length} paths are missing)`;
+  return [{ ...caution(null, `the topology has no path ${broken[0]}${more}`, 'topology'), kind: 'no-path' }];
 }
 
 function listNodeFindings(node: RegionNode, round: RegionRound): readonly HealthFinding[] {

@@ -12,6 +12,7 @@ import type {
   ShardReport,
 } from '../../observer.ts';
 import { countLacking } from '../../version-vector.ts';
+import { rowOfPolicy } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
 import { noTraffic, type ChangeTraffic, type MultiLeaderStatus } from '../status.ts';
 import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
@@ -85,7 +86,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
       summary: shard.summary,
       facts: { topology: round.settings.topology },
       notes:
-        open === 0 || round.settings.policy === 'custom'
+        open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true
           ? []
           : [`${count(open, 'key')} with several values: \`replab conflicts\` lists them`],
       shards: [shard],
@@ -120,7 +121,6 @@ function reportRegions(nodes: readonly SeenNode<MultiLeaderStatus>[], round: Reg
     writes: countLacking([], all),
     roles: {
       leaders: writers,
-      leader: writers,
       followers,
       follower: followers,
       minority: ids.slice(0, minority),

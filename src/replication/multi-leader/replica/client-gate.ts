@@ -12,7 +12,7 @@ import type { MultiLeaderCore } from './core.ts';
 import { Detection, type Inquiry } from './detection.ts';
 import type { LeaderExchange } from './exchange.ts';
 import { answerLocalRead } from './reads.ts';
-import { refusalOf, type Refusal } from './typed-writes.ts';
+import { refusalOf, type Refusal } from './refusal.ts';
 import { LocalWrite } from './writes.ts';
 
 interface OpenRequest {
@@ -61,7 +61,7 @@ export class ClientGate {
   #serve(exchange: LeaderExchange | null, open: OpenRequest): void {
     const next = this.#decide(exchange, open);
     const isLate = this.#core.now - open.sinceMs >= this.#core.settings.writeTimeoutMs;
-    if (next === null || ('otherwise' in next && !isLate)) {
+    if (next === 'queued' || ('otherwise' in next && !isLate)) {
       this.#waiting.push(open);
       for (const key of open.keys) this.#blocked.add(key);
       return;
@@ -70,35 +70,42 @@ export class ClientGate {
     this.#core.reply(open.id, 'otherwise' in next ? next.otherwise : next);
   }
 
-  /** Null: the request waits for something that ends by itself. */
-  #decide(exchange: LeaderExchange | null, open: OpenRequest): Outcome | Wait | null {
-    const { regional } = this.#core;
+  /** `queued`: the request waits for something that ends by itself. */
+  #decide(exchange: LeaderExchange | null, open: OpenRequest): Outcome | Wait | 'queued' {
+    const { inRegion } = this.#core;
     const { request, keys } = open;
     const { op } = request;
     const isBlocked = keys.some((key) => this.#blocked.has(key));
     if (!isWrite(op))
-      return isBlocked ? null : (regional.findRefusal(request) ?? answerLocalRead(this.#core, op as ReadOp));
-    if (regional.isHolding) return null;
-    if (exchange === null) return regional.findRefusal(request);
+      return isBlocked
+        ? 'queued'
+        : (inRegion.findRefusal(request) ?? answerLocalRead(this.#core, op as ReadOp));
+    if (inRegion.isHolding) return 'queued';
+    if (exchange === null) return inRegion.findRefusal(request)!;
     const write = new LocalWrite(this.#core, exchange.ledger, request);
     return (
       write.findRepeated() ??
-      this.#checkHome(keys) ??
+      this.#checkHome(exchange, keys) ??
       this.#checkLeaders(exchange, open) ??
-      (isBlocked ? null : write.run(op))
+      (isBlocked ? 'queued' : write.run(op, keys))
     );
   }
 
   /** M10. */
-  #checkHome(keys: readonly string[]): Refusal | Wait | null {
+  #checkHome(exchange: LeaderExchange, keys: readonly string[]): Refusal | Wait | null {
     const { settings, region } = this.#core;
     const home = settings.usesHomes
       ? keys.map((key) => findHome(settings, key)).find((one) => one !== region)
       : undefined;
     if (home === undefined) return null;
+    if (keys.some((key) => findHome(settings, key) !== home))
+      return refusalOf('unsupported', 'the keys have different homes, so delete them one by one');
     return home === movingHome
       ? { otherwise: refusalOf('not-home', 'the home of the key is moving') }
-      : refusalOf('not-home', `the home of the key is ${home}`);
+      : {
+          ...refusalOf('not-home', `the home of the key is ${home}`),
+          writer: exchange.findLeader(home)?.node ?? null,
+        };
   }
 
   #checkLeaders(exchange: LeaderExchange, open: OpenRequest): Refusal | Wait | null {

@@ -1,8 +1,7 @@
-import { diskOfActor } from '../../actor.ts';
-import { nodeOfDisk } from '../../node-id.ts';
+import { nodeOfActor } from '../../actor.ts';
 import type { StoredKey } from '../data/stored-key.ts';
 import type { HandlerAnswer } from '../data/tools.ts';
-import { typeOfKey, versionsOfType } from '../data/views.ts';
+import { versionsOfType, collectionsOf } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
 
 /** Runs Yjs or the user's handler, if the value of the key depends on them. */
@@ -12,12 +11,12 @@ export function computeValue(
   stored: StoredKey,
 ): HandlerAnswer | undefined {
   const { tools, settings, traffic } = core;
-  if (typeOfKey(stored) === 'text')
+  if (collectionsOf(stored).includes('text'))
     return { value: tools.text.show(versionsOfType(stored, 'text').map(({ value }) => value!)) };
   if (tools.handler === null) return undefined;
   const versions = versionsOfType(stored, null).map(({ value, actor, wall }) => ({
     value: value!,
-    node: nodeOfDisk(diskOfActor(actor)),
+    node: nodeOfActor(actor),
     region: settings.regions.regionOfActor(actor),
     time: wall,
   }));

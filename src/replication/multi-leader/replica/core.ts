@@ -23,7 +23,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   readonly store: Store;
   readonly tools: ConflictTools;
   /** Replicates the log within the region, and decides which node leads it. It gets no requests of clients. */
-  readonly regional: SingleLeaderReplica;
+  readonly inRegion: SingleLeaderReplica;
   readonly traffic = { ...noTraffic };
   settings!: MultiLeaderSettings;
   now = 0;
@@ -40,7 +40,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     this.tools = boot.tools as ConflictTools;
     this.configure({ options: boot.options, layout: boot.layout ?? firstLayout(boot.members) });
     this.region = this.settings.regions.regionOf(boot.self);
-    this.regional = new SingleLeaderReplica({ ...boot, members: this.settings.regions.nodesIn(this.region) });
+    this.inRegion = new SingleLeaderReplica({ ...boot, members: this.settings.regions.nodesIn(this.region) });
   }
 
   get otherRegions(): readonly string[] {
@@ -54,7 +54,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
 
   /** For a leader: whether its log can take entries now. */
   get canAppend(): boolean {
-    return !this.regional.isHolding && !this.store.local.isFull();
+    return !this.inRegion.isHolding && !this.store.local.isFull();
   }
 
   configure({ options, layout }: Configuration): void {

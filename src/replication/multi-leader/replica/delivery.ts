@@ -24,7 +24,7 @@ export class Delivery {
     return this.#findNext(origin) !== undefined;
   }
 
-  /** `mayHold`: the change counts in the window of its sender. Otherwise it is applied now or dropped. */
+  /** Only changes of a current stream may be held, because its window limits their number. */
   take(change: Change, mayHold: boolean): void {
     const { actor, counter } = change.version;
     if (covers(this.#ledger.have, change.version)) this.#core.traffic.duplicates += 1;

@@ -3,7 +3,7 @@ import { covers, counterIn } from '../../version-vector.ts';
 import type { Prepare, Prepared } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { LeaderExchange } from './exchange.ts';
-import { refusalOf, type Refusal } from './typed-writes.ts';
+import { refusalOf, type Refusal } from './refusal.ts';
 
 const repeatMs = 500;
 

@@ -34,7 +34,7 @@ export class LeaderExchange {
     this.delivery = new Delivery(core, this.ledger);
     this.#life = core.drawId();
     this.#detours = new Detours(core, this.ledger, this.#peers);
-    this.#committedIndex = core.regional.status().durable.index;
+    this.#committedIndex = core.inRegion.status().durable.index;
   }
 
   get peers(): readonly PeerLeader[] {
@@ -48,14 +48,14 @@ export class LeaderExchange {
   }
 
   onHave({ from, disk, boot }: MessageInput, message: Have): void {
-    const age = [disk, boot, message.sentAt];
+    const moment = [disk, boot, message.sentAt];
     const order =
       this.#newest
         .get(from)
-        ?.map((known, i) => age[i]! - known)
+        ?.map((known, i) => moment[i]! - known)
         .find((by) => by !== 0) ?? 0;
     if (order < 0) return;
-    this.#newest.set(from, age);
+    this.#newest.set(from, moment);
     if (this.#peers.get(from)?.life !== message.life) {
       this.#forget(from);
       this.#peers.set(from, new PeerLeader(this.#core, from, message));

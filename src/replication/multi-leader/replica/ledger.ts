@@ -13,26 +13,25 @@ import {
 } from '../../version-vector.ts';
 import type { Assignment } from '../../write-plan.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
-import { canConflict, findRivals, keptConflicts, recordConflict } from '../data/conflicts.ts';
+import { findRivals, keptConflicts, recordConflict, findMergeRivals } from '../data/conflicts.ts';
 import { readStoredKey, readTotals, rowNames, scanRows, type RegionTotals } from '../data/rows.ts';
 import {
   applyToKey,
-  describeVersions,
-  isNewTo,
+  serializeVersions,
   keepEarly,
   mergeKeys,
   parseStoredKey,
   type KeyAtReplica,
   type StoredKey,
 } from '../data/stored-key.ts';
-import { showKey, typeOfKey } from '../data/views.ts';
+import { showKey } from '../data/views.ts';
 import { computeValue } from './compute-value.ts';
 import type { MultiLeaderCore } from './core.ts';
 import { OwnDeletions } from './deletions.ts';
 
 /** A larger merge becomes several entries, because each entry must fit into a message to a follower. */
 const mergeEntryChars = 4 * 1024 * 1024;
-const finishedPerTick = 64;
+const finishedPerTick = 256;
 
 /** Makes all writes of a leader to the rows of its region, and appends them to the log. */
 export class Ledger {
@@ -43,6 +42,8 @@ export class Ledger {
   readonly #totals: { -readonly [K in keyof RegionTotals]: RegionTotals[K] };
   #rows: Assignment[] = [];
   #lastFinished: string | null = null;
+  /** A new process may have a corrected handler, so it asks once more where the handler has failed. */
+  #retriesFailures = true;
 
   constructor(core: MultiLeaderCore, epoch: Epoch) {
     // M11: an epoch has one log that only grows, so its counters are never used twice.
@@ -120,18 +121,23 @@ export class Ledger {
   /** Looks at some unfinished keys: forgets early changes whose causes have arrived, and asks the handler again. */
   finishKeys(): void {
     const { settings, store } = this.#core;
-    if ((settings.isCausal && this.#totals.postponed === 0) || !this.#core.canAppend) return;
+    const retries = this.#retriesFailures;
+    if ((settings.isCausal && this.#totals.postponed === 0 && !retries) || !this.#core.canAppend) return;
     const { pairs, more } = pageOf(
       scanRows(store.state, rowNames.unfinished, this.#lastFinished),
       finishedPerTick,
     );
     this.#lastFinished = more ? pairs.at(-1)![0] : null;
+    this.#retriesFailures &&= more;
     for (const [key] of pairs) {
       const { stored } = this.read(key);
+      const { error, isPostponed = false } = stored.computed ?? {};
       const early = keepEarly(stored.early ?? [], this.have);
-      const computed = stored.computed?.isPostponed ? computeValue(this.#core, key, stored) : stored.computed;
-      if (early?.length === stored.early?.length && computed?.isPostponed === stored.computed?.isPostponed)
-        continue;
+      const computed =
+        isPostponed || (retries && error !== undefined)
+          ? computeValue(this.#core, key, stored)
+          : stored.computed;
+      if (early?.length === stored.early?.length && computed?.error === error) continue;
       this.#write(key, stored, { ...stored, early, computed });
       this.#append(null);
     }
@@ -140,14 +146,10 @@ export class Ledger {
   #mergeKey(key: string, stored: StoredKey, other: KeyAtReplica): boolean {
     const own = { stored, have: this.have };
     const merged = mergeKeys(own, other, this.#core.settings);
-    if (merged.early === undefined && describeVersions(merged) === describeVersions(stored)) return false;
+    if (merged.early === undefined && serializeVersions(merged) === serializeVersions(stored)) return false;
     const after = this.#write(key, stored, merged);
-    const ours = after.versions.filter((one) => isNewTo(other, one));
-    const theirs = after.versions.filter(
-      (one) => isNewTo(own, one) && ours.some((rival) => canConflict(one, rival)),
-    );
-    const rivals = ours.filter((one) => theirs.some((rival) => canConflict(one, rival)));
-    if (rivals.length > 0) this.#noteConflict(key, [...rivals, ...theirs], after);
+    const rivals = findMergeRivals(own, other);
+    if (rivals.length > 0) this.#noteConflict(key, rivals, after);
     return true;
   }
 
@@ -169,7 +171,10 @@ export class Ledger {
     };
     this.#count(key, before, -1);
     this.#count(key, after, 1);
-    const isEmpty = after.versions.length === 0 && after.winner === undefined && after.early === undefined;
+    const isEmpty =
+      after.versions.length === 0 &&
+      (after.winner ?? after.resets) === undefined &&
+      after.early === undefined;
     this.#rows.push({ key: rowNames.key + key, value: isEmpty ? null : JSON.stringify(after) });
     if (isUnfinished(before) !== isUnfinished(after))
       this.#rows.push({ key: rowNames.unfinished + key, value: isUnfinished(after) ? '' : null });
@@ -178,14 +183,14 @@ export class Ledger {
 
   /** Adds a key to the totals, or takes it out. */
   #count(key: string, stored: StoredKey, sign: 1 | -1): void {
-    const versions = describeVersions(stored);
+    const versions = serializeVersions(stored);
     if (versions === '') return;
     const totals = this.#totals;
-    const change = sign === 1 ? addHash : subtractHash;
+    const combine = sign === 1 ? addHash : subtractHash;
     const { value, isPostponed } = stored.computed ?? {};
-    const values = typeOfKey(stored) === null ? showKey(stored, this.#core.settings).length : 1;
-    totals.digest = change(totals.digest, hash48(versions, hash48(key)));
-    if (value !== undefined) totals.answers = change(totals.answers, hash48(value, hash48(key)));
+    const values = showKey(stored, this.#core.settings).length;
+    totals.digest = combine(totals.digest, hash48(versions, hash48(key)));
+    if (value !== undefined) totals.answers = combine(totals.answers, hash48(value, hash48(key)));
     if (values > 0) totals.keys += sign;
     if (values > 1) totals.open += sign;
     if (isPostponed) totals.postponed += sign;
@@ -205,7 +210,7 @@ export class Ledger {
     });
   }
 
-  #append(cause: Change | null, writes: readonly IdentifiedWrite[] = []): void {
+  #append(source: Change | null, writes: readonly IdentifiedWrite[] = []): void {
     const { store, wall } = this.#core;
     // `haveAround` expects the totals last.
     this.#rows.push({ key: rowNames.totals, value: JSON.stringify(this.#totals) });
@@ -215,11 +220,11 @@ export class Ledger {
       epoch: this.#epoch,
       wall,
       writes,
-      body: { kind: 'rows', changes, ...(cause !== null && { cause }) },
+      body: { kind: 'rows', changes, ...(source !== null && { source }) },
     });
   }
 }
 
 function isUnfinished({ early, computed }: StoredKey): boolean {
-  return early !== undefined || computed?.isPostponed === true;
+  return early !== undefined || computed?.error !== undefined;
 }

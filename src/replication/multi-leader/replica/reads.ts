@@ -4,6 +4,7 @@ import { zeroPosition } from '../../position.ts';
 import { answerRead } from '../../read-answer.ts';
 import { readsState, type Outcome, type ReadOp, type Result } from '../../request.ts';
 import { positionOfDot } from '../../version-vector.ts';
+import { rowOfPolicy } from '../data/policies.ts';
 import { readStoredKey, readTotals, rowNames, scanRows } from '../data/rows.ts';
 import { contextOfKey, parseStoredKey, type StoredKey } from '../data/stored-key.ts';
 import { showKey } from '../data/views.ts';
@@ -48,7 +49,7 @@ export function showWithContext(
 ): { readonly result: Result; readonly context?: string } {
   const values = showKey(stored, settings);
   const result = { kind: 'siblings', values } as const;
-  if (settings.policy !== 'record')
+  if (rowOfPolicy(settings.policy).showsAll !== true)
     return { result: values.length > 1 ? result : { kind: 'value', value: values[0] ?? null } };
   const seen = contextOfKey({ stored, have: readTotals(store.state).have });
   return { result, context: formatContext(key, { clusterId, seen, hidden: [] }) };

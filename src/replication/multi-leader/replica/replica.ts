@@ -30,22 +30,22 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     const core = this.#core;
     core.now = input.now;
     core.wall = input.wall;
-    let regional: readonly Effect[] = [];
+    let inRegion: readonly Effect[] = [];
     if (input.type === 'request') this.#gate.take(this.#exchange, input.id, input.request);
     else if (input.type === 'message' && isForLeader(input.message)) this.#onMessage(input, input.message);
     else if (input.type === 'operator' && input.command.kind === 'configure')
       this.#configure(input.id, input.command);
-    else if (input.type === 'timer' && input.name === 'tick') regional = this.#tick();
-    else if (input.type === 'timer' && input.name === 'answers') this.#gate.serveWaiting(this.#exchange);
-    else regional = this.#stepRegional(input);
+    else if (input.type === 'timer' && input.name === 'tick') inRegion = this.#tick();
+    else if (input.type === 'timer' && input.name === 'prepared') this.#gate.serveWaiting(this.#exchange);
+    else inRegion = this.#stepInRegion(input);
     if (input.type === 'start') core.timer('tick', core.now);
     if (input.type === 'appended') this.#exchange?.onAppended(input.entries);
-    return [...regional, ...core.takeEffects()];
+    return [...inRegion, ...core.takeEffects()];
   }
 
   status(): MultiLeaderStatus {
-    const { regional, store, traffic, settings } = this.#core;
-    const own = regional.status();
+    const { inRegion, store, traffic, settings } = this.#core;
+    const own = inRegion.status();
     const totals = readTotals(store.state);
     const peers = this.#exchange?.peers ?? [];
     const { index } = own.base;
@@ -71,11 +71,11 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     };
   }
 
-  #stepRegional(input: Input): readonly Effect[] {
+  #stepInRegion(input: Input): readonly Effect[] {
     const core = this.#core;
-    const wasHolding = core.regional.isHolding;
-    const effects = core.regional.step(input);
-    const epoch = core.regional.ledEpoch;
+    const wasHolding = core.inRegion.isHolding;
+    const effects = core.inRegion.step(input);
+    const epoch = core.inRegion.ledEpoch;
     if (epoch !== (this.#exchange?.epoch ?? null)) {
       this.#exchange = epoch === null ? null : new LeaderExchange(core, epoch);
       core.timer('tick', core.now);
@@ -96,7 +96,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
     else if (message.class === 'prepared') {
       this.#gate.detection.onPrepared(from, message);
       // One look at the waiting requests serves all answers of a turn.
-      this.#core.timer('answers', this.#core.now);
+      this.#core.timer('prepared', this.#core.now);
     } else exchange.onStream(from, message);
   }
 
@@ -111,12 +111,12 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
   }
 
   #tick(): readonly Effect[] {
-    const regional = this.#leadIfAlone();
+    const inRegion = this.#leadIfAlone();
     this.#salvage.offer(this.#exchange);
     this.#exchange?.tick();
     this.#gate.serveWaiting(this.#exchange);
     this.#core.timer('tick', this.#core.now + this.#core.tickMs);
-    return regional;
+    return inRegion;
   }
 
   /** The only node of a region needs no operator to lead it, not even on a new disk. */
@@ -126,7 +126,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
       return [];
     const { disk, voted } = store.local.get();
     const command = { kind: 'promote', epoch: { number: voted.number + 1, disk } } as const;
-    return this.#stepRegional({ type: 'operator', id: 0, command, now, wall }).filter(
+    return this.#stepInRegion({ type: 'operator', id: 0, command, now, wall }).filter(
       ({ type }) => type !== 'reply',
     );
   }

@@ -14,7 +14,7 @@ const repeatMs = 1000;
  */
 export class Salvage {
   readonly #core: MultiLeaderCore;
-  /** The changes that the region lacks; null after the log has lost entries. */
+  /** The cut changes that the region lacks. Null: they have to be read from the disk. */
   #changes: readonly Change[] | null = null;
   #offered: { readonly last: Dot; readonly atMs: number } | null = null;
 
@@ -33,9 +33,9 @@ export class Salvage {
 
   /** `exchange` is null unless this node leads. */
   offer(exchange: LeaderExchange | null): void {
-    const { now, regional } = this.#core;
+    const { now, inRegion } = this.#core;
     const all = this.#listDeliverable();
-    const leader = all.length === 0 ? null : regional.status().leader;
+    const leader = all.length === 0 ? null : inRegion.status().leader;
     const offered = this.#offered;
     const isOnItsWay =
       offered !== null &&

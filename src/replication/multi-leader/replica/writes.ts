@@ -2,26 +2,31 @@ import { assert } from '../../../lib/assert.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
 import { formatContext, parseContext } from '../../context.ts';
 import type { IdentifiedWrite } from '../../entry.ts';
-import { maxKeyBytes } from '../../limits.ts';
+import { maxKeyBytes, maxSiblings } from '../../limits.ts';
 import { zeroPosition } from '../../position.ts';
 import type { Request, Outcome, Result, WriteOp } from '../../request.ts';
-import { covers, meetClocks, positionOfDot, sameDot, type VersionVector } from '../../version-vector.ts';
+import {
+  covers,
+  meetClocks,
+  positionOfDot,
+  sameDot,
+  includesClock,
+  type VersionVector,
+} from '../../version-vector.ts';
 import type { Change } from '../data/change.ts';
-import { applyToKey, contextOfKey, describeVersions, type StoredKey } from '../data/stored-key.ts';
+import { rowOfPolicy } from '../data/policies.ts';
+import { listResets } from '../data/resets.ts';
+import { applyToKey, contextOfKey, serializeVersions, type StoredKey } from '../data/stored-key.ts';
 import { showKey } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { Ledger } from './ledger.ts';
 import { showWithContext } from './reads.ts';
-import { planEdit, planIncrement, refusalOf, type PlannedVersion, type Refusal } from './typed-writes.ts';
+import { refusalOf, type Refusal } from './refusal.ts';
+import { planEdit, planIncrement, type PlannedVersion } from './typed-writes.ts';
 
 /** A leader must accept the concurrent versions of all others, and an entry with all of them must fit into a message. */
 export const maxVersionBytes = 1024 * 1024;
 const maxKeptChars = 2 * maxVersionBytes;
-const maxSiblings = 64;
-
-function keysOfWrite(op: WriteOp): readonly string[] {
-  return op.kind === 'del' ? [...new Set(op.keys.map((key) => key.toWellFormed()))] : [op.key.toWellFormed()];
-}
 
 /** Carries out one write of a client at a leader. A refused write changes nothing. */
 export class LocalWrite {
@@ -43,9 +48,9 @@ export class LocalWrite {
     return found && { type: 'ok', at: zeroPosition, copies: 1, result: found.result };
   }
 
-  run(op: WriteOp): Outcome {
+  run(op: WriteOp, keys: readonly string[]): Outcome {
     const targets: Target[] = [];
-    for (const key of keysOfWrite(op)) {
+    for (const key of new Set(keys)) {
       const target = this.#readTarget(op, key);
       if ('code' in target) return target;
       targets.push(target);
@@ -64,9 +69,12 @@ export class LocalWrite {
     if (given?.clusterId !== clusterId)
       return refusalOf('unsupported', 'the context is not one of this key and this cluster');
     const namesVersions =
-      settings.policy === 'record' &&
+      rowOfPolicy(settings.policy).showsAll === true &&
       ((op.kind === 'put' && (text ?? client) !== undefined) || (op.kind === 'del' && text !== undefined));
-    if (!namesVersions) return { key, stored, context: all };
+    // The answer to an increment has no context, so a key with one edited value is replaced as a whole.
+    const isEdited = (): boolean =>
+      stored.versions.some(({ type }) => type !== undefined) && showKey(stored, settings).length === 1;
+    if (!namesVersions || isEdited()) return { key, stored, context: all };
     // M5: the client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
     const context = meetClocks(given.seen, all);
     const unseen = stored.versions.filter((one) => !covers(context, one));
@@ -82,7 +90,11 @@ export class LocalWrite {
     const planned = this.#plan(op, stored);
     if ('code' in planned) return planned;
     const change = this.#makeChange(target, planned.content);
-    if (this.#isTooLarge(change, stored))
+    // A merge can make a text too large, and its users must be able to shorten it.
+    if (
+      !(op.kind === 'edit' && op.edit.verb === 'erase' && stored.versions.length > 0) &&
+      this.#isTooLarge(change, stored)
+    )
       return refusalOf(
         'too-large',
         `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value 1 MiB, and a set, a map or all siblings together 2 MiB`,
@@ -95,7 +107,7 @@ export class LocalWrite {
       result: planned.result,
     } as const;
     if (op.kind === 'incr') return answer;
-    if (op.kind === 'edit' || this.#core.settings.policy === 'record')
+    if (op.kind === 'edit' || rowOfPolicy(this.#core.settings.policy).showsAll === true)
       return { ...answer, ...showWithContext(this.#core, key, after) };
     const isOverruled = after.winner !== undefined && !sameDot(after.winner, change.version);
     return isOverruled
@@ -116,7 +128,7 @@ export class LocalWrite {
       return true;
     if (value === null || (change.version.type === undefined && change.context === undefined)) return false;
     return (
-      describeVersions(applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings)).length >
+      serializeVersions(applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings)).length >
       maxKeptChars
     );
   }
@@ -151,11 +163,20 @@ export class LocalWrite {
     return answer;
   }
 
-  #makeChange({ key, context }: Target, content: PlannedVersion['content']): Change {
+  #makeChange({ key, stored, context }: Target, content: PlannedVersion['content']): Change {
     const { client } = this.#request;
     const { next, have } = this.#ledger;
     const version = { ...next, ...content, ...(client !== undefined && { client }) };
-    return { key, version, causes: have, ...(context !== have && { context }), path: [] };
+    const resets = content.type === 'counter' ? undefined : listResets(stored, context);
+    const hasOwnContext = !includesClock(context, have) || !includesClock(have, context);
+    return {
+      key,
+      version,
+      causes: have,
+      ...(hasOwnContext && { context }),
+      ...(resets && { resets }),
+      path: [],
+    };
   }
 
   #identify(result: Result): readonly IdentifiedWrite[] {

@@ -1,4 +1,5 @@
 import { diskLossBy } from '../../../replication/disk-loss.ts';
+import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import type { ClaimName } from '../checkers.ts';
 import {
@@ -26,6 +27,7 @@ interface Doubts {
 function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): Doubts {
   const { options, troubles } = setup;
   const policy = policyIn(options);
+  const { order, followsCauses, showsAll } = rowOfPolicy(policy);
   const has = (...names: string[]): boolean => happened.some(({ name }) => names.includes(name));
   // Each element of a set is a key that is written once, and counters merge.
   const competes = model !== 'set' && model !== 'counter';
@@ -34,7 +36,7 @@ function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): D
     [happened.some((one) => diskLossBy(one) !== null), 'a disk lost writes, and replication is asynchronous'],
   );
   const combines = findReason([
-    competes && (policy === 'merge' || policy === 'custom'),
+    competes && order === undefined && !showsAll,
     `conflict=${policy} makes values that no client wrote`,
   ]);
   const eager = findReason([
@@ -45,17 +47,13 @@ function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): D
     [true, gone ?? combines ?? eager],
     [!sessionsStayed, 'sessions used more than one node, and replication is asynchronous'],
     [has('promoted', 'rewound', 'snapshot-installed'), 'a region changed its leader'],
-    [competes && policy === 'lww-wall', 'by the wall clock, a write can lose against an earlier one'],
-    [
-      competes && policy === 'priority',
-      'a hidden version shows again when a lower region replaces the winner',
-    ],
+    [competes && !followsCauses && !showsAll, `conflict=${policy} does not order writes by their causes`],
   );
   const misorders = findReason([has('stamp-ignored'), 'a clock was further ahead than max-skew']);
   return {
     loses: findReason(
       [true, gone ?? combines],
-      [competes && policy !== 'record', `conflict=${policy} shows only one of several concurrent writes`],
+      [competes && !showsAll, `conflict=${policy} shows only one of several concurrent writes`],
       [
         troubles.includes('stranded') || has('snapshot-installed'),
         'a replaced leader may have trimmed writes that only it had',
@@ -66,12 +64,7 @@ function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): D
       forgets ??
       findReason([options['causal'] === 'off', 'with causal=off a change can overtake its causes']),
     misorders,
-    diverges:
-      eager ??
-      findReason(
-        [has('reset'), gone],
-        [has('handler-failed'), 'the handler failed, perhaps not on all nodes'],
-      ),
+    diverges: eager ?? findReason([has('reset'), gone]),
   };
 }
 
@@ -112,14 +105,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   staleness: () => allowed('leaders replicate asynchronously'),
 };
 
-const endingEvents = [
-  'reset',
-  'promoted',
-  'rewound',
-  'snapshot-installed',
-  'stamp-ignored',
-  'handler-failed',
-];
+const endingEvents = ['reset', 'promoted', 'rewound', 'snapshot-installed', 'stamp-ignored'];
 
 /** The promises of multi-leader replication. They follow from the conflict policy, and from where sessions went. */
 export const multiLeaderPromises: ModePromises = {

@@ -1,5 +1,5 @@
 import type { Rng } from '../../../lib/rng.ts';
-import { editVerbs, type ValueEdit } from '../../../replication/edit.ts';
+import { editVerbs, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { namedKeys, type Op } from '../../../replication/request.ts';
 import type { SimOptions } from '../options.ts';
@@ -66,13 +66,7 @@ export class RegionClient implements TrialClient {
 }
 
 function drawEdit(rng: Rng): ValueEdit {
-  const name = rng.pick(['a', 'b', 'c']);
-  return rng.pick<ValueEdit>([
-    { verb: 'add', name },
-    { verb: 'remove', name },
-    { verb: 'set', name, value: String(rng.below(100)) },
-    { verb: 'unset', name },
-    { verb: 'insert', at: rng.below(2), text: name },
-    { verb: 'erase', at: rng.below(2), length: 1 },
-  ]);
+  const [verb, { words }] = rng.pick(Object.entries(editVerbs));
+  // Small numbers are valid as names, values, positions and lengths.
+  return parseEdit([verb, ...words.split(' ').map(() => String(rng.below(3)))])!;
 }

@@ -1,5 +1,6 @@
 import type { Entry } from '../../../replication/entry.ts';
 import { changeIn, contextOfChange, type Change } from '../../../replication/multi-leader/data/change.ts';
+import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import {
   haveAround,
   readAfter,
@@ -70,7 +71,8 @@ export class EntryRules {
     });
     if (change.path.length === 1) {
       this.made.add(change, before);
-      const isBlind = this.#rules.policy !== 'record' && !includesClock(contextOfChange(change), before);
+      const isBlind =
+        rowOfPolicy(this.#rules.policy).showsAll !== true && !includesClock(contextOfChange(change), before);
       must(!isBlind, 'a write without a context replaces all that its leader has', facts);
       const isNewest = before.every(
         ([actor, counter]) => this.made.find({ actor, counter })!.change.version.stamp < version.stamp,
@@ -91,7 +93,7 @@ export class EntryRules {
     const hasRival = this.made.listLive(key, after).some((one) => !sameDot(one, version));
     const isListed = changesOf(entry.body).some((row) => asKeyChange(row)!.key.startsWith(rowNames.conflict));
     must(
-      hasRival === isListed || (isListed && this.#rules.policy === 'lww-wall'),
+      hasRival === isListed || (isListed && rowOfPolicy(this.#rules.policy).ignoresCauses === true),
       'a conflict is listed exactly if a write leaves other versions',
       facts,
     );

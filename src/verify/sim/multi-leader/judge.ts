@@ -1,12 +1,13 @@
-import { diskOfActor } from '../../../replication/actor.ts';
+import { nodeOfActor } from '../../../replication/actor.ts';
 import { parseContext } from '../../../replication/context.ts';
+import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import { readStoredKey } from '../../../replication/multi-leader/data/rows.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
 import type { ChangeBatch } from '../../../replication/multi-leader/message.ts';
 import { findUnlinked } from '../../../replication/multi-leader/observer/findings.ts';
 import { findBacklog } from '../../../replication/multi-leader/observer/regions.ts';
 import type { MultiLeaderStatus } from '../../../replication/multi-leader/status.ts';
-import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 import type { TraceEvent } from '../../../replication/protocol.ts';
 import { isWrite, type Op, type Outcome, type RequestId } from '../../../replication/request.ts';
 import {
@@ -138,10 +139,20 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
   #checkEvent({ name, fields }: TraceEvent): void {
     if (name === 'stamp-ignored') this.#entries.hasIgnoredStamp = true;
     const { settings, hasReplacedLeader } = this.#operator;
-    if (name !== 'conflict' || hasReplacedLeader || this.#hasLostWrites || settings.policy === 'lww-wall')
+    // A policy that ignores causes also lists writes that lose against an earlier one.
+    if (
+      name !== 'conflict' ||
+      hasReplacedLeader ||
+      this.#hasLostWrites ||
+      rowOfPolicy(settings.policy).ignoresCauses === true
+    )
       return;
     must(!settings.detectsAtWrite, 'detection at write time leaves no conflict', fields);
-    must(!settings.usesHomes || settings.policy === 'record', 'a key with a home has no conflict', fields);
+    must(
+      !settings.usesHomes || rowOfPolicy(settings.policy).showsAll === true,
+      'a key with a home has no conflict',
+      fields,
+    );
   }
 
   #checkRoute(
@@ -161,7 +172,7 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
       );
     must(isAllowed, 'changes travel only along the topology, between regions that are online', { from, to });
     if (this.#operator.hasReplacedLeader || this.#hasLostWrites) return;
-    const returns = changes.some(({ version }) => nodeOfDisk(diskOfActor(version.actor)) === receiver);
+    const returns = changes.some(({ version }) => nodeOfActor(version.actor) === receiver);
     must(!returns, 'no change is sent back to its origin', { from, to });
   }
 

@@ -34,7 +34,9 @@ export class MadeChanges {
       replacers,
     } of others) {
       const isMeant =
-        version.type === undefined || (version.type === old.type && version.field === old.field);
+        version.type === undefined ||
+        (version.type === old.type && version.field === old.field) ||
+        (version.type !== 'counter' && version.type !== old.type);
       if (
         isMeant &&
         !replacers.some(({ actor }) => actor === version.actor) &&

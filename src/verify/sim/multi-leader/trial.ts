@@ -1,3 +1,4 @@
+import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
 import type { ConflictHandler, ConflictTools } from '../../../replication/multi-leader/data/tools.ts';
 import { yjsText } from '../../../replication/multi-leader/data/yjs-text.ts';
 import { isForLeader } from '../../../replication/multi-leader/message.ts';
@@ -41,7 +42,7 @@ export const multiLeaderTrial: Trial<MultiLeaderStatus> = {
     create(boot) {
       const tools: ConflictTools = {
         text: yjsText,
-        handler: policyIn(boot.options) === 'custom' ? pickLongest : null,
+        handler: rowOfPolicy(policyIn(boot.options)).usesHandler === true ? pickLongest : null,
       };
       return multiLeader.create({ ...boot, tools });
     },

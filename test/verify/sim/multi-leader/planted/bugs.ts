@@ -64,7 +64,7 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'the tombstone of a deletion that overtakes its insert is lost',
-    edits: [edit('replica/ledger', ' && after.early === undefined', '')],
+    edits: [edit('replica/ledger', 'after.early === undefined', 'true')],
     options: busy({ causal: 'off', 'forward-after': 'off' }, 'cut'),
     caughtBy: [exact],
   },
@@ -153,7 +153,11 @@ export const multiLeaderBugs: readonly Planted[] = [
   {
     bug: 'a deletion ignores the home of its key',
     edits: [
-      edit('replica/client-gate', 'this.#checkHome(keys)', "this.#checkHome(op.kind === 'del' ? [] : keys)"),
+      edit(
+        'replica/client-gate',
+        'this.#checkHome(exchange, keys)',
+        "this.#checkHome(exchange, op.kind === 'del' ? [] : keys)",
+      ),
     ],
     options: busy({ avoid: 'home' }, 'cut'),
     caughtBy: ['a key with a home has no conflict'],

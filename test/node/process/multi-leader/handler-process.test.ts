@@ -1,17 +1,17 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { HandlerThread } from '../../../../src/node/process/multi-leader/handler-thread.ts';
+import { HandlerProcess } from '../../../../src/node/process/multi-leader/handler-process.ts';
 import { atEnd, tempDir, until } from '../../../support/until.ts';
 
 const versions = ['a', 'b'].map((value, time) => ({ value, node: 'n1', region: 'eu', time }));
 
-function openHandler(source: string): HandlerThread {
+function openHandler(source: string): HandlerProcess {
   const path = join(tempDir(), 'handler.ts');
   writeFileSync(path, source);
-  const thread = new HandlerThread(path);
-  atEnd(() => thread.close());
-  return thread;
+  const handler = new HandlerProcess(path);
+  atEnd(() => handler.close());
+  return handler;
 }
 
 test.for([
@@ -23,7 +23,8 @@ test.for([
   ['return String(new Date())', /would differ between nodes/],
   ['return Promise.reject(1)', /returned a promise/],
   ['return "v".repeat(2e6)', /more than 1 MiB/],
-  ['const all = []; for (;;) all.push(Array(1e5).fill(1))', /needed more than/],
+  ['const all = []; for (;;) all.push(Array(2e7).fill(1.5))', /needed more than/],
+  ['(async () => { for (;;) await 0; })(); return ""', /needed more than/],
 ] as const)('a handler with `%s`', ([body, expected]) => {
   const { value, error } = openHandler(
     `export default (versions: any[], key: string) => { ${body} }`,
@@ -32,15 +33,16 @@ test.for([
 });
 
 test('after a handler has hung, other keys are postponed and not failed', async () => {
-  const thread = openHandler('export default (_, key) => { while (key === "hang"); return key; }');
-  expect(thread.resolve(versions, 'hang')).toEqual({ error: expect.stringContaining('needed more than') });
-  expect(thread.resolve(versions, 'k').isPostponed).toBe(true);
-  expect(await until('the handler to run again', () => thread.resolve(versions, 'k').value)).toBe('k');
+  const handler = openHandler('export default (_, key) => { while (key === "hang"); return key; }');
+  expect(handler.resolve(versions, 'hang')).toEqual({ error: expect.stringContaining('needed more than') });
+  expect(handler.resolve(versions, 'k').isPostponed).toBe(true);
+  expect(await until('the handler to run again', () => handler.resolve(versions, 'k').value)).toBe('k');
 });
 
 test.for([
   ['import "node:fs"; export default () => ""', 'cannot import node:fs'],
   ['export const resolve = () => ""', 'export default'],
+  ['throw new Error("at load")', 'at load'],
   ['export default (', 'SyntaxError'],
 ])('`%s` is no handler', ([source, reason]) => {
   expect(openHandler(source!).load()).toContain(reason);

@@ -3,26 +3,29 @@ import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from '
 import { exceedsJsonBytes } from '../../../lib/text.ts';
 import type { HandlerAnswer, HandlerVersion } from '../../../replication/multi-leader/data/tools.ts';
 import { maxVersionBytes } from '../../../replication/multi-leader/replica/writes.ts';
-import { handlerScript } from './handler-script.ts';
+import { handlerScript, relayScript } from './handler-script.ts';
 
 const limitMs = 200;
 const memoryMb = 64;
-/** A thread that is silent for this long has died, or hangs outside the call. */
+/** A process that is silent for this long is killed. */
 const silenceMs = { call: 1000, start: 10_000 };
-/** After a call has hung, the node works this many times as long before it calls the handler again. */
-const restFactor = 4;
+/** The handler may block the node for half of the time, and begins no call after it has done so for this long. */
+const burstMs = 250;
+const longestRestMs = 3000;
 const errorChars = 300;
 
 type Reply = HandlerAnswer & { readonly isLate?: true };
 
-/** Runs the user's conflict handler in a thread with limits. The caller waits, because a step is synchronous. */
-export class HandlerThread {
+/**
+ * Runs the user's conflict handler in a process of its own: in a thread, a large allocation would abort the node. The
+ * caller waits, because a step is synchronous.
+ */
+export class HandlerProcess {
   readonly #path: string;
   readonly #source: string = '';
   #failure: string | null = null;
-  #running: { readonly worker: Worker; readonly port: MessagePort; readonly signal: Int32Array } | null =
-    null;
-  #restsUntilMs = 0;
+  #running: { readonly port: MessagePort; readonly signal: Int32Array } | null = null;
+  #restsUntilMs = -Infinity;
 
   constructor(path: string) {
     this.#path = path;
@@ -36,41 +39,47 @@ export class HandlerThread {
     }
   }
 
-  /** Starts the thread unless it runs. Returns why the handler cannot be used, or null. */
+  /** Starts the process unless it runs. Returns why the handler cannot be used, or null. */
   load(): string | null {
     if (this.#running !== null || this.#failure !== null) return this.#failure;
     const { port1, port2: port } = new MessageChannel();
     const signal = new Int32Array(new SharedArrayBuffer(4));
-    const worker = new Worker(handlerScript, {
+    const args = ['--experimental-vm-modules', `--max-old-space-size=${memoryMb}`, '-e', handlerScript];
+    const relay = new Worker(relayScript, {
       eval: true,
-      env: {},
-      execArgv: ['--experimental-vm-modules', '--no-warnings'],
-      resourceLimits: { maxOldGenerationSizeMb: memoryMb },
-      workerData: { source: this.#source, path: this.#path, port, signal, limitMs },
+      execArgv: [],
+      workerData: { args, port, signal },
       transferList: [port],
     });
-    // The caller sees the death of the thread as its silence.
-    worker.on('error', () => {}).unref();
-    this.#running = { worker, port: port1, signal };
-    const { error = null, isLate } = this.#awaitReply(silenceMs.start);
+    // The caller sees the death of the relay as its silence.
+    relay.on('error', () => {}).unref();
+    this.#running = { port: port1, signal };
+    const { error = null, isLate } = this.#ask(
+      { source: this.#source, path: this.#path, limitMs: 10 * limitMs },
+      silenceMs.start,
+    );
     this.#failure = isLate ? 'it did not finish loading' : error;
     if (this.#failure !== null) this.close();
     return this.#failure;
   }
 
   resolve(versions: readonly HandlerVersion[], key: string): HandlerAnswer {
+    if (performance.now() < this.#restsUntilMs)
+      return { error: 'the handler is slow, so it will run later', isPostponed: true };
+    this.load();
     const beganMs = performance.now();
-    if (beganMs < this.#restsUntilMs)
-      return { error: 'the handler will run later, because it has just hung', isPostponed: true };
     const input = JSON.stringify([versions, key]);
     const first = this.#call(input);
     // A pause of the process looks like a handler that hangs, and would make this node differ from the others.
     const { value, error, isLate } = first.isLate ? this.#call(input) : first;
-    if (isLate) {
-      this.#restsUntilMs =
-        performance.now() + restFactor * Math.min(performance.now() - beganMs, 2 * silenceMs.call);
-      return { error: `the handler needed more than ${limitMs} ms or ${memoryMb} MB` };
-    }
+    const endMs = performance.now();
+    this.#restsUntilMs = Math.min(
+      endMs + longestRestMs,
+      Math.max(this.#restsUntilMs, beganMs - burstMs) + 2 * (endMs - beganMs),
+    );
+    // Without a real rest, the other work of the turn would never end.
+    if (this.#restsUntilMs > endMs) this.#restsUntilMs += burstMs;
+    if (isLate) return { error: `the handler needed more than ${limitMs} ms or ${memoryMb} MB` };
     if (typeof value !== 'string') return { error: String(error).slice(0, errorChars).toWellFormed() };
     return exceedsJsonBytes(value, maxVersionBytes)
       ? { error: 'the handler returned more than 1 MiB' }
@@ -79,20 +88,19 @@ export class HandlerThread {
 
   close(): void {
     this.#running?.port.close();
-    void this.#running?.worker.terminate();
     this.#running = null;
   }
 
   #call(input: string): Reply {
     const failure = this.load();
     if (failure !== null) return { error: `the handler cannot be loaded: ${failure}` };
-    Atomics.store(this.#running!.signal, 0, 0);
-    this.#running!.port.postMessage(input, []);
-    return this.#awaitReply(silenceMs.call);
+    return this.#ask({ input, limitMs }, silenceMs.call);
   }
 
-  #awaitReply(withinMs: number): Reply {
+  #ask(order: object, withinMs: number): Reply {
     const { signal, port } = this.#running!;
+    Atomics.store(signal, 0, 0);
+    port.postMessage(order, []);
     const endMs = performance.now() + withinMs;
     // The notification of the previous reply can come late, so the flag decides.
     while (Atomics.wait(signal, 0, 0, endMs - performance.now()) === 'ok');

@@ -1,0 +1,40 @@
+import { compareText } from '../../../lib/text.ts';
+import { compareStamps, type CollectionType, type KeyVersion } from './change.ts';
+import type { StoredKey } from './stored-key.ts';
+
+interface CollectionRules {
+  /** The versions that count, of all that have this type. Both lists are in the order of stamps. The default is all. */
+  pick?(versions: readonly KeyVersion[]): readonly KeyVersion[];
+  show(versions: readonly KeyVersion[], stored: StoredKey): string;
+  /** Concurrent edits of one field are a conflict, because only one of them counts. */
+  readonly fieldsConflict?: true;
+  /** One edit, for the list of conflicts. */
+  describe(version: KeyVersion): string;
+}
+
+/** M7: one row for each type that `edit` makes. A counter has no row, because it adds to the plain value of its key. */
+export const collectionTypes: Readonly<Record<CollectionType, CollectionRules>> = {
+  set: {
+    show: (versions) =>
+      JSON.stringify([...new Set(versions.map(({ field }) => field!))].toSorted(compareText)),
+    describe: ({ field, value }) => `${value === null ? 'remove' : 'add'} ${JSON.stringify(field)}`,
+  },
+  map: {
+    pick: (versions) =>
+      [...new Map(versions.map((one) => [one.field, one])).values()].toSorted(compareStamps),
+    show: (versions) =>
+      JSON.stringify(
+        Object.fromEntries(
+          versions
+            .toSorted((a, b) => compareText(a.field!, b.field!))
+            .map(({ field, value }) => [field, value]),
+        ),
+      ),
+    fieldsConflict: true,
+    describe: ({ field, value }) =>
+      value === null
+        ? `unset ${JSON.stringify(field)}`
+        : `set ${JSON.stringify(field)} ${JSON.stringify(value)}`,
+  },
+  text: { show: (_, { computed }) => computed!.value!, describe: () => 'an edit of the text' },
+};
