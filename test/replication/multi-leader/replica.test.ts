@@ -140,3 +140,11 @@ test('M12: a merge of states lists a write that loses against a deletion', () =>
   expect(cluster.sum('merges')).toBe(2);
   expect(records.map(([, text]) => (JSON.parse(text) as ConflictRecord).losers)).toEqual([['1@n1/2']]);
 });
+
+test('a restarted leader suspects a dead one that it has never heard, but no offline one', () => {
+  const cluster = new QuietWorld(3, { offline: 'n3' });
+  for (const id of ['n1', 'n2']) cluster.world.kill(id);
+  cluster.world.start('n1');
+  cluster.pass(2000);
+  expect(cluster.status('n1').suspects).toEqual(['n2']);
+});

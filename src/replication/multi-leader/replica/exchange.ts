@@ -26,12 +26,14 @@ export class LeaderExchange {
   /** The disk, the boot and the time of each node's newest `have`. */
   readonly #newest = new Map<NodeId, readonly number[]>();
   #committedIndex: number;
+  #configuredAtMs: number;
 
   constructor(core: MultiLeaderCore, epoch: Epoch) {
     this.#core = core;
     this.epoch = epoch;
     this.ledger = new Ledger(core, epoch);
     this.delivery = new Delivery(core, this.ledger);
+    this.#configuredAtMs = core.now;
     this.#life = core.drawId();
     this.#detours = new Detours(core, this.ledger, this.#peers);
     this.#committedIndex = core.inRegion.status().durable.index;
@@ -39,6 +41,20 @@ export class LeaderExchange {
 
   get peers(): readonly PeerLeader[] {
     return [...this.#peers.values()];
+  }
+
+  /** The silent leaders, and all nodes of a region from which no leader was ever heard. */
+  get suspects(): readonly NodeId[] {
+    const { now, settings, otherRegions } = this.#core;
+    const { peers } = this;
+    const expected = now - this.#configuredAtMs > settings.suspectMs ? otherRegions : [];
+    const unheard = expected.filter(
+      (one) => this.#core.isOnlineWith(one) && !peers.some(({ region }) => region === one),
+    );
+    return [
+      ...peers.filter(({ isSuspected }) => isSuspected).map(({ node }) => node),
+      ...unheard.flatMap((one) => settings.regions.nodesIn(one)),
+    ];
   }
 
   /** The newest leader of a region that this one hears, or null. */
@@ -91,6 +107,7 @@ export class LeaderExchange {
   }
 
   onConfigured(): void {
+    this.#configuredAtMs = this.#core.now;
     this.#detours.end(() => true);
     for (const peer of this.peers) {
       if (this.#core.isOnlineWith(peer.region)) peer.sender.lookAgain();

@@ -55,10 +55,7 @@ export class MultiLeaderReplica implements Replica<MultiLeaderStatus> {
       ...own,
       keys: totals.keys,
       pending: this.#gate.waitingWrites,
-      suspects: [
-        ...own.suspects,
-        ...peers.filter(({ isSuspected }) => isSuspected).map(({ node }) => node),
-      ].toSorted(compareNodes),
+      suspects: [...own.suspects, ...(this.#exchange?.suspects ?? [])].toSorted(compareNodes),
       totals,
       configuration: settings.number,
       trimmed: this.#trimmed.have,
