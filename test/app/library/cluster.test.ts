@@ -183,6 +183,18 @@ describe('Cluster', () => {
     expect(await one.run('get x')).toMatchObject({ document: { found: false } });
   });
 
+  test('with several leaders, the edits of a client merge', async () => {
+    const cluster = await up({ mode: 'multi-leader', nodes: 2, offline: 'n2' });
+    const client = cluster.client();
+    await client.edit('cart', { verb: 'add', name: 'milk' });
+    expect(await client.edit('cart', { verb: 'add', name: 'eggs' }, { at: 'n2' })).toMatchObject({
+      value: '["eggs"]',
+    });
+    await cluster.run('online n2');
+    await cluster.run('wait converged');
+    expect(await client.get('cart')).toMatchObject({ value: '["eggs","milk"]' });
+  });
+
   test('it ends with its process, however that ends', async () => {
     const fixture = fileURLToPath(new URL('fixtures/holds-cluster.ts', import.meta.url));
     const child = spawn(process.execPath, [fixture], { stdio: ['ignore', 'pipe', 'inherit'] });

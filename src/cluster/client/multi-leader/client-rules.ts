@@ -5,6 +5,7 @@ import type { RegionView } from '../../../replication/multi-leader/observer/regi
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { RegionMap } from '../../../replication/multi-leader/topology.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { isDown } from '../cluster-view.ts';
 import type { ClientRules } from '../modes.ts';
 import { leavesValues, siblingsIn } from '../speech.ts';
 import { regionConditions } from './conditions.ts';
@@ -40,8 +41,11 @@ export const multiLeaderClient: ClientRules = {
     },
     sendsTo(snapshot, from, to) {
       const [a, b] = [regionOfNode(snapshot, from), regionOfNode(snapshot, to)];
-      if (from !== speakerOf(a)) return false;
-      return a === b || (to === speakerOf(b) && !a.offline && !b.offline && a.sendsTo.includes(b.name));
+      // The edges of a region without a leader end at a node that is down, so that screens show them as broken.
+      const endOf = (region: RegionView) =>
+        speakerOf(region) ?? snapshot.nodes.find((one) => region.nodes.includes(one.id) && isDown(one))?.id;
+      if (from !== endOf(a)) return false;
+      return a === b || (to === endOf(b) && !a.offline && !b.offline && a.sendsTo.includes(b.name));
     },
     expectsMessages(snapshot, node, from) {
       const [own, other] = [regionOfNode(snapshot, node), regionOfNode(snapshot, from)];
