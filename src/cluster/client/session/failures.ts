@@ -17,6 +17,7 @@ export function lossIn(error: unknown): Lost | null {
  */
 export function withSessionFacts(error: unknown, as: string | null): unknown {
   if (!(error instanceof ReplabError)) return error;
-  if (error.code === 'too-many-siblings') return new ReplabError(error.code, { ...error.facts, as });
+  if (error.code === 'too-many-siblings' || error.code === 'conflict')
+    return new ReplabError(error.code, { ...error.facts, as });
   return error;
 }
