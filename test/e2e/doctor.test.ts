@@ -171,7 +171,9 @@ describe('tables', () => {
 
   test('modes, with their settings', async () => {
     const { json, ok, say } = shell();
-    expect(await json('modes')).toMatchObject({ modes: [{ name: 'single-leader' }, { name: 'leaderless' }] });
+    expect(await json('modes')).toMatchObject({
+      modes: [{ name: 'single-leader' }, { name: 'multi-leader' }, { name: 'leaderless' }],
+    });
     expect(await ok('modes', 'single-leader')).toContain('--sync none|K|all|NODE|majority');
     expect(await say(['modes', 'single-leadr'])).toMatchObject({
       exit: 3,

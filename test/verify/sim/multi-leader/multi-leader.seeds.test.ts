@@ -1,6 +1,8 @@
+import { expect, test } from 'vitest';
 import type { TraceName } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
+import { runSim } from '../../../../src/verify/sim/run.ts';
 import { testSeeds } from '../seeds.ts';
 
 const marks: readonly (TraceName | `refused ${RefusedCode}`)[] = [
@@ -10,7 +12,6 @@ const marks: readonly (TraceName | `refused ${RefusedCode}`)[] = [
   'stamp-ignored',
   'state-merged',
   'salvaged',
-  'snapshot-installed',
   'rewound',
   'recovered',
   'refused conflict',
@@ -25,4 +26,16 @@ testSeeds('multi-leader', {
   never: ['stopped', 'hop-limit', 'refused unsupported'],
   actions: regionActions,
   share: 0.5,
+});
+
+// Few drawn seeds have followers, a short log and a lost disk together.
+test('the rules hold while followers copy snapshots, and are promoted', () => {
+  const options = {
+    regions: { of: { n1: 'a', n2: 'a', n3: 'b' }, latencyMs: { a: { a: 0, b: 1 }, b: { a: 1, b: 0 } } },
+    modeOptions: { 'log-keep': '1KB' },
+    chaos: { kinds: ['wipe', 'promote', 'isolate'], gapMs: [300, 1500], lastsMs: [100, 1000] },
+  } as const;
+  const { failure, marks: reached } = runSim({ mode: 'multi-leader', seed: 1, seeds: 10, nodes: 3, options });
+  expect(failure).toBeNull();
+  expect(reached['snapshot-installed']).toBeGreaterThan(0);
 });
