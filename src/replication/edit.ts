@@ -1,3 +1,5 @@
+import { unreachable } from '../lib/assert.ts';
+
 /** A change to a part of a set, a map or a text. Positions and lengths count code points. */
 export type ValueEdit =
   | { readonly verb: 'add' | 'remove' | 'unset'; readonly name: string }
@@ -39,7 +41,18 @@ export function parseEdit(words: readonly string[]): ValueEdit | null {
 }
 
 export function formatEdit(edit: ValueEdit): readonly string[] {
-  if (edit.verb === 'insert') return [edit.verb, String(edit.at), edit.text];
-  if (edit.verb === 'erase') return [edit.verb, String(edit.at), String(edit.length)];
-  return edit.verb === 'set' ? [edit.verb, edit.name, edit.value] : [edit.verb, edit.name];
+  switch (edit.verb) {
+    case 'add':
+    case 'remove':
+    case 'unset':
+      return [edit.verb, edit.name];
+    case 'set':
+      return [edit.verb, edit.name, edit.value];
+    case 'insert':
+      return [edit.verb, String(edit.at), edit.text];
+    case 'erase':
+      return [edit.verb, String(edit.at), String(edit.length)];
+    default:
+      return unreachable(edit);
+  }
 }

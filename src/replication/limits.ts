@@ -20,3 +20,9 @@ export const dedupeWindow = 128;
 
 /** A put is refused if it would leave this many other values of its key. */
 export const maxSiblings = 64;
+
+/**
+ * The limit for a value in a cluster with several leaders. A leader must accept the concurrent versions of all others,
+ * and an entry with all of them must fit into a message.
+ */
+export const maxVersionBytes = 1024 * 1024;

@@ -16,7 +16,7 @@ export type ReadOp =
   | { readonly kind: 'versions'; readonly key: string }
   /** The oldest hints that the node holds for others. */
   | { readonly kind: 'hints' }
-  /** Like `scan`, but with everything that the mode stores for each key, so that nodes can be compared. */
+  /** Like `scan`, but returns the rows in the form in which the mode stores them, so that nodes can be compared. */
   | { readonly kind: 'scan-versions'; readonly after: string | null; readonly limit: number };
 
 /** Reads that the state of a log can answer. */

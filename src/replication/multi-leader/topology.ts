@@ -76,11 +76,11 @@ export function listEdges(text: string, regions: RegionMap): readonly TopologyEd
   return pairs.filter(({ from, to }) => given.some(([a, b]) => a === from && b === to));
 }
 
-/** The regions that the changes of `origin` reach, each with the fewest hops. */
-export function countHops(edges: readonly TopologyEdge[], origin: string): ReadonlyMap<string, number> {
-  const hops = new Map([[origin, 0]]);
-  for (const [region, far] of hops) {
-    for (const { from, to } of edges) if (from === region && !hops.has(to)) hops.set(to, far + 1);
+/** The regions that the changes of `origin` reach, including itself. */
+export function findReached(edges: readonly TopologyEdge[], origin: string): ReadonlySet<string> {
+  const reached = new Set([origin]);
+  for (const region of reached) {
+    for (const { from, to } of edges) if (from === region) reached.add(to);
   }
-  return hops;
+  return reached;
 }

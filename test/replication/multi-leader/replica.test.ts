@@ -5,7 +5,7 @@ import { actorOf } from '../../../src/replication/actor.ts';
 import { formatContext } from '../../../src/replication/context.ts';
 import type { ConflictRecord } from '../../../src/replication/multi-leader/data/conflicts.ts';
 import { rowNames, scanRows } from '../../../src/replication/multi-leader/data/rows.ts';
-import { maxVersionBytes } from '../../../src/replication/multi-leader/replica/writes.ts';
+import { maxVersionBytes } from '../../../src/replication/limits.ts';
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { QuietWorld } from './quiet-world.ts';
 

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { nodeOfActor } from '../../../src/replication/actor.ts';
-import { parseEdit } from '../../../src/replication/edit.ts';
-import { changeIn, isDeliverable, type Change } from '../../../src/replication/multi-leader/data/change.ts';
+import { editVerbs, formatEdit, parseEdit } from '../../../src/replication/edit.ts';
+import {
+  changeIn,
+  isDeliverable,
+  type Change,
+  type ValueType,
+} from '../../../src/replication/multi-leader/data/change.ts';
 import type { ConflictRules } from '../../../src/replication/multi-leader/data/policies.ts';
 import { readAfter, readStoredKey } from '../../../src/replication/multi-leader/data/rows.ts';
 import {
@@ -41,7 +46,12 @@ const writesByType = {
       .map((words) => editOf('insert', ...words)),
     fc.nat(2).map((at) => editOf('erase', at, 1)),
   ),
-};
+} satisfies Record<ValueType | 'register', unknown>;
+
+test.for(Object.entries(editVerbs))('%s: an edit reaches a node with all its words', ([verb, { words }]) => {
+  const typed = [verb, ...words.split(' ').map((_, i) => String(i + 1))];
+  expect(formatEdit(parseEdit(typed)!)).toEqual(typed);
+});
 
 /** Real replicas make the changes. The pauses decide which of them are concurrent. */
 function makeChanges(steps: readonly (readonly [NodeId, WriteOp, number])[]) {

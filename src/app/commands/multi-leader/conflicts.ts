@@ -17,6 +17,8 @@ import { quoted } from '../quoted.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from '../table.ts';
 
+const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
+
 export const conflictsCommand = defineCommand({
   name: 'conflicts',
   summary: 'list the writes that leaders made concurrently, and how each conflict was resolved',
@@ -24,7 +26,7 @@ export const conflictsCommand = defineCommand({
     `For multi-leader clusters. Two writes of a key conflict if neither leader had the other write; version vectors show that, and clocks play no part. A leader finds the conflict when the second write arrives. \`up --conflict\` says what reads show then:\n${Object.entries(
       conflictPolicies,
     )
-      .map(([name, { summary }]) => `  ${name.padEnd(10)}${summary}`)
+      .map(([name, { summary }]) => `  ${name.padEnd(policyWidth)}  ${summary}`)
       .join('\n')}`,
     'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',

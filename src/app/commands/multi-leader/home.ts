@@ -1,6 +1,11 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { Missing } from '../../../cluster/client/condition.ts';
-import { readHave, readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import {
+  hasTrouble,
+  readHave,
+  readRegionSettings,
+  withRegions,
+} from '../../../cluster/client/multi-leader/view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
@@ -151,8 +156,7 @@ async function awaitDrain(
     );
     for (const region of [...olds, to].filter((one) => !marks.has(one))) {
       const leader = leaders.get(region);
-      if (leader === undefined || leader.troubles!.includes('old-settings'))
-        return `no leader of ${region} answers`;
+      if (leader === undefined || hasTrouble(leader, 'old-settings')) return `no leader of ${region} answers`;
       marks.set(region, readHave(leader));
     }
     const target = leaders.get(to);

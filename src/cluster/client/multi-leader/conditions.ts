@@ -5,7 +5,7 @@ import { countLacking, joinClocks, type VersionVector } from '../../../replicati
 import { isDown } from '../cluster-view.ts';
 import { chosen, firstMissing, type Condition } from '../condition.ts';
 import type { ClientRules } from '../modes.ts';
-import { readHave, regionOfNode, withRegions } from './view.ts';
+import { hasTrouble, readHave, regionOfNode, withRegions } from './view.ts';
 
 /** The meaning that some conditions have with several leaders. */
 export const regionConditions: NonNullable<ClientRules['conditions']> = {
@@ -32,8 +32,8 @@ export const regionConditions: NonNullable<ClientRules['conditions']> = {
 function caughtUp(named: readonly NodeId[]): Condition {
   const marks = new Map<NodeId, VersionVector>();
   return (snapshot) => {
-    const isReady = ({ role, troubles }: NodeView): boolean =>
-      role !== null && !troubles!.some((one) => ['rewinding', 'copying', 'salvaging'].includes(one));
+    const isReady = (node: NodeView): boolean =>
+      node.role !== null && !hasTrouble(node, 'rewinding', 'copying', 'salvaging');
     for (const node of snapshot.nodes)
       if (isReady(node) && !marks.has(node.id)) marks.set(node.id, readHave(node));
     const mark = [...marks.values()].reduce(joinClocks, []);

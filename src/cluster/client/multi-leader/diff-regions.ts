@@ -18,7 +18,7 @@ import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
 import { showValues } from '../speech.ts';
 import { listConflicts } from './list-conflicts.ts';
 import { readClusterRows, type NodeRows } from './read-rows.ts';
-import { readRegionSettings } from './view.ts';
+import { hasTrouble, readRegionSettings } from './view.ts';
 
 /** Compares each node with the one that has the most changes. With the same changes, a difference is a divergence. */
 export async function diffRegions(snapshot: Snapshot): Promise<ClusterDiff> {
@@ -26,10 +26,11 @@ export async function diffRegions(snapshot: Snapshot): Promise<ClusterDiff> {
   const { read, silent } = await readClusterRows(snapshot);
   const all = read.map(({ totals }) => totals.have).reduce(joinClocks, []);
   const [best] = read.toSorted((a, b) => countLacking(a.totals.have, all) - countLacking(b.totals.have, all));
-  const nodes = snapshot.nodes.map(({ id: node, troubles }): NodeResult => {
+  const nodes = snapshot.nodes.map((view): NodeResult => {
+    const node = view.id;
     const own = read.find((one) => one.node === node);
     if (own === undefined) return { ...silent.find((one) => one.node === node)!, state: 'unknown' };
-    if (troubles?.includes('salvaging') === true)
+    if (hasTrouble(view, 'salvaging'))
       return { node, state: 'unknown', reason: 'it has yet to return changes from before a failover' };
     const keys = diffKeys(own, best!, settings);
     const state = keys[0]?.state ?? (includesClock(own.totals.have, all) ? 'equal' : 'behind');

@@ -9,6 +9,7 @@ import type { MultiLeaderSettings } from '../../../replication/multi-leader/sett
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatDot, sameDot } from '../../../replication/version-vector.ts';
 import type { ListedConflict } from '../listed-conflict.ts';
+import { userOfClient } from '../session/state.ts';
 import type { NodeRows } from './read-rows.ts';
 
 interface Sighting {
@@ -92,7 +93,7 @@ function describeConflict(
           : 'increments',
       node: nodeOfActor(one.actor),
       region: settings.regions.regionOfActor(one.actor),
-      user: one.client?.replace(/\.[\da-f]{8}$/, '') ?? null,
+      user: one.client === undefined ? null : userOfClient(one.client),
       time: one.wall,
       // A loser shows again if the winner is deleted by a leader that has not seen the loser.
       lost:

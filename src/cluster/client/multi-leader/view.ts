@@ -4,6 +4,7 @@ import { firstLayout } from '../../../replication/layout.ts';
 import type {
   RegionReplicaReport,
   RegionsReport,
+  RegionTrouble,
 } from '../../../replication/multi-leader/observer/observer.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { multiLeaderSettings, type MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
@@ -32,6 +33,11 @@ export function readRegionSettings({ options, nodes }: Snapshot): MultiLeaderSet
 /** The changes that a node has applied; none if it did not answer. */
 export function readHave(node: NodeView & Partial<Pick<RegionReplicaReport, 'have'>>): VersionVector {
   return Object.entries(node.have ?? {}).map(([origin, counter]) => [parseActor(origin)!, counter]);
+}
+
+/** False for a node that did not answer. */
+export function hasTrouble({ troubles }: NodeView, ...names: readonly RegionTrouble[]): boolean {
+  return names.some((name) => troubles?.includes(name));
 }
 
 export function regionOfNode(snapshot: Snapshot, node: NodeId): RegionView {

@@ -61,6 +61,11 @@ export function firstState(as: string | null): SessionState {
   };
 }
 
+/** The user in a name that `firstState` has drawn. Other names stay as they are. */
+export function userOfClient(client: string): string {
+  return client.replace(/\.[\da-f]{8}$/, '');
+}
+
 export function counted<S extends Pick<SessionState, 'counts'>>(state: S, by: Partial<SessionCounts>): S {
   const { readsAt: reads, ...before } = state.counts;
   const { readsAt: more = {}, ...numbers } = by;

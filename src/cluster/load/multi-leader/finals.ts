@@ -5,7 +5,7 @@ import { showKey } from '../../../replication/multi-leader/data/views.ts';
 import { registerValue } from '../../../verify/history/value.ts';
 import type { FinalPage } from '../../../verify/workloads/workload.ts';
 import { readClusterRows, type NodeRows } from '../../client/multi-leader/read-rows.ts';
-import { readRegionSettings } from '../../client/multi-leader/view.ts';
+import { hasTrouble, readRegionSettings } from '../../client/multi-leader/view.ts';
 import type { FinalPlan } from '../final-reading.ts';
 
 /** Any leader can have writes that no other node has yet, so values are final only if all nodes have the same changes. */
@@ -18,7 +18,7 @@ export function planRegionFinals(snapshot: Snapshot): FinalPlan {
       doubt: `${someOf(silent)} did not answer, and may have writes that no other node has`,
     };
   const settings = readRegionSettings(snapshot);
-  const isSettled = nodes.every(({ behind, troubles }) => behind === 0 && !troubles!.includes('salvaging'));
+  const isSettled = nodes.every((node) => node.behind === 0 && !hasTrouble(node, 'salvaging'));
   if (!isSettled || (divergence.state === 'behind' && rowOfPolicy(settings.policy).usesHandler === true))
     return { readings: [], doubt: health.shards[0]!.difference };
   const read = async (prefix: string): Promise<readonly (FinalPage | null)[]> => {

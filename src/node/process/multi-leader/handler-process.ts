@@ -1,8 +1,8 @@
 import { statSync, readFileSync } from 'node:fs';
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
+import { maxVersionBytes } from '../../../replication/limits.ts';
 import type { HandlerAnswer, HandlerVersion } from '../../../replication/multi-leader/data/tools.ts';
-import { maxVersionBytes } from '../../../replication/multi-leader/replica/writes.ts';
 import { handlerScript, relayScript } from './handler-script.ts';
 
 const limitMs = 200;

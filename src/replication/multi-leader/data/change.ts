@@ -40,7 +40,7 @@ export interface Change {
   /** The versions that the writer had seen. It is left out if it equals the causes. */
   readonly context?: VersionVector;
   readonly resets?: readonly CounterReset[];
-  /** The leaders that the change has passed, beginning with its origin. */
+  /** The leaders that have applied the change on its way, beginning with its origin. `Ledger.apply` adds each one. */
   readonly path: readonly ActorId[];
 }
 

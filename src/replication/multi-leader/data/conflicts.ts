@@ -28,7 +28,7 @@ function canConflict(a: KeyVersion, b: KeyVersion): boolean {
   return (
     a.type === undefined ||
     a.type !== b.type ||
-    (isCollectionType(a.type) && collectionTypes[a.type].fieldsConflict === true && a.field === b.field)
+    (isCollectionType(a.type) && collectionTypes[a.type].fieldResolution !== undefined && a.field === b.field)
   );
 }
 
@@ -91,7 +91,9 @@ function describeResolution(
   if (stored.winner !== undefined && puts.length === versions.length) return summary;
   if (versions.some(({ value }) => value === null)) return 'a write survives a concurrent deletion';
   if (collection !== undefined) {
-    if (versions.every(({ type }) => type === collection)) return 'the last write of the field wins';
+    const { fieldResolution } = collectionTypes[collection];
+    if (fieldResolution !== undefined && versions.every(({ type }) => type === collection))
+      return fieldResolution;
     return showsAll
       ? summary
       : `the key is a ${collection}: an edit beats a put, and an older edit of another type`;

@@ -9,7 +9,7 @@ export interface ConflictRules {
   rankOf(actor: ActorId): number;
 }
 
-/** M6. A policy has one of `order`, `combine`, `usesHandler` and `showsAll`. The promises of `check` follow from its row. */
+/** M6. The promises of `check` follow from its row. */
 interface ConflictPolicy {
   /** How it resolves a conflict, as a clause. */
   readonly summary: string;
@@ -25,6 +25,15 @@ interface ConflictPolicy {
   /** Makes one value of several, which come in the same order on all replicas. */
   combine?(values: readonly string[]): string;
 }
+
+type Method = 'order' | 'combine' | 'usesHandler' | 'showsAll';
+
+/** A policy resolves conflicts by exactly one method. */
+type PolicyRow = {
+  [Own in Method]: ConflictPolicy &
+    Required<Pick<ConflictPolicy, Own>> &
+    Partial<Record<Exclude<Method, Own>, never>>;
+}[Method];
 
 /** One row for each policy. */
 export const conflictPolicies = {
@@ -48,7 +57,7 @@ export const conflictPolicies = {
   },
   record: { summary: 'reads show all values, until a write replaces them', showsAll: true },
   custom: { summary: 'the handler decides', usesHandler: true },
-} as const satisfies Record<string, ConflictPolicy>;
+} as const satisfies Record<string, PolicyRow>;
 
 export type PolicyName = keyof typeof conflictPolicies;
 

@@ -40,7 +40,8 @@ export function parseStoredKey(text: string | null): StoredKey {
 }
 
 function replaces(part: KeyPart, context: VersionVector, version: KeyVersion): boolean {
-  // An edit also replaces values of other types, or they would show again when the collection is empty.
+  // Within a type, a write replaces only its own field. Writes other than increments also replace all other types, or
+  // these would show again when a collection is empty.
   const isMeant = part.type === version.type ? part.field === version.field : part.type !== 'counter';
   return isMeant && covers(context, version);
 }

@@ -6,8 +6,8 @@ interface CollectionRules {
   /** The versions that count, of all that have this type. Both lists are in the order of stamps. The default is all. */
   pick?(versions: readonly KeyVersion[]): readonly KeyVersion[];
   show(versions: readonly KeyVersion[], stored: StoredKey): string;
-  /** Concurrent edits of one field are a conflict, because only one of them counts. */
-  readonly fieldsConflict?: true;
+  /** Set if concurrent edits of one field are a conflict. It says as a clause which of them counts. */
+  readonly fieldResolution?: string;
   /** One edit, for the list of conflicts. */
   describe(version: KeyVersion): string;
 }
@@ -30,7 +30,7 @@ export const collectionTypes: Readonly<Record<CollectionType, CollectionRules>> 
             .map(({ field, value }) => [field, value]),
         ),
       ),
-    fieldsConflict: true,
+    fieldResolution: 'the last write of the field wins',
     describe: ({ field, value }) =>
       value === null
         ? `unset ${JSON.stringify(field)}`

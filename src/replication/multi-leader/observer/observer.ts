@@ -26,6 +26,15 @@ import {
   type RegionView,
 } from './regions.ts';
 
+export type RegionTrouble =
+  | 'offline'
+  | 'log-exceeded'
+  | 'rewinding'
+  | 'copying'
+  | 'salvaging'
+  | 'old-settings'
+  | 'stranded';
+
 /** The facts about a replica that answered, as snapshots contain them. */
 export interface RegionReplicaReport extends ReplicaReport, Pick<MultiLeaderStatus, 'held' | 'traffic'> {
   /** The number of changes that it has of each origin. */
@@ -133,7 +142,7 @@ function reportRegions(nodes: readonly SeenNode<MultiLeaderStatus>[], round: Reg
 function reportReplica(node: RegionNode, round: RegionRound): RegionReplicaReport {
   const { role, keys, suspects, stopped, pending, held, traffic, totals, ...status } = node.status;
   const region = round.regions.find(({ nodes }) => nodes.includes(node.id))!;
-  const troubles = {
+  const troubles: Record<RegionTrouble, boolean> = {
     offline: region.offline,
     'log-exceeded': findBeyondLog(node, round).length > 0,
     rewinding: status.rewinding,

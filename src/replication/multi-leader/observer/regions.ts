@@ -4,7 +4,7 @@ import { currentLeader } from '../../single-leader/operator/promotion.ts';
 import { countLacking, includesClock, joinClocks, type VersionVector } from '../../version-vector.ts';
 import type { MultiLeaderSettings } from '../settings.ts';
 import type { MultiLeaderStatus } from '../status.ts';
-import { countHops } from '../topology.ts';
+import { findReached } from '../topology.ts';
 
 export interface RegionNode {
   readonly id: NodeId;
@@ -44,11 +44,11 @@ export function readRound(answered: readonly RegionNode[], settings: MultiLeader
   const active = new Set(led.filter(isActiveRegion).map(({ name }) => name));
   const working = edges.filter(({ from, to }) => active.has(from) && active.has(to));
   const regions = led.map((region) => {
-    const hops = countHops(working, region.name);
+    const reached = findReached(working, region.name);
     return {
       ...region,
       sendsTo: edges.filter(({ from }) => from === region.name).map(({ to }) => to),
-      reaches: map.names.filter((name) => name !== region.name && hops.has(name)),
+      reaches: map.names.filter((name) => name !== region.name && reached.has(name)),
     };
   });
   const leaders = led.flatMap(({ leader }) => answered.filter(({ id }) => id === leader));

@@ -58,7 +58,7 @@ export class Detours {
     return this.#core.hasEdge(from, to) && !this.#core.relays({ from, to }, origin);
   }
 
-  /** M11: after a failover, only third leaders may have the last changes of the old origin. So `off` does not apply. */
+  /** M11: after a failover, only third leaders may have the last changes of the old origin. So it ignores `forward-after=off`. */
   #waitMs(origin: ActorId, heard: readonly PeerLeader[]): number {
     const { forwardAfterMs, suspectMs, regions } = this.#core.settings;
     const isReplaced = heard.some(

@@ -64,6 +64,7 @@ export class LeaderExchange {
   }
 
   onHave({ from, disk, boot }: MessageInput, message: Have): void {
+    // A late message of an earlier life must not replace the current one. The first number that differs decides.
     const moment = [disk, boot, message.sentAt];
     const order =
       this.#newest

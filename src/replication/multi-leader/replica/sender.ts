@@ -110,7 +110,7 @@ export class ChangeSender {
       this.#cursor = entry.at.index;
       if (change === null || !this.#needs(change.version)) continue;
       this.#sent = withDot(this.#sent, change.version);
-      // M3: a leader that the change has passed has it.
+      // M3: a leader that the change has passed has it. With `loop-guard=off`, the exchange sends these changes itself.
       if (change.path.includes(this.#peer.actor)) continue;
       changes.push(change);
       bytes += changeBytes(change);

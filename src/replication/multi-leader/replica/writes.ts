@@ -2,7 +2,7 @@ import { assert } from '../../../lib/assert.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
 import { formatContext, parseContext } from '../../context.ts';
 import type { IdentifiedWrite } from '../../entry.ts';
-import { maxKeyBytes, maxSiblings } from '../../limits.ts';
+import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../limits.ts';
 import { zeroPosition } from '../../position.ts';
 import type { Request, Outcome, Result, WriteOp } from '../../request.ts';
 import {
@@ -24,8 +24,6 @@ import { showWithContext } from './reads.ts';
 import { refusalOf, type Refusal } from './refusal.ts';
 import { planEdit, planIncrement, type PlannedVersion } from './typed-writes.ts';
 
-/** A leader must accept the concurrent versions of all others, and an entry with all of them must fit into a message. */
-export const maxVersionBytes = 1024 * 1024;
 const maxKeptChars = 2 * maxVersionBytes;
 
 /** Carries out one write of a client at a leader. A refused write changes nothing. */
@@ -71,7 +69,8 @@ export class LocalWrite {
     const namesVersions =
       rowOfPolicy(settings.policy).showsAll === true &&
       ((op.kind === 'put' && (text ?? client) !== undefined) || (op.kind === 'del' && text !== undefined));
-    // The answer to an increment has no context, so a key with one edited value is replaced as a whole.
+    // An increment gives its client no context. If a put replaced only what the context covers, the client's own
+    // increments would survive it. So a put replaces a whole counter or collection, unless it has siblings.
     const isEdited = (): boolean =>
       stored.versions.some(({ type }) => type !== undefined) && showKey(stored, settings).length === 1;
     if (!namesVersions || isEdited()) return { key, stored, context: all };
@@ -97,7 +96,7 @@ export class LocalWrite {
     )
       return refusalOf(
         'too-large',
-        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value 1 MiB, and a set, a map or all siblings together 2 MiB`,
+        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value ${maxVersionBytes / 2 ** 20} MiB, and a set, a map or all siblings together ${maxKeptChars / 2 ** 20} MiB`,
       );
     const after = this.#ledger.apply(change, stored, this.#identify(planned.result));
     const answer = {

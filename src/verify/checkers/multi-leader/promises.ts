@@ -1,5 +1,6 @@
 import { diskLossBy } from '../../../replication/disk-loss.ts';
 import { rowOfPolicy } from '../../../replication/multi-leader/data/policies.ts';
+import type { RegionTrouble } from '../../../replication/multi-leader/observer/observer.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import type { ClaimName } from '../checkers.ts';
 import {
@@ -55,7 +56,7 @@ function findDoubts({ setup, model, happened, sessionsStayed }: RecordedLoad): D
       [true, gone ?? combines],
       [competes && !showsAll, `conflict=${policy} shows only one of several concurrent writes`],
       [
-        troubles.includes('stranded') || has('snapshot-installed'),
+        troubles.includes('stranded' satisfies RegionTrouble) || has('snapshot-installed'),
         'a replaced leader may have trimmed writes that only it had',
       ],
     ),

@@ -1,5 +1,6 @@
 import type { Rng } from '../../../lib/rng.ts';
 import { editVerbs, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
+import { collectionTypes } from '../../../replication/multi-leader/data/types.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { namedKeys, type Op } from '../../../replication/request.ts';
 import type { SimOptions } from '../options.ts';
@@ -53,7 +54,7 @@ export class RegionClient implements TrialClient {
     const rng = this.#rng;
     const key = rng.chance(0.9)
       ? `k${rng.below(this.#options.workload.keys)}`
-      : rng.pick(['set', 'map', 'text']);
+      : rng.pick(Object.keys(collectionTypes));
     const roll = rng.below(100);
     if (roll < 40) return { kind: 'put', key, value: this.#value() };
     if (roll < 52) return { kind: 'del', keys: [key] };
