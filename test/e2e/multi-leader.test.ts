@@ -20,8 +20,8 @@ test.for([
   '%s: a conflict across a partition is listed, and all nodes converge',
   async ([policy, result, lost]) => {
     const { type, ok, run, say, json } = await start(`${twoRegions} --conflict ${policy}`);
-    await type('partition n1,n2/n3', 'put x 2 --region us --as bob', 'put x 1 --region eu');
-    expect(await say(['diff'])).toMatchObject({ exit: 2 });
+    await type('partition eu/us', 'put x 2 --region us --as bob', 'put x 1 --region eu');
+    expect(await say(['diff'])).toMatchObject({ exit: 2, stdout: expect.stringContaining('will conflict') });
     expect(await json('conflicts')).toMatchObject({ total: 0, complete: false });
     await type('heal', 'wait converged', 'diff');
     const versions = [
@@ -41,13 +41,34 @@ test.for([
 );
 
 test('an offline region goes on taking edits, and its follower gets them', async () => {
-  const { type, ok, json } = await start();
+  const { type, ok, json, say } = await start();
   await type('edit note insert 0 b', 'wait converged');
   expect(await json('offline', 'n2')).toMatchObject({ region: 'eu', nodes: ['n1', 'n2'] });
   await type('edit note insert 0 a --region eu', 'wait caught-up n2');
   expect(await json('edit', ...wordsOf('note insert end c --region us'))).toMatchObject({ value: 'bc' });
   await type('online eu', 'wait converged');
   expect(await ok('get', 'note', '--read', 'n2')).toBe('abc\n');
+  expect(await say(['check', 'manual'])).toMatchObject({
+    exit: 2,
+    stdout: expect.stringContaining('not checked: note'),
+  });
+});
+
+test('a client in a region without a leader learns why it does not read its write', async () => {
+  const { type, ok, run } = await start();
+  await type('kill n1', 'wait suspects');
+  expect(await ok('put', 'x', '1', '--region', 'eu')).toContain('eu has no leader');
+  expect(await run(wordsOf('get x --region eu'))).toMatchObject({
+    stdout: '',
+    stderr: expect.stringContaining('eu has no leader'),
+  });
+});
+
+test('watch shows where long versions differ', async () => {
+  const { type, run } = await start('--nodes 2 --offline n2');
+  const shared = 'the quick brown fox jumps over the very lazy';
+  await type(`put x "${shared} dog" --at n1`, `put x "${shared} cat" --at n2`, 'online n2', 'wait converged');
+  expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/n1: \S+"dog" .*n2: \S+"cat"/);
 });
 
 test('the writes of a replaced leader return with it', async () => {

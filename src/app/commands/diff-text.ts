@@ -112,7 +112,7 @@ function keyRows({ node, keys }: Exclude<NodeResult, { state: 'unknown' }>, limi
     .map((key): TableCell[] => [
       { text: node, paint: 'bold' },
       key.key,
-      { text: key.state, paint: paints[key.state] },
+      { text: key.willConflict ? 'will conflict' : key.state, paint: paints[key.state] },
       shown(key.reference),
       shown(key.node),
       key.changedAt ?? '-',

@@ -49,7 +49,7 @@ export function faultCommand(spec: FaultCommand): Command {
     run: (context, { args, options }) =>
       withCluster(opening(context), async (cluster) => {
         const given = options as Readonly<Record<string, unknown>>;
-        const meant = args.target.replaceAll(/(?<![^,/:])all(?![^,/:])/g, '@all');
+        const meant = markSelectors(args.target, regionNames(cluster.spec.regions));
         const target = meant.includes('@')
           ? expandSelectors(meant, await cluster.freshSnapshot(), { chance: context.chance })
           : args.target;
@@ -69,6 +69,15 @@ export function faultCommand(spec: FaultCommand): Command {
           next: [`replab status -c ${cluster.name}`, `replab heal -c ${cluster.name} ${answer.id}`],
         };
       }),
+  });
+}
+
+/** Writes `all` and the names of regions as selectors. The shapes of a partition keep their meaning. */
+function markSelectors(target: string, regions: readonly string[]): string {
+  if (target === 'ring') return target;
+  return target.replaceAll(/(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9-]*(?![^,/:])/g, (word) => {
+    if (word === 'all') return '@all';
+    return regions.includes(word) ? `@region:${word}` : word;
   });
 }
 

@@ -106,9 +106,10 @@ export const getCommand = defineCommand({
         }),
       );
       const siblings = siblingsIn(read);
+      const reader = { session, cluster, warning: await warnOfOldData(read, cluster, snapshot) };
       return siblings === null
-        ? oneValue(args.key, read, { session, cluster, snapshot })
-        : allValues(args.key, read, { session, cluster, siblings, replicas });
+        ? oneValue(args.key, read, reader)
+        : allValues(args.key, read, { ...reader, siblings, replicas });
     });
   },
 });
@@ -118,17 +119,35 @@ interface Reader {
   readonly cluster: ClusterConnection;
 }
 
+interface WarnedReader extends Reader {
+  readonly warning: readonly string[];
+}
+
+/** One clause if the node is known to lack writes, else none. `fresh`: a snapshot from just before the read. */
+async function warnOfOldData(
+  read: SessionRead,
+  cluster: ClusterConnection,
+  fresh: Snapshot | null,
+): Promise<readonly string[]> {
+  const { writer, regional } = modeRules(cluster.spec);
+  if (regional === undefined) return [(fresh && writer?.ahead(read, fresh)) ?? []].flat();
+  const outage = regional.warnOfNoLeader(fresh ?? (await cluster.recentSnapshot()), read.node);
+  if (outage !== null) return [outage];
+  const behind = fresh?.nodes.find(({ id }) => id === read.node)?.behind ?? 0;
+  return behind === 0 ? [] : [`it lacked ${count(behind, 'change')} just before`];
+}
+
 function oneValue(
   key: string,
   read: SessionRead,
-  { session, cluster, snapshot }: Reader & { readonly snapshot: Snapshot | null },
+  { session, cluster, warning }: WarnedReader,
 ): DocumentResult {
   const value = valueIn(read);
-  const ahead = snapshot === null ? null : (modeRules(cluster.spec).writer?.ahead(read, snapshot) ?? null);
+  const hasPosition = read.at.index > 0 && modeRules(cluster.spec).regional === undefined;
   const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
   const where = [
-    read.at.index === 0 ? `${read.node} answered` : `${read.node} at ${positionView(read.at).text}${shard}`,
-    ...(ahead === null ? [] : [ahead]),
+    hasPosition ? `${read.node} at ${positionView(read.at).text}${shard}` : `${read.node} answered`,
+    ...warning,
   ];
   return {
     kind: 'document',
@@ -147,7 +166,8 @@ function allValues(
     cluster,
     siblings,
     replicas,
-  }: Reader & { readonly siblings: readonly string[]; readonly replicas: readonly NodeId[] | null },
+    warning,
+  }: WarnedReader & { readonly siblings: readonly string[]; readonly replicas: readonly NodeId[] | null },
 ): DocumentResult {
   const { node, copies } = read;
   const of = replicas?.length ?? modeRules(cluster.spec).replicas;
@@ -180,7 +200,12 @@ function allValues(
     ),
     text: () => siblings.join('\n'),
     note: () =>
-      [...howMany, ...(siblings.length === 0 && from === node ? [] : [source]), ...notes(read)].join('; '),
+      [
+        ...howMany,
+        ...(siblings.length === 0 && from === node ? [] : [source]),
+        ...warning,
+        ...notes(read),
+      ].join('; '),
   };
 }
 

@@ -18,6 +18,7 @@ import { shardOfOp, siblingsIn } from '../../cluster/client/speech.ts';
 import { placeIn, shardFor, snapshotFor } from '../../cluster/client/cluster-view.ts';
 import { ReplabError, toReplabError } from '../../cluster/control/errors.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
+import { regionOf } from '../../model/regions.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { formatPlace } from '../../replication/token.ts';
@@ -191,7 +192,7 @@ export interface WriteInput extends SessionInput {
 export async function writeKeys(
   context: Context,
   op: WriteOp,
-  recorded: RecordedOp | null,
+  recorded: RecordedOp,
   input: WriteInput,
   ended: (done: SessionWrite) => RecordedEnd['type'] = () => 'ok',
 ): Promise<Written> {
@@ -206,20 +207,21 @@ export async function writeKeys(
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
     const write = () => session.write(op, { at, withinMs: context.timeoutMs, parts });
-    const answered =
-      recorded === null
-        ? await write()
-        : await history.record(recorded, write, (done) => ({
-            type: ended(done),
-            value: historyValues(siblingsIn(done)) ?? recorded.value,
-            node: done.node,
-            at: formatPlace(done.shard, done.at),
-          }));
+    const answered = await history.record(recorded, write, (done) => ({
+      type: ended(done),
+      value: historyValues(siblingsIn(done)) ?? recorded.value,
+      node: done.node,
+      at: formatPlace(done.shard, done.at),
+    }));
     const position = positionView(answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
     const seq = session.as === null ? null : answered.seq;
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
+    const { region } = input;
+    const isDetour = region !== null && at === null && regionOf(cluster.spec.regions, node) !== region;
+    const outage = isDetour ? rules.regional?.warnOfNoLeader(await cluster.recentSnapshot(), region) : null;
+    const why = typeof outage === 'string' ? `; ${outage}` : '';
     return {
       cluster: cluster.name,
       answered,
@@ -239,7 +241,7 @@ export async function writeKeys(
       place:
         op.kind === 'del' && samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
-          : `${position.text}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}`,
+          : `${position.text}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };

@@ -135,7 +135,7 @@ function refuseWorkload({ name, needs }: Workload, { name: cluster, spec }: Clus
   const possible = workloadNames.filter((one) => workloads[one].needs.every((op) => operations.includes(op)));
   const why = without[missing] === undefined ? '' : `, because ${without[missing]}`;
   const detail = `The workload ${name} needs the operation \`${missing}\`. The mode ${spec.mode} does not have it${why}. These workloads work: ${possible.join(', ')}`;
-  throw new ReplabError('unsupported', { cluster, detail });
+  throw new ReplabError('unsupported', { cluster, detail, advice: 'Name one of these workloads.' });
 }
 
 /**

@@ -81,7 +81,7 @@ function anomalyLines(report: LoadReport, style: Style): readonly string[] {
   );
   if (said.length === 0) return [];
   const line = `  ${said.join(', ')}`;
-  if (visibleMs.p99 === null) return [line];
+  if (visibleMs.p99 === null || report.reads.ok === 0) return [line];
   const quantiles = `p50 ${msText(visibleMs.p50)}  p99 ${msText(visibleMs.p99)}  max ${msText(visibleMs.max)}`;
   return [
     line,

@@ -57,5 +57,5 @@ export function refuseReplicaOptions(
       ? `${hasSync ? 'the setting `sync`' : 'the mode'} says how many nodes a write waits for`
       : 'one node answers a read, and `--read` says which one';
   const detail = `The mode ${spec.mode} has no option \`--${option}\`: ${instead}`;
-  throw new ReplabError('unsupported', { cluster, detail });
+  throw new ReplabError('unsupported', { cluster, detail, advice: `Leave out \`--${option}\`.` });
 }

@@ -1,5 +1,6 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { formatRegions } from '../../model/regions.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
@@ -91,7 +92,7 @@ function refusePair([name = '', value, ...more]: readonly string[], known: reado
 function parseSetting(
   word: string,
   known: readonly OptionSpec[],
-  { name: cluster, spec: { mode, nodes } }: Pick<ClusterConnection, 'name' | 'spec'>,
+  { name: cluster, spec: { mode, nodes, regions } }: Pick<ClusterConnection, 'name' | 'spec'>,
 ): readonly [string, string] {
   const split = word.indexOf('=');
   if (split < 1)
@@ -107,6 +108,7 @@ function parseSetting(
     cluster,
     mode,
     nodes: nodes.length,
+    regions: regions === undefined ? null : formatRegions(regions),
     names: known
       .filter(({ live }) => live)
       .map((one) => one.name)

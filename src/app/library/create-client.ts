@@ -4,8 +4,10 @@ import type { SessionRead, SessionWrite, Session } from '../../cluster/client/se
 import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
+import { ReplabError } from '../../cluster/control/errors.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';
+import { editVerbs } from '../../replication/edit.ts';
 import { positionView } from '../../replication/position-view.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import { refuseReplicaOptions } from '../commands/replica-options.ts';
@@ -55,6 +57,10 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       return { ...writeDoneOf(answered), value: resultAs('integer', answered).value };
     },
     async edit(key, edit, how) {
+      if (!Object.hasOwn(editVerbs, edit?.verb))
+        throw new ReplabError('usage', {
+          message: "An edit is an object such as { verb: 'add', name: 'milk' }.",
+        });
       const answered = await write({ kind: 'edit', key: checkWord(key, 'key'), edit }, how);
       return { ...writeDoneOf(answered), value: valueIn(answered) };
     },

@@ -27,7 +27,12 @@ export function placeIn(
 ): ClientPlace {
   const names = regionNames(spec.regions);
   if (region === null || names.includes(region)) return clientAt(region);
-  throw new ReplabError('no-such-region', { cluster: name, region, regions: names.join(', ') });
+  throw new ReplabError('no-such-region', {
+    cluster: name,
+    region,
+    regions: names.join(', '),
+    mode: spec.mode,
+  });
 }
 
 /** A snapshot that is good enough for a selector: roles change, but a node keeps its name. */

@@ -48,6 +48,8 @@ interface Reference {
 export interface KeyDiff {
   readonly key: string;
   readonly state: 'behind' | 'diverged';
+  /** Both nodes have a write that the other lacks, so catching up will cause a conflict. */
+  readonly willConflict?: true;
   /** Null: the key does not exist there. A list: it has siblings. */
   readonly reference: string | readonly string[] | null;
   readonly node: string | readonly string[] | null;

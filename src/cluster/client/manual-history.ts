@@ -23,7 +23,7 @@ import type { ModeRules } from './mode-rules.ts';
 
 /** An operation in the form that histories use. */
 export interface RecordedOp {
-  readonly f: 'write' | 'read' | 'delete' | 'incr' | 'cas' | 'txn';
+  readonly f: 'write' | 'read' | 'delete' | 'incr' | 'cas' | 'edit' | 'txn';
   readonly key: string | null;
   readonly value: Value;
 }

@@ -46,7 +46,7 @@ export const selectorForms: readonly (readonly [string, string])[] = [
   ['@follower.random', 'one random follower; the answer shows which one'],
   ...Object.entries(selectors).map(([name, { means }]): readonly [string, string] => [name, means]),
   ['@leader:1', 'the leader of shard 1; every selector can name a shard'],
-  ['@region:eu', 'every node in the region eu'],
+  ['@region:eu', 'every node in the region eu; `eu` is the same'],
 ];
 
 /** The forms that can match a node in a cluster with this mode, now or later. */
@@ -106,6 +106,7 @@ function selectOne(word: string, snapshot: Snapshot, options: SelectOptions): re
   if (isNodeId(word)) {
     throw new ReplabError('no-such-node', { node: word, nodes: ids.join(', '), cluster: snapshot.cluster });
   }
+  if (regionsOf(snapshot).includes(word)) return selectOne(`@region:${word}`, snapshot, options);
   const { name, shard } = splitShard(word);
   const found = pickOf(name)?.(ofShard(snapshot, checkShard(shard, snapshot)), options);
   if (found === undefined) {
@@ -134,7 +135,7 @@ function refuseForeignRole(name: string, { cluster, mode }: Snapshot): void {
   if (!isForeignRole(name, mode)) return;
   const own = rolesIn(mode).map((role) => `@${role}`);
   const detail = `The mode ${mode} has no ${name}; it has ${own.join(', ')}`;
-  throw new ReplabError('unsupported', { cluster, detail });
+  throw new ReplabError('unsupported', { cluster, detail, advice: 'Name a node, or one of these roles.' });
 }
 
 function isForeignRole(selector: string, mode: string): boolean {
@@ -186,12 +187,17 @@ function rolesOf({ health }: Snapshot): Readonly<Record<string, readonly NodeId[
 }
 
 /** All nodes of a region, also those that do not run, because a fault of the region affects all of them. */
-function standingIn(region: string, { nodes, cluster }: Snapshot): readonly NodeId[] {
-  const regions = Object.keys(nodes[0]?.address.clientAt ?? {});
+function standingIn(region: string, snapshot: Snapshot): readonly NodeId[] {
+  const { nodes, cluster } = snapshot;
+  const regions = regionsOf(snapshot);
   if (!regions.includes(region)) {
     throw new ReplabError('no-such-region', { cluster, region, regions: regions.join(', ') });
   }
   return nodes.filter((node) => node.region === region).map(({ id }) => id);
+}
+
+function regionsOf({ nodes }: Snapshot): readonly string[] {
+  return Object.keys(nodes[0]?.address.clientAt ?? {});
 }
 
 /** The observed roles for the text of an error: `n1 leader, n2 follower, n3 killed`. */

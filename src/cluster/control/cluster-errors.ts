@@ -46,7 +46,7 @@ export const clusterErrors = {
     (f) => `${f.name} cannot change on a running cluster.`,
     'Nodes read this setting only when they start.',
     (f) =>
-      `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)} --mode ${f.mode} --nodes ${f.nodes} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
+      `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
   ),
   'settings-conflict': row(
     refused,
@@ -134,7 +134,7 @@ export const clusterErrors = {
     (f) =>
       f.regions
         ? 'Name one of them.'
-        : 'Leave out `--region`, or start a cluster that has regions: `replab up -c regions --regions eu,us,ap`.',
+        : `Leave out \`--region\`, or start a cluster that has regions: \`replab up -c regions${f.mode ? ` --mode ${f.mode}` : ''} --regions eu,us,ap\`.`,
   ),
   'selector-empty': row(
     notFound,

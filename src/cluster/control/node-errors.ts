@@ -72,7 +72,7 @@ export const nodeErrors = {
     refused,
     (f) => `${f.key ?? 'The value'} is not an integer.`,
     '`incr` works on signed 64-bit integers in decimal.',
-    (f) => `Give it a number first: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
+    (f) => `Use another key, or replace the value with a number: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
   ),
   overflow: row(
     refused,
@@ -96,7 +96,11 @@ export const nodeErrors = {
     refused,
     'This cluster cannot do that.',
     (f) => detail(f, 'Its mode has no such operation.'),
-    '`replab modes` lists the modes; a cluster of another one may be able to.',
+    (f) => {
+      if (typeof f.neededMode === 'string')
+        return `Start a cluster of that mode: \`replab up -c ${f.neededMode} --mode ${f.neededMode}\`.`;
+      return String(f.advice ?? '`replab modes` lists the modes; a cluster of another one may be able to.');
+    },
   ),
   overloaded: row(
     refused,

@@ -79,7 +79,11 @@ function throwMistake(mistake: OptionsMistake | null, { options }: Mode, running
       throw new ReplabError('bad-setting', { ...facts, name, value, detail: `Expected ${expected}` });
     }
     case 'together':
-      throw new ReplabError('unsupported', { ...about, detail: mistake.detail });
+      throw new ReplabError('unsupported', {
+        ...about,
+        detail: mistake.detail,
+        advice: 'Correct the value.',
+      });
   }
 }
 

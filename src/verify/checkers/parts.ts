@@ -52,9 +52,10 @@ function separateKinds(history: History, options: SubjectOptions): Parts | null 
     } catch (error) {
       if (!(error instanceof HistoryMistake)) throw error;
       const done = [...new Set(own.map(({ f }) => f))].filter((f) => f !== 'read');
-      isMixed ||= done.length > 1;
-      const why = done.length > 1 ? `no kind of key takes ${done.join(' and ')}` : error.message;
-      unjudged.push({ key, why });
+      const mixed = done.length > 1 ? `no kind of key takes ${done.join(' and ')}` : null;
+      const why = done.includes('edit') ? 'there is no checker for edits' : mixed;
+      isMixed ||= why !== null;
+      unjudged.push({ key, why: why ?? error.message });
     }
   }
   const parts = [...keysOf.values()].map((keys) => {

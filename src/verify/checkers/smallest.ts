@@ -114,7 +114,7 @@ class HistoryParts {
     if (finding.verdict !== 'violated') return null;
     const { anomaly, why } = finding.witness;
     const namesOthers = why.some((sentence) => sentence.includes(otherSession));
-    const plain = `these contradict each other, whenever the writes took effect that are not shown: ${listed(some)}`;
+    const plain = `these contradict each other, in every order of the other writes: ${listed(some)}`;
     return { anomaly, why: namesOthers ? [plain] : why, operations: some };
   }
 

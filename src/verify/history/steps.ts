@@ -16,6 +16,8 @@ export type KeyStep =
   | { readonly kind: 'add'; readonly key: string; readonly value: Value }
   /** To a list or a string. */
   | { readonly kind: 'append'; readonly key: string; readonly value: Value }
+  /** An `edit` of replab. No kind of key takes it, so its key is not checked. */
+  | { readonly kind: 'edit'; readonly key: string; readonly value: Value }
   /** On a lock. */
   | { readonly kind: 'acquire' | 'release'; readonly key: string; readonly value: Value };
 
@@ -56,6 +58,7 @@ export function stepsOf(operation: Operation): readonly KeyStep[] {
   const key = operation.key ?? onlyKey;
   if (f === 'txn') return transaction(operation);
   if (f === 'delete' || f === 'del') return [{ kind: 'write', key, value: null }];
+  if (f === 'edit') return [{ kind: f, key, value: input }];
   const kind = Object.hasOwn(kinds, f) ? kinds[f]! : undefined;
   switch (kind) {
     case undefined:

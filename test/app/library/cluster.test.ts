@@ -186,6 +186,7 @@ describe('Cluster', () => {
   test('with several leaders, the edits of a client merge', async () => {
     const cluster = await up({ mode: 'multi-leader', nodes: 2, offline: 'n2' });
     const client = cluster.client();
+    await expect(client.edit('cart', 'add' as never)).rejects.toMatchObject({ code: 'usage' });
     await client.edit('cart', { verb: 'add', name: 'milk' });
     expect(await client.edit('cart', { verb: 'add', name: 'eggs' }, { at: 'n2' })).toMatchObject({
       value: '["eggs"]',

@@ -58,6 +58,12 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
       line: 'set versions=lww',
       then: [`expect 'options.versions="lww"'`],
     },
+    {
+      restarts: true,
+      before: ['down', 'up --mode multi-leader --regions eu:n1/us:n2'],
+      line: 'set conflict=merge',
+      then: ['put x 1 --region us'],
+    },
   ],
   'bad-fault': [{ line: 'partition half', then: ['partition n1/n2,n3'] }],
   'bad-regions': [{ line: 'up -c c2 --regions eu,eu', then: ['status'] }],

@@ -111,7 +111,10 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   overflow: [{ before: ['put x 9223372036854775807'], line: 'incr x' }],
   contended: { forPeople: 'an operation of a load, which counts it' },
   'too-large': { forPeople: 'what to leave out' },
-  unsupported: [{ line: 'put x 1 --w 2', then: ['put x 1'] }],
+  unsupported: [
+    { line: 'put x 1 --w 2' },
+    { restarts: true, line: 'conflicts', then: ['conflicts -c multi-leader'] },
+  ],
   overloaded: { forPeople: 'which of their clients can wait' },
   'cross-shard': { forPeople: 'whether the keys belong together' },
   'not-replicated': [

@@ -9,7 +9,7 @@ import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand, type DocumentResult } from '../command.ts';
 import { conflictPaints, describeWriter, describeWritten } from '../conflict-words.ts';
 import { opening } from '../opening.ts';
 import { flag, integerOr, optional } from '../params.ts';
@@ -30,7 +30,7 @@ export const conflictsCommand = defineCommand({
       .join('\n')}`,
     'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
-    'The handler runs at each leader, without clock or random numbers, for at most 200 ms. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
+    'The handler runs at each leader, without clock or random numbers, for at most 200 ms. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
     `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
   ],
   args: {
@@ -87,10 +87,7 @@ export const conflictsCommand = defineCommand({
           complete: doubts.length === 0,
           conflicts,
         },
-        next: all
-          .filter(needsWrite)
-          .slice(0, 1)
-          .map((one) => `replab put -c ${cluster.name} ${wordOf(one.key)} VALUE`),
+        ...adviseOn(all, cluster.name, all.length === 0 && key === null && !options.open),
         text: (style) =>
           [
             [
@@ -110,6 +107,25 @@ export const conflictsCommand = defineCommand({
     }),
 });
 
+function adviseOn(
+  conflicts: readonly ListedConflict[],
+  cluster: string,
+  hasNone: boolean,
+): Pick<DocumentResult, 'note' | 'next'> {
+  if (hasNone)
+    return {
+      note: () => 'for a conflict, cut two leaders apart, write one key at both, and heal',
+      next: ['replab help multi-leader'],
+    };
+  const open = conflicts.filter(needsWrite);
+  const next = open.slice(0, 1).map(({ key }) => `replab put -c ${cluster} ${wordOf(key)} VALUE`);
+  if (open.every(({ error }) => error === null)) return { next };
+  return {
+    note: () => 'correct the handler and restart all nodes, or replace the values by a write',
+    next: [`replab restart -c ${cluster} all`, ...next],
+  };
+}
+
 function needsWrite({ state }: ListedConflict): boolean {
   return state === 'open' || state === 'diverged';
 }
@@ -128,8 +144,8 @@ function tabulateConflict(
   ]);
   return [
     `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
-    table(['  VERSION', 'WRITTEN BY', 'ITS CLOCK', 'FATE', 'VALUE'], rows, style),
-    `  ${state === 'replaced' ? 'result until then' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
+    table(['  VERSION', 'WRITTEN BY', 'WRITTEN AT', 'OUTCOME', 'VALUE'], rows, style),
+    `  ${state === 'replaced' ? 'result before that write' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
     ...(error === null ? [] : [style.caution(`  ${error}`)]),
   ].join('\n');
 }

@@ -1,6 +1,6 @@
 import { valueIn } from '../../../cluster/client/speech.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
-import { editVerbs, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
+import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../completes.ts';
 import { lookAt, writeKeys, writeOptions } from '../key-value.ts';
@@ -15,7 +15,7 @@ export const editCommand = defineCommand({
       .map(([verb, { type, words }]) => `  ${`${verb} ${words}`.padEnd(26)}${type}`)
       .join('\n')}`,
     '`get` shows sets and maps as JSON. In a set, an addition wins against a concurrent removal. In a map, the last write of each field wins. A text keeps the insertions of all leaders; positions count characters from 0.',
-    'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones; but a concurrent edit of a text keeps the whole text. `check` does not know edits, so it takes their results for values that no client wrote.',
+    'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones; but a concurrent edit of a text keeps the whole text. `check` lists edited keys as not checked.',
   ],
   args: {
     key: required('KEY', 'text', (word) => checkWord(word, 'key')),
@@ -27,7 +27,7 @@ export const editCommand = defineCommand({
         parseWordOf(...(Object.keys(editVerbs) as ValueEdit['verb'][])),
       ),
     ),
-    words: mayBeEmpty(several('WORD', 'the words that the verb needs', true)),
+    words: mayBeEmpty(several('WORD', 'the element, the field or the position, and then its value', true)),
   },
   options: writeOptions,
   look: ({ args }) => lookAt(args.key),
@@ -43,7 +43,12 @@ export const editCommand = defineCommand({
         command: 'edit',
         message: `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
       });
-    const { json, place, answered } = await writeKeys(context, { kind: 'edit', key, edit }, null, options);
+    const { json, place, answered } = await writeKeys(
+      context,
+      { kind: 'edit', key, edit },
+      { f: 'edit', key, value: formatEdit(edit) },
+      options,
+    );
     const value = valueIn(answered);
     return {
       kind: 'document',

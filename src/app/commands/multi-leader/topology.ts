@@ -63,7 +63,7 @@ export const topologyCommand = defineCommand({
         },
         text: (style) =>
           [
-            `${style.bold(topology)}: ${style[isBroken ? 'caution' : 'good'](`${pairs.connected} of ${count(pairs.of, 'path')} between online leaders exist`)}`,
+            `${style.bold(topology)}: ${style[isBroken ? 'caution' : 'good'](`${pairs.connected} of ${count(pairs.of, 'path')} from one online leader to another ${pairs.connected === 1 ? 'exists' : 'exist'}`)}`,
             table(
               ['REGION', 'LEADER', 'SENDS TO', 'REACHES', 'SENT', 'HOPS'],
               regions.map((one) => tabulateRegion(one, snapshot)),

@@ -12,6 +12,7 @@ export const failoverCommand = defineCommand({
     '`--to` refuses a node that stays behind another follower. `replab promote NODE --force` accepts that loss too.',
     'The old leader steps down when it hears of the new one. While it is cut off, or with `--fencing off`, it may go on taking writes. `--kill-old` prevents that.',
     'With `--failover quorum` the new leader needs the votes of a majority; if it cannot get them, nothing changes. If it needs the vote of the old leader, that one hands over.',
+    'In a multi-leader cluster, the command works within one region: that of `--to`, or else the one that has lost its leader, or the only one with followers. The writes that only the old leader had come back when it returns.',
     '`--json`: `node` is the new leader, and `replaced` the old one.',
     '`replab help failovers` explains automatic failover, and how to test an application with it.',
   ],

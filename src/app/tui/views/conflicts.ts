@@ -12,9 +12,14 @@ export function conflictLines(
 ): readonly Line[] {
   return conflicts.flatMap(({ key, state, versions, result, resolution, error }): readonly Line[] => {
     const width = Math.max(16, Math.min(48, Math.floor((columns - 2) / versions.length)));
+    const shared = countSharedChars(
+      versions.flatMap(({ value, edit }) => (edit === null ? (value ?? []) : [])),
+    );
+    const quote = (value: string): string =>
+      shared === 0 ? quoted(value) : glyphs.more + quoted(value.slice(shared));
     const cells = versions.map((one): Span => {
       const text = clip(
-        safe(`${one.lost ? 'lost, ' : ''}${describeWriter(one)}: ${describeWritten(one)}`, ascii),
+        safe(`${one.lost ? 'lost, ' : ''}${describeWriter(one)}: ${describeWritten(one, quote)}`, ascii),
         width - 2,
         glyphs.more,
       ).padEnd(width);
@@ -29,4 +34,11 @@ export function conflictLines(
       ['  ', ...cells],
     ];
   });
+}
+
+/** The length of a long beginning that all values share, up to a space. The cells leave it out, to show the difference. */
+function countSharedChars([first = '', ...others]: readonly string[]): number {
+  let length = 0;
+  while (length < first.length && others.every((one) => one[length] === first[length])) length += 1;
+  return others.length === 0 || length < 12 ? 0 : first.lastIndexOf(' ', length - 1) + 1;
 }

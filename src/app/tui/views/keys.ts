@@ -145,6 +145,7 @@ function columnsFor(
 function verdictOf({ nodes }: Row): Span {
   const all = [...nodes.values()];
   if (all.some(({ state }) => state === 'diverged')) return ['bad', 'DIVERGED'];
+  if (all.some(({ willConflict }) => willConflict)) return ['caution', 'will conflict'];
   const changedAt = all.find((one) => one.changedAt !== null)?.changedAt;
   return ['caution', changedAt === undefined ? 'behind' : `behind ${changedAt}`];
 }

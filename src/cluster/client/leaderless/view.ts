@@ -14,7 +14,11 @@ export function readPlacement(
 ): PlacedCluster {
   const { cluster, mode, options, layout } = snapshot;
   if (layout === undefined)
-    throw new ReplabError('unsupported', { cluster, detail: `The mode ${mode} has no ${subject}` });
+    throw new ReplabError('unsupported', {
+      cluster,
+      detail: `The mode ${mode} has no ${subject}; this needs the mode leaderless`,
+      neededMode: 'leaderless',
+    });
   const settings = leaderlessSettings(options as ModeOptions, layout.nodes);
   return { settings, ring: new Ring(layout, settings) };
 }

@@ -11,7 +11,7 @@ import { leavesValues, siblingsIn } from '../speech.ts';
 import { regionConditions } from './conditions.ts';
 import { diffRegions } from './diff-regions.ts';
 import { explainRegions } from './explain-regions.ts';
-import { readRegionSettings, regionOfNode } from './view.ts';
+import { readRegionSettings, regionOfNode, withRegions } from './view.ts';
 
 export const multiLeaderClient: ClientRules = {
   hasCommonLog: false,
@@ -30,6 +30,12 @@ export const multiLeaderClient: ClientRules = {
   regional: {
     refusals: ['no-leader', 'fenced'],
     explain: explainRegions,
+    warnOfNoLeader(snapshot, word) {
+      const region = withRegions(snapshot).regions.find(
+        ({ name, nodes }) => name === word || nodes.includes(word),
+      );
+      return region?.leader === null ? `${region.name} has no leader, so its nodes get no writes` : null;
+    },
     listGroups({ nodes, regions }) {
       const map = new RegionMap(firstLayout(nodes, regions?.of));
       return map.names.map((name) => map.nodesIn(name));

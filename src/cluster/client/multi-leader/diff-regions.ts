@@ -1,5 +1,6 @@
 import { compareText } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
+import { findMergeRivals } from '../../../replication/multi-leader/data/conflicts.ts';
 import type { ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import {
   serializeVersions,
@@ -63,10 +64,15 @@ function diffKeys(own: NodeRows, best: NodeRows, rules: ConflictRules): readonly
     )
       return [];
     const lacked = there.versions.findLast((one) => !covers(own.totals.have, one));
+    const rivals = findMergeRivals(
+      { stored: here, have: own.totals.have },
+      { stored: there, have: best.totals.have },
+    );
     return [
       {
         key,
         state: isFinal ? 'diverged' : 'behind',
+        ...(rivals.length > 0 && own.isStill && best.isStill && { willConflict: true }),
         reference: show(there),
         node: show(here),
         changedAt: lacked === undefined ? null : formatDot(lacked),

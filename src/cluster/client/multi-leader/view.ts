@@ -21,7 +21,8 @@ export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'):
   if (mode === 'multi-leader') return snapshot as RegionsSnapshot;
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `The mode ${mode} has no ${subject}; \`up --mode multi-leader\` has`,
+    detail: `The mode ${mode} has no ${subject}; this needs the mode multi-leader`,
+    neededMode: 'multi-leader',
   });
 }
 

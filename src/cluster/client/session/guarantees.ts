@@ -46,7 +46,7 @@ export function keptGuarantees(
   const possible = names.filter((one) => whyNotKept(one, spec.options) === null);
   const others = possible.length === 0 ? '' : `. It can promise ${possible.join(' and ')}`;
   const detail = `This cluster cannot promise ${broken}: ${whyNotKept(broken, spec.options)}${others}`;
-  throw new ReplabError('unsupported', { cluster, detail });
+  throw new ReplabError('unsupported', { cluster, detail, advice: 'Leave out `--guarantee`.' });
 }
 
 function guaranteesOf(word: string): readonly Guarantee[] {

@@ -70,7 +70,11 @@ function needsLeader({ kind }: ReadPolicy): boolean {
 export function refusePolicy(policy: ReadPolicy, { name: cluster, spec }: TokenCluster): void {
   if (!needsLeader(policy) || hasOneWriter(spec.mode)) return;
   const detail = `\`--read ${policy.kind}\` needs ${clientRules(spec.mode).regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
-  throw new ReplabError('unsupported', { cluster, detail });
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail,
+    advice: 'Use one of these, or leave out `--read`.',
+  });
 }
 
 /** The facts about a reader that the policies use. */

@@ -13,7 +13,8 @@ export function withLeaders(snapshot: Snapshot, what: string): SingleLeaderSnaps
     throw new ReplabError('unsupported', {
       cluster,
       detail:
-        'This command needs a single leader. With several, `conflicts` lists the writes that lost a conflict, and only `load` with `check` finds those that a disk has lost',
+        'This command needs a single leader. With several, only `load` with `check` finds the writes that a disk has lost',
+      advice: `List the writes that lost a conflict: \`replab conflicts -c ${cluster}\`.`,
     });
   throw new ReplabError('unsupported', { cluster, detail: `A cluster of the mode ${mode} has no ${what}` });
 }

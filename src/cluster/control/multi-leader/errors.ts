@@ -32,7 +32,7 @@ export const conflictErrors = {
     exitCodes.usage,
     (f) => `${f.path} cannot be used as a conflict handler.`,
     (f) => detail(f, 'It cannot be loaded.'),
-    'Write a file such as "export default (versions) => versions[0].value". The help of the command conflicts says more.',
+    'Write a file such as "export default (versions) => versions[0].value". See `replab help conflicts`.',
   ),
   'bad-edit': row(
     refused,

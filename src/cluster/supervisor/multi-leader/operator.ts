@@ -29,7 +29,8 @@ export function createRegionOperator(dependencies: OperatorDependencies): Cluste
     Promise.reject(
       unsupported(
         spec,
-        'The nodes of a multi-leader cluster are fixed by `up`. `offline` takes a region out, and `kill --wipe` gives a node an empty disk',
+        'The nodes of a multi-leader cluster are fixed by `up`',
+        'Use `offline` to take a region out, or `kill --wipe` to give a node an empty disk.',
       ),
     );
   return {
@@ -90,7 +91,8 @@ function chooseGroup(
   if (group === undefined)
     throw unsupported(
       spec,
-      'No region has a follower. Start a cluster with, for example, --regions eu:n1,n2/us:n3',
+      'No region has a follower',
+      'Start a cluster that has one: `replab up -c regions --mode multi-leader --regions eu:n1,n2/us:n3`.',
     );
   if (other === undefined) return group;
   throw new ReplabError('usage', {
@@ -108,6 +110,6 @@ function refuseBadHandler({ options }: ClusterSpec): void {
   if (failure !== null) throw new ReplabError('bad-handler', { path, detail: failure });
 }
 
-function unsupported({ name: cluster }: ClusterSpec, detail: string): ReplabError {
-  return new ReplabError('unsupported', { cluster, detail });
+function unsupported({ name: cluster }: ClusterSpec, detail: string, advice: string): ReplabError {
+  return new ReplabError('unsupported', { cluster, detail, advice });
 }

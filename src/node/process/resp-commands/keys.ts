@@ -28,7 +28,7 @@ export const keyCommands: readonly RespCommand[] = [
     run([key, value, ...options]) {
       if (options.length > 0) {
         return error(
-          `ERR unsupported option '${options[0]}': SET takes a key and a value (for NX and XX see RL.CAS)`,
+          `ERR unsupported option '${options[0]}': SET takes a key and a value${/^[nx]x$/i.test(options[0]!) ? ' (for NX and XX see RL.CAS)' : ''}`,
         );
       }
       return { kind: 'ask', op: { kind: 'put', key: key!, value: value! }, answer: () => ok };

@@ -96,7 +96,7 @@ function describeResolution(
       return fieldResolution;
     return showsAll
       ? summary
-      : `the key is a ${collection}: an edit beats a put, and an older edit of another type`;
+      : `the key is a ${collection}: an edit wins against a put, and against an older edit of another type`;
   }
   if (puts.length < 2) return 'increments add to a concurrent put if its value is an integer';
   return stored.computed?.error === undefined ? summary : 'the handler gave no value, so all values stay';
