@@ -210,6 +210,14 @@ describe.runIf(hasPrlimit)('too few descriptors', () => {
     expect(identitiesIn(recordIn(own.env, 'c1'))).toEqual(identitiesIn(record));
     expect(await own.ok('get', 'x')).toBe('2\n');
   });
+
+  test('a node that cannot open a file still answers probes', async () => {
+    const own = shell();
+    await own.ok('up', '-q', '--nodes', '1');
+    const { nodes } = await own.json<{ nodes: { pid: number }[] }>('status');
+    execFileSync('prlimit', ['--pid', String(nodes[0]!.pid), '--nofile=3:']);
+    expect(await own.json('status')).toMatchObject({ nodes: [{ state: 'running', role: 'leader' }] });
+  });
 });
 
 const mayBecomeOther =

@@ -8,6 +8,7 @@ import { ClientPort } from './client-port.ts';
 import { Counters } from './counters.ts';
 import type { MemberAddresses, NodeInit, NodeReport } from './ipc.ts';
 import type { Machine } from './machine.ts';
+import { readMemoryBytes } from './memory.ts';
 import { ReplicaHost } from './replica-host.ts';
 import type { ServedNode } from './resp-commands/command.ts';
 import { Throttle } from './throttle.ts';
@@ -113,7 +114,7 @@ export class RunningNode {
       disk: this.#init.disk,
       boot: this.#boot,
       replicas: this.#hosts.map((host) => host.observe()),
-      memory: process.memoryUsage.rss(),
+      memory: readMemoryBytes(),
       longestTurnMs: Math.max(...this.#hosts.map((host) => host.takeLongestTurnMs())),
       dropped: this.#counters.all(),
       queued: this.#transport.queued(),

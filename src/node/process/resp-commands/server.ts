@@ -1,6 +1,7 @@
 import { shardsOf } from '../../../replication/shard.ts';
 import { compatibleVersion } from './connection.ts';
 import { many, type CommandContext, type RespCommand, type ServedNode } from './command.ts';
+import { readMemoryBytes } from '../memory.ts';
 import { array, respBulk, error, respInteger, respMap, respNull, type RespValue } from '../resp-value.ts';
 
 export const serverCommands: readonly RespCommand[] = [
@@ -152,7 +153,7 @@ function infoSections(
       ['rl_node', node.self],
     ],
     Clients: [['connected_clients', node.connectedClients()]],
-    Memory: [['used_memory_rss', process.memoryUsage.rss()]],
+    Memory: [['used_memory_rss', readMemoryBytes()]],
     Persistence: [['loading', 0]],
     Replication: [
       ['role', role],
