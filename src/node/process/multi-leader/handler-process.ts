@@ -44,7 +44,15 @@ export class HandlerProcess {
     if (this.#running !== null || this.#failure !== null) return this.#failure;
     const { port1, port2: port } = new MessageChannel();
     const signal = new Int32Array(new SharedArrayBuffer(4));
-    const args = ['--experimental-vm-modules', `--max-old-space-size=${memoryMb}`, '-e', handlerScript];
+    // A context leaks objects of its host, such as errors. With these, the handler must not get code to run, or files.
+    const guards = ['--disallow-code-generation-from-strings', '--permission'];
+    const args = [
+      ...guards,
+      '--experimental-vm-modules',
+      `--max-old-space-size=${memoryMb}`,
+      '-e',
+      handlerScript,
+    ];
     const relay = new Worker(relayScript, {
       eval: true,
       execArgv: [],

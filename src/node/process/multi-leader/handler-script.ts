@@ -14,7 +14,7 @@ function prepareContext() {
   };
   Math.random = refuse('Math.random()');
   Date.now = Intl.DateTimeFormat = refuse('The current time');
-  globalThis.Date = new Proxy(Date, {
+  globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
     apply: Date.now,
     construct: (target, args) => (args.length === 0 ? Date.now() : new target(...args)),
   });

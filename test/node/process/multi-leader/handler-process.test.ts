@@ -21,6 +21,7 @@ test.for([
   ['throw new RangeError("no")', /threw RangeError: no/],
   ['return String(Math.random())', /would differ between nodes/],
   ['return String(new Date())', /would differ between nodes/],
+  ['return String(new (new Date(0).constructor)())', /would differ between nodes/],
   ['return Promise.reject(1)', /returned a promise/],
   ['return "v".repeat(2e6)', /more than 1 MiB/],
   ['const all = []; for (;;) all.push(Array(2e7).fill(1.5))', /needed more than/],
@@ -30,6 +31,15 @@ test.for([
     `export default (versions: any[], key: string) => { ${body} }`,
   ).resolve(versions, 'k');
   expect(value ?? error).toMatch(expected);
+});
+
+test('the error of an import does not lead to the process', async () => {
+  const handler = openHandler(`
+    let found = '';
+    const escape = () => import('x').catch((error) => { found = 'refused'; found = typeof error.constructor.constructor('return process')(); });
+    export default () => { escape(); return found; };`);
+  const ask = () => handler.resolve(versions, 'k').value || undefined;
+  expect(await until('the import to fail', ask)).toBe('refused');
 });
 
 test('after a handler has hung, other keys are postponed and not failed', async () => {
