@@ -8,14 +8,8 @@ import { ReplabError, describeError } from '../../cluster/control/errors.ts';
 import { parseWords } from './parse.ts';
 import { route } from './route.ts';
 
-/** When the terminal closes, a lab takes its cluster down, as after SIGTERM. */
-const onHangup = (): void => void process.kill(process.pid, 'SIGTERM');
-
 /** The parts of this process that labs use. */
 export function labAid(signal: AbortSignal, { calledAs }: Pick<Output, 'calledAs'>): LabAid {
-  // The handler stays installed, because without one Ink would end the process. A shell runs several labs, and `off`
-  // prevents a second handler.
-  process.off('SIGHUP', onHangup).on('SIGHUP', onHangup);
   // `columns` is undefined without a terminal, and 0 on a terminal without a size.
   const columns = (process.stdout.columns as number | undefined) ?? 0;
   const width = textWidth(columns);

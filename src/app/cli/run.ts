@@ -118,7 +118,7 @@ export interface CaughtInterrupts extends Interrupts {
  */
 const repeatedSignalMs = 250;
 
-/** The first SIGINT or SIGTERM lets the command clean up, the second ends the process. */
+/** The first SIGINT, SIGTERM or SIGHUP lets the command clean up, the second ends the process. */
 export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts {
   let count = 0;
   let last: { readonly code: string; readonly atMs: number } | null = null;
@@ -141,5 +141,7 @@ export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts 
   };
   process.on('SIGINT', () => caught('interrupted', 130));
   process.on('SIGTERM', () => caught('terminated', 143));
+  // A closed terminal must not leave a change half done, such as the drain of a home.
+  process.on('SIGHUP', () => caught('terminated', 143));
   return interrupts;
 }
