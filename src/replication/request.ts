@@ -167,6 +167,8 @@ export type RefusedCode =
   | 'not-home'
   /** The edit does not fit the value of the key. */
   | 'bad-edit'
+  /** The write would lose by the wall clock, and still remove edits or increments. */
+  | 'clock-behind'
   /** From the host: its clients use all the connections, or all the memory, that it has for them. */
   | 'overloaded';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { tempDir } from '../support/until.ts';
+import { tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
 import { shell } from './replab.ts';
 import { startInMode } from './typing.ts';
@@ -125,6 +125,58 @@ test('drains that cannot finish leave the home where it was', async () => {
   expect(await json('home')).toMatchObject({ homes: [{ key: 'a/', region: 'eu' }] });
 });
 
+test('a drain waits for the writes of a replaced leader', async () => {
+  const { type, say } = await start(`${twoRegions} --avoid home --homes a/:eu`);
+  await type('isolate n1', 'put a/x 1 --at n1', 'promote n2 --force');
+  expect(await say(wordsOf('home a/ us --drain --timeout 1s'))).toMatchObject({ exit: 5 });
+  await type('heal', 'home a/ us --drain');
+  expect(await say(wordsOf('get a/x --at n3'))).toMatchObject({ stdout: '1\n' });
+});
+
+test('a drain ends only its own mark, also when its terminal closes', async () => {
+  const { type, json, start: begin } = await start('--nodes 3 --avoid home --homes a/:n1 --offline n1,n3');
+  const awaitMoving = () =>
+    until('the drain', async () => JSON.stringify(await json('home')).includes('"region":null'));
+  await type('put a/x 1');
+  const first = begin(wordsOf('home a/ n2 --drain'));
+  await awaitMoving();
+  await type('home a/ n3', 'put a/x 2');
+  const second = begin(wordsOf('home a/ n1 --drain'));
+  await awaitMoving();
+  await type('online n1');
+  expect(await first.ended).toMatchObject({ exit: 3 });
+  second.child.kill('SIGHUP');
+  await second.ended;
+  expect(await json('home')).toMatchObject({ homes: [{ region: 'n3' }] });
+});
+
+test('a conflict with a deletion is replaced once a later write has changed the key', async () => {
+  const { type, json } = await start('--nodes 2');
+  await type(
+    'put k old',
+    'wait converged',
+    'offline n2',
+    'put k A --at n1',
+    'del k --at n2',
+    'put k B --at n2',
+  );
+  await type('online n2', 'wait converged');
+  expect(await json('conflicts')).toMatchObject({
+    conflicts: [
+      { state: 'resolved', result: ['B'] },
+      { state: 'replaced', result: ['A'] },
+    ],
+  });
+});
+
+test('after a merge of states, the list of conflicts stays incomplete over a restart', async () => {
+  const { type, json } = await start('--nodes 2 --log-keep 1KB --offline n2');
+  await type(...[1, 2, 3].map((key) => `put ${key} ${'v'.repeat(2000)} --at n1`));
+  await type(`expect '"log-exceeded" in nodes.troubles' --within 10s`, 'online n2', 'wait converged');
+  await type('restart all', 'wait converged');
+  expect(await json('conflicts')).toMatchObject({ total: 0, complete: false });
+});
+
 test('a corrected handler resolves the open conflicts after a restart', async () => {
   const path = join(tempDir(), 'handler.js');
   writeFileSync(path, 'export default () => 1;');
@@ -144,7 +196,7 @@ test('a load with siblings keeps its promises', async () => {
 
 test('a handler that answers differently is reported, and a write ends that', async () => {
   const path = join(tempDir(), 'counts.js');
-  writeFileSync(path, 'let calls = 0; export default () => String((calls += 1));');
+  writeFileSync(path, 'let calls = 0; export default () => "v".repeat(600) + (calls += 1);');
   const { type, ok, say, json } = await start(`--nodes 2 --conflict custom=${path}`);
   const collide = (key: string) =>
     type('offline n2', `put ${key} a --at n1`, `put ${key} b --at n2`, 'online n2', 'wait caught-up');
@@ -171,6 +223,8 @@ test.for([
 test.for([
   ['--conflict custom=missing.ts', 'does not exist'],
   ['--topology star:mars', '"mars" is no node'],
+  ['--topology n1:n1', 'connects a region with itself'],
+  ['--regions none,us', 'a region cannot have this name'],
   ['--loop-guard off', 'needs topology=circular'],
   ['--shards 2', 'has no shards'],
 ])('up refuses %s, and leaves nothing', async ([flags, reason]) => {

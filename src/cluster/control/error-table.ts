@@ -50,6 +50,7 @@ export const refusedCodes = {
   'not-confirmed': 'not-confirmed',
   'not-home': 'not-home',
   'bad-edit': 'bad-edit',
+  'clock-behind': 'clock-behind',
   'bad-quorum': 'bad-quorum',
   unavailable: 'unavailable',
   'too-many-siblings': 'too-many-siblings',

@@ -87,6 +87,7 @@ const sentences = {
   'not-confirmed': 'not all regions have confirmed the write',
   'not-home': 'another region takes the writes of the key',
   'bad-edit': 'the edit does not fit the value of the key',
+  'clock-behind': 'the write would lose by the wall clock',
   overloaded: 'the clients of this node have reached one of its limits',
 } as const satisfies Record<
   Exclude<Extract<Outcome, { type: 'refused' }>['code'], 'no-leader' | 'not-leader'>,

@@ -2,7 +2,8 @@ import { hash48 } from '../../lib/hash.ts';
 import { splitList } from './list-setting.ts';
 import type { MultiLeaderSettings } from './settings.ts';
 
-/** Stands in place of a region while a home moves. No region takes the writes then. */
+/** Stands in place of a region while a home moves. No region takes the writes then. In the setting, the id of
+ * the drain follows it. */
 export const movingHome = '-';
 
 /** Regions by the prefix of keys. */
@@ -11,7 +12,9 @@ export type HomeTable = ReadonlyMap<string, string>;
 /** Parses `alice:eu,bob:us`, or `none`. Null: the text has another form. */
 export function parseHomes(text: string): HomeTable | null {
   const items = splitList(text).map((item) => /^(.+):([\w-]+)$/.exec(item));
-  return items.includes(null) ? null : new Map(items.map((item) => [item![1]!, item![2]!]));
+  return items.includes(null)
+    ? null
+    : new Map(items.map((item) => [item![1]!, item![2]!.startsWith(movingHome) ? movingHome : item![2]!]));
 }
 
 /** M10. The longest prefix decides. Other keys are spread by their user, which is the part before the first slash. */

@@ -6,7 +6,7 @@ import { rowOfPolicy, type ConflictRules, type PolicyName } from './data/policie
 import { movingHome, parseHomes, type HomeTable } from './homes.ts';
 import { splitList } from './list-setting.ts';
 import { handlerPrefix, multiLeaderOptions } from './options.ts';
-import { RegionMap, listEdges, listNamedRegions, type TopologyEdge } from './topology.ts';
+import { RegionMap, listEdges, listNamedRegions, topologyKinds, type TopologyEdge } from './topology.ts';
 
 export interface MultiLeaderSettings extends ConflictRules {
   /** Each change of the settings has a higher number. */
@@ -77,6 +77,9 @@ export function findSettingsMistake(
   if (settings.isEager && rowOfPolicy(settings.policy).order === undefined)
     return 'eager: on needs a policy that picks a winner, such as conflict=priority';
   if (regions === undefined) return null;
+  const taken = settings.regions.names.find((name) => name === 'none' || Object.hasOwn(topologyKinds, name));
+  if (taken !== undefined)
+    return `${taken} is the value of a setting in this mode, so a region cannot have this name`;
   const named = {
     topology: listNamedRegions(settings.topology)!,
     offline: splitList(options['offline'] ?? 'none'),
@@ -87,5 +90,9 @@ export function findSettingsMistake(
     if (stranger !== undefined)
       return `${option}: ${JSON.stringify(stranger)} is no node and no region with nodes; use one of ${settings.regions.names.join(', ')}`;
   }
-  return null;
+  const loop = settings.topology.split(',').find((edge) => {
+    const [from = null, to] = edge.split(':').map((word) => settings.regions.find(word));
+    return from !== null && from === to;
+  });
+  return loop === undefined ? null : `topology: ${loop} connects a region with itself`;
 }

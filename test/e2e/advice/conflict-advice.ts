@@ -14,5 +14,6 @@ export const conflictAdvice: Readonly<Record<keyof typeof conflictErrors, Advice
     ),
   ],
   'bad-handler': { forPeople: 'what the handler should do' },
+  'clock-behind': { forPeople: 'which clock is right' },
   'bad-edit': [inNewCluster(two, ['put x 1'], 'edit x add a', ['del x'])],
 };

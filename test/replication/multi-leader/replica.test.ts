@@ -119,9 +119,9 @@ test('a region recognises a repeated write, also after a promotion', () => {
 test('values and sets that would outgrow a message are refused', () => {
   const cluster = new QuietWorld(1);
   expect(cluster.put('n1', 'x', 'v'.repeat(maxVersionBytes + 1))).toMatchObject({ code: 'too-large' });
-  const added = ['a', 'b', 'c'].map(
+  const added = ['あ', 'い', 'う'].map(
     (one) =>
-      cluster.ask('n1', { kind: 'edit', key: 's', edit: { verb: 'add', name: one.repeat(900_000) } }).type,
+      cluster.ask('n1', { kind: 'edit', key: 's', edit: { verb: 'add', name: one.repeat(300_000) } }).type,
   );
   expect(added).toEqual(['ok', 'ok', 'refused']);
 });

@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import type { OkAnswer } from '../../../src/cluster/client/speech.ts';
+import type { FaultParams } from '../../../src/faults/fault.ts';
+import { parseFault } from '../../../src/faults/faults.ts';
 import { nodeOfActor } from '../../../src/replication/actor.ts';
 import { editVerbs, formatEdit, parseEdit } from '../../../src/replication/edit.ts';
 import {
@@ -214,9 +217,11 @@ test.for(['lww-hlc', 'lww-wall'])('M7: under %s, a put that lost against a set s
 
 test('M7: under record, increments hide no sibling, and a user replaces its own increment', () => {
   const cluster = new QuietWorld(2, { conflict: 'record' });
-  cluster.ask('n1', increment(5), { client: 'a', seq: 1 });
+  const { context } = cluster.ask('n1', increment(5), { client: 'a', seq: 1 }) as OkAnswer;
   cluster.apart(() => {
-    expect(cluster.ask('n1', { kind: 'put', key, value: '10' }, { client: 'a', seq: 2 })).toMatchObject({
+    expect(
+      cluster.ask('n1', { kind: 'put', key, value: '10' }, { client: 'a', seq: 2, context: context! }),
+    ).toMatchObject({
       result: { values: ['10'] },
     });
     cluster.pass();
@@ -224,4 +229,39 @@ test('M7: under record, increments hide no sibling, and a user replaces its own 
     cluster.ask('n2', increment(1));
   });
   expect(cluster.ask('n1', { kind: 'get', key })).toMatchObject({ result: { values: ['11', '21'] } });
+});
+
+test.for([
+  ['an increment', increment(1), { code: 'conflict' }, ['1']],
+  ['an element', editOf('add', 'a'), { type: 'ok' }, ['plain', '["a"]']],
+] as const)(
+  'M5: under record, a put does not replace %s that it has not read',
+  ([, unseen, answer, values]) => {
+    const cluster = new QuietWorld(1, { conflict: 'record' });
+    const { context } = cluster.ask('n1', { kind: 'get', key }) as OkAnswer;
+    cluster.ask('n1', unseen);
+    expect(cluster.ask('n1', { kind: 'put', key, value: 'plain' }, { context: context! })).toMatchObject(
+      answer,
+    );
+    expect(cluster.ask('n1', { kind: 'get', key })).toMatchObject({ result: { values } });
+  },
+);
+
+test.for([
+  ['a set', editOf('add', 'a'), editOf('add', 'b'), '["a","b"]'],
+  ['a counter', { kind: 'put', key, value: '10' }, increment(5), '15'],
+] as const)('M6: under lww-wall, a write that would lose leaves %s as it is', ([, first, second, value]) => {
+  const cluster = new QuietWorld(2, { conflict: 'lww-wall' });
+  cluster.world.fault(parseFault('skew', ['n2', '--offset', '1h'], ['n1', 'n2']) as FaultParams);
+  cluster.ask('n2', first);
+  cluster.pass();
+  cluster.ask('n1', second);
+  for (const op of [
+    { kind: 'put', key, value: '100' },
+    { kind: 'del', keys: [key] },
+  ] as const)
+    expect(cluster.ask('n1', op)).toMatchObject({ code: 'clock-behind' });
+  cluster.pass();
+  expect(cluster.get('n2', key)).toBe(value);
+  expect(cluster.put('n2', key, '7').type).toBe('ok');
 });

@@ -23,14 +23,14 @@ export const conflictsCommand = defineCommand({
   name: 'conflicts',
   summary: 'list the writes that leaders made concurrently, and how each conflict was resolved',
   notes: [
-    `For multi-leader clusters. Two writes of a key conflict if neither leader had the other write; version vectors show that, and clocks play no part. A leader finds the conflict when the second write arrives. \`up --conflict\` says what reads show then:\n${Object.entries(
+    `For multi-leader clusters. Two writes of a key conflict if neither leader had the other write; version vectors show that, and clocks play no part. A leader finds the conflict when the second write arrives, if it still has the first. So two writes are not listed if each was replaced or deleted before they met. \`up --conflict\` says what reads show then:\n${Object.entries(
       conflictPolicies,
     )
       .map(([name, { summary }]) => `  ${name.padEnd(policyWidth)}  ${summary}`)
       .join('\n')}`,
-    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
+    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read, and is refused if there are increments that the user has not read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
-    'The handler runs at each leader, without clock or random numbers, for at most 200 ms. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
+    'The handler runs at each leader in a process of its own, without files, clock or random numbers, for at most 200 ms. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
     `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
   ],
   args: {
@@ -70,7 +70,7 @@ export const conflictsCommand = defineCommand({
         ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
           ? ['there were more, which the regions no longer remember']
           : []),
-        ...(snapshot.traffic.merges > 0
+        ...(read.some(({ totals }) => totals.hasMerged)
           ? ['leaders have merged whole states, which shows only conflicts between the last versions']
           : []),
       ];

@@ -14,7 +14,7 @@ export const editCommand = defineCommand({
     `For multi-leader clusters. The first edit gives the key its type:\n${Object.entries(editVerbs)
       .map(([verb, { type, words }]) => `  ${`${verb} ${words}`.padEnd(26)}${type}`)
       .join('\n')}`,
-    '`get` shows sets and maps as JSON. In a set, an addition wins against a concurrent removal. In a map, the last write of each field wins. A text keeps the insertions of all leaders; positions count characters from 0.',
+    '`get` shows sets and maps as JSON. In a set, an addition wins against a concurrent removal. In a map, the last `set` of each field wins, also against a concurrent `unset`. A text keeps the insertions of all leaders; positions count characters from 0.',
     'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones; but a concurrent edit of a text keeps the whole text. `check` lists edited keys as not checked.',
   ],
   args: {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { Missing } from '../../../cluster/client/condition.ts';
 import {
@@ -30,7 +31,7 @@ export const homeCommand = defineCommand({
   notes: [
     'For multi-leader clusters with `avoid=home`. Only the home of a key takes its writes, so they cannot conflict. The commands of replab send each write there, and a Redis client gets a refusal with its address. Reads stay at the nearest node.',
     'A home belongs to all keys that begin with KEY, and the longest such prefix counts. Other keys are spread over the regions by their user, which is the part before the first slash, as in `alice/cart`.',
-    'Without `--drain` the new home takes writes at once, and they conflict with writes that are still on their way from the old one. With `--drain`, writes wait until those have arrived. If that takes longer than --timeout, the home stays where it was.',
+    'Without `--drain` the new home takes writes at once, and they conflict with writes that are still on their way from the old one. With `--drain`, writes wait until those have arrived. If that takes longer than --timeout, the home stays where it was. A drain cannot wait for a replaced leader that is down or paused: its last writes may still conflict when it returns.',
   ],
   args: {
     key: optional('KEY', 'a key or a prefix; without it, the command lists the homes that were set'),
@@ -99,12 +100,12 @@ async function moveHome(context: Context, cluster: ClusterConnection, move: Move
   if (parseHomes(`${key}:${to}`)?.has(key) !== true)
     throw usage('The prefix of a home cannot contain a comma or a line break.');
   /** `holds`: false if another command has moved the home meanwhile. */
-  const setHome = (home: string | undefined, holds: (now: string) => boolean) =>
+  const setHome = (home: string | undefined, holds: (items: readonly string[]) => boolean) =>
     changeList(
       cluster,
       'homes',
       (items) => {
-        if (!holds(findHome({ ...settings, homes: parseHomes(joinList(items))! }, key))) return items;
+        if (!holds(items)) return items;
         return [
           ...items.filter((item) => !parseHomes(item)!.has(key)),
           ...(home === undefined ? [] : [`${key}:${home}`]),
@@ -113,21 +114,25 @@ async function moveHome(context: Context, cluster: ClusterConnection, move: Move
       forCleanup(context),
     );
   const from = findHome(settings, key);
-  const isMoving = (now: string): boolean => now === movingHome;
+  const isUnmoved = (items: readonly string[]): boolean =>
+    findHome({ ...settings, homes: parseHomes(joinList(items))! }, key) === from;
+  // Another command may end this drain and begin its own, so each drain has its own mark.
+  const mark = `${movingHome}${randomUUID().slice(0, 8)}`;
+  const isMarked = (items: readonly string[]): boolean => items.includes(`${key}:${mark}`);
   const overtaken = usage(
-    'Another command is moving this home, or has just moved it. Without --drain, the home moves at once.',
+    'Another command is moving this home, has just moved it, or was killed during its drain. Without --drain, the home moves at once.',
   );
   let drainedMs: number | null = null;
   if (drain) {
-    if (isMoving(from) || !(await setHome(movingHome, (now) => now === from)).changed) throw overtaken;
+    if (from === movingHome || !(await setHome(mark, isUnmoved)).changed) throw overtaken;
     try {
       drainedMs = await awaitDrain(context, cluster, move);
     } catch (error) {
-      await setHome(settings.homes.get(key), isMoving);
+      await setHome(settings.homes.get(key), isMarked);
       throw error;
     }
   }
-  const answer = await setHome(to, (now) => !drain || isMoving(now));
+  const answer = await setHome(to, (items) => !drain || isMarked(items));
   if (drain && !answer.changed) throw overtaken;
   const json = { schema: 'replab.home/1', cluster: cluster.name, ...answer, key, from, to, drainedMs };
   const moved = from === to || from === movingHome ? `is ${to}` : `moved from ${from} to ${to}`;
@@ -157,7 +162,11 @@ async function awaitDrain(
     for (const region of [...olds, to].filter((one) => !marks.has(one))) {
       const leader = leaders.get(region);
       if (leader === undefined || hasTrouble(leader, 'old-settings')) return `no leader of ${region} answers`;
-      marks.set(region, readHave(leader));
+      // A replaced leader may have writes that its successor lacks, and take more of them until it has the new setting.
+      const members = snapshot.nodes.filter(({ id }) => settings.regions.regionOf(id) === region);
+      const unready = members.find((node) => hasTrouble(node, 'old-settings', 'salvaging'));
+      if (unready !== undefined) return `${unready.id} may have more writes`;
+      marks.set(region, members.map(readHave).reduce(joinClocks));
     }
     const target = leaders.get(to);
     if (target === undefined) return `no leader of ${to} answers`;

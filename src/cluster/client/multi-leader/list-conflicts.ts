@@ -1,8 +1,20 @@
 import { nodeOfActor } from '../../../replication/actor.ts';
-import { compareStamps, isCollectionType } from '../../../replication/multi-leader/data/change.ts';
-import { recordConflict, type ConflictRecord } from '../../../replication/multi-leader/data/conflicts.ts';
+import {
+  compareStamps,
+  isCollectionType,
+  type KeyVersion,
+} from '../../../replication/multi-leader/data/change.ts';
+import {
+  recordConflict,
+  shorten,
+  type ConflictRecord,
+} from '../../../replication/multi-leader/data/conflicts.ts';
 import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
-import { hasVersion } from '../../../replication/multi-leader/data/stored-key.ts';
+import {
+  hasVersion,
+  parseStoredKey,
+  type StoredKey,
+} from '../../../replication/multi-leader/data/stored-key.ts';
 import { collectionTypes } from '../../../replication/multi-leader/data/types.ts';
 import { showKey, versionsOfType, viewKey } from '../../../replication/multi-leader/data/views.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
@@ -54,31 +66,56 @@ function recordLive({ keys }: NodeRows, rules: ConflictRules): readonly Conflict
   });
 }
 
+/** A deletion leaves no version, so only the values show whether a later write has followed it. */
+function isCurrent({ versions, shown }: ConflictRecord, stored: StoredKey, rules: ConflictRules): boolean {
+  const values = showKey(stored, rules).map(shorten);
+  const isLeft = (one: KeyVersion): boolean =>
+    one.value === null ||
+    hasVersion(stored, one) ||
+    (stored.winner !== undefined && sameDot(stored.winner, one));
+  return (
+    versions.every(isLeft) &&
+    (Math.min(values.length, shown.length) > 1 || JSON.stringify(values) === JSON.stringify(shown))
+  );
+}
+
+/** The whole answers of the handler, because records have only their beginning. `count`: the versions that it got. */
+function listAnswers(
+  keys: readonly { readonly stored: StoredKey }[],
+  count: number,
+): readonly (string | undefined)[] {
+  return keys
+    .filter(({ stored }) => stored.versions.length === count && stored.computed?.isPostponed !== true)
+    .map(({ stored }) => stored.computed?.value);
+}
+
 function describeConflict(
   same: readonly Sighting[],
   read: readonly NodeRows[],
   settings: MultiLeaderSettings,
 ): ListedConflict {
   const byNode = new Map(same.map(({ node, record }) => [node, record]));
-  const records = [...byNode.values()];
-  const { key, versions, losers, shown, resolution } = records[0]!;
-  const now = read.filter(({ node }) => byNode.has(node)).flatMap(({ keys }) => keys.get(key) ?? []);
-  const current = now.filter((stored) =>
-    versions.every(
-      (one) =>
-        one.value === null || hasVersion(stored, one) || (stored.winner && sameDot(stored.winner, one)),
-    ),
-  );
-  const isOpen = current.some((stored) => showKey(stored, settings).length > 1);
+  const { key, versions } = same[0]!.record;
+  const found = read.flatMap(({ node, keys }) => {
+    const record = byNode.get(node);
+    return record === undefined ? [] : [{ node, record, stored: keys.get(key) ?? parseStoredKey(null) }];
+  });
+  const current = found.filter(({ record, stored }) => isCurrent(record, stored, settings));
+  const { record, stored: now } = current[0] ?? found[0]!;
+  const { losers, resolution } = record;
   const differs =
     rowOfPolicy(settings.policy).usesHandler === true &&
     versions.every(({ type }) => type === undefined) &&
-    new Set(records.map((one) => JSON.stringify(one.shown))).size > 1;
-  const answers = Array.from(
-    byNode,
-    ([node, one]) =>
+    new Set(
+      current.length > 0
+        ? listAnswers(current, versions.length)
+        : found.map((one) => JSON.stringify(one.record.shown)),
+    ).size > 1;
+  const answers = found.map(
+    ({ node, record: one }) =>
       `${node} ${one.error === undefined ? JSON.stringify(one.shown[0]) : `failed (${one.error})`}`,
   );
+  const isOpen = current.some(({ stored }) => showKey(stored, settings).length > 1);
   const unsettled = differs ? 'diverged' : isOpen ? 'open' : 'resolved';
   return {
     key,
@@ -100,12 +137,12 @@ function describeConflict(
         losers.includes(formatDot(one)) &&
         !(
           current.length === 0 &&
-          now.some((stored) => hasVersion({ versions: viewKey(stored, settings).sources }, one))
+          found.some(({ stored }) => hasVersion({ versions: viewKey(stored, settings).sources }, one))
         ),
     })),
-    result: shown,
+    result: current.length === 0 ? record.shown : showKey(now, settings).map(shorten),
     resolution: current.length === 0 ? 'a later write has changed the key' : resolution,
-    error: differs ? `the handler answered differently: ${answers.join(', ')}` : (records[0]!.error ?? null),
+    error: differs ? `the handler answered differently: ${answers.join(', ')}` : (record.error ?? null),
     seenBy: [...byNode.keys()],
   };
 }

@@ -40,4 +40,11 @@ export const conflictErrors = {
     (f) => detail(f, 'The key has another type, or the text is too short.'),
     (f) => `Look at the value: \`replab get${c(f)} ${wordOf(f.key)}\`.`,
   ),
+  'clock-behind': row(
+    refused,
+    'The write would lose by the wall clock, so it was not made.',
+    (f) =>
+      `${detail(f, 'The key has a write with a later time.')} A write that loses must not remove the edits or increments of a key.`,
+    'Write at the node whose clock is ahead, or use another key.',
+  ),
 } as const satisfies Record<string, ErrorRow>;

@@ -102,6 +102,6 @@ function describeResolution(
   return stored.computed?.error === undefined ? summary : 'the handler gave no value, so all values stay';
 }
 
-function shorten(value: string): string {
+export function shorten(value: string): string {
   return value.length > keptChars ? `${value.slice(0, keptChars).toWellFormed()}…` : value;
 }

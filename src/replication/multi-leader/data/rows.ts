@@ -40,6 +40,8 @@ export interface RegionTotals {
   readonly postponed: number;
   /** The conflicts that the leaders of the region have found. */
   readonly conflicts: number;
+  /** A leader of the region has merged a whole state, and so may have missed conflicts. */
+  readonly hasMerged?: true;
 }
 
 const noTotals: RegionTotals = {

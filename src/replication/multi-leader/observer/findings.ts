@@ -66,7 +66,7 @@ function listNodeFindings(node: RegionNode, round: RegionRound): readonly Health
     beyond.length > 0 && `has exceeded its log: ${someOf(beyond)} must merge its whole state`,
     status.role === 'leader' && !round.leaders.includes(node) && 'still leads an old epoch',
     status.stranded > 0 &&
-      `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks`,
+      `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks: unless another node has these, all of them are lost`,
     unheard.length > 0 && `does not hear ${someOf(unheard)}`,
   ].flatMap((text) => (text === false ? [] : [caution(id, text)]));
 }

@@ -113,6 +113,7 @@ export class Ledger {
       chars = 0;
     }
     this.#totals.have = joinClocks(this.have, have);
+    this.#totals.hasMerged = true;
     this.#followStamp(stamp, from);
     this.#append(null);
     return changed;

@@ -1,5 +1,5 @@
 import { assert } from '../../../lib/assert.ts';
-import { exceedsJsonBytes } from '../../../lib/text.ts';
+import { exceedsJsonBytes, utf8Bytes } from '../../../lib/text.ts';
 import { formatContext, parseContext } from '../../context.ts';
 import type { IdentifiedWrite } from '../../entry.ts';
 import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../limits.ts';
@@ -14,7 +14,7 @@ import {
   type VersionVector,
 } from '../../version-vector.ts';
 import type { Change } from '../data/change.ts';
-import { rowOfPolicy } from '../data/policies.ts';
+import { pickWinner, rowOfPolicy } from '../data/policies.ts';
 import { listResets } from '../data/resets.ts';
 import { applyToKey, contextOfKey, serializeVersions, type StoredKey } from '../data/stored-key.ts';
 import { showKey } from '../data/views.ts';
@@ -24,7 +24,7 @@ import { showWithContext } from './reads.ts';
 import { refusalOf, type Refusal } from './refusal.ts';
 import { planEdit, planIncrement, type PlannedVersion } from './typed-writes.ts';
 
-const maxKeptChars = 2 * maxVersionBytes;
+const maxKeptBytes = 2 * maxVersionBytes;
 
 /** Carries out one write of a client at a leader. A refused write changes nothing. */
 export class LocalWrite {
@@ -51,6 +51,11 @@ export class LocalWrite {
     for (const key of new Set(keys)) {
       const target = this.#readTarget(op, key);
       if ('code' in target) return target;
+      if ((op.kind === 'put' || op.kind === 'del') && this.#losesToEdits(target.stored, op))
+        return refusalOf(
+          'clock-behind',
+          `the key has a write from a clock that is ahead of ${this.#core.self}`,
+        );
       targets.push(target);
     }
     if (this.#core.store.local.isFull()) return refusalOf('turn-failed', 'database or disk is full');
@@ -69,19 +74,28 @@ export class LocalWrite {
     const namesVersions =
       rowOfPolicy(settings.policy).showsAll === true &&
       ((op.kind === 'put' && (text ?? client) !== undefined) || (op.kind === 'del' && text !== undefined));
-    // An increment gives its client no context. If a put replaced only what the context covers, the client's own
-    // increments would survive it. So a put replaces a whole counter or collection, unless it has siblings.
-    const isEdited = (): boolean =>
-      stored.versions.some(({ type }) => type !== undefined) && showKey(stored, settings).length === 1;
-    if (!namesVersions || isEdited()) return { key, stored, context: all };
+    if (!namesVersions) return { key, stored, context: all };
     // M5: the client may come from a leader that is ahead. A change must not replace versions that are not among its causes.
     const context = meetClocks(given.seen, all);
     const unseen = stored.versions.filter((one) => !covers(context, one));
-    if (settings.detectsAtWrite && unseen.length > 0)
+    // M7: a sum includes the earlier increments of its origin, so a write cannot replace only those that it has read.
+    if (unseen.some(({ type }) => settings.detectsAtWrite || type === 'counter'))
       return refusalOf('conflict', 'the key has a value that this session has not read');
     if (op.kind === 'put' && unseen.length >= maxSiblings)
       return { type: 'refused', code: 'too-many-siblings' };
     return { key, stored, context };
+  }
+
+  /** M6: a write that loses by the wall clock would still replace the edits and increments that it has seen. */
+  #losesToEdits(stored: StoredKey, { kind }: WriteOp): boolean {
+    const { settings } = this.#core;
+    const { winner, versions } = stored;
+    if (winner === undefined || rowOfPolicy(settings.policy).ignoresCauses !== true) return false;
+    if (kind === 'del' && showKey(stored, settings).length === 0) return false;
+    return (
+      [winner, ...versions].some(({ type }) => type !== undefined) &&
+      pickWinner([winner, { ...this.#ledger.next, value: null }], settings) === winner
+    );
   }
 
   #set(op: Exclude<WriteOp, { kind: 'del' }>, target: Target): Outcome {
@@ -96,7 +110,7 @@ export class LocalWrite {
     )
       return refusalOf(
         'too-large',
-        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value ${maxVersionBytes / 2 ** 20} MiB, and a set, a map or all siblings together ${maxKeptChars / 2 ** 20} MiB`,
+        `in this mode a key has at most ${maxKeyBytes / 1024} KiB, a value ${maxVersionBytes / 2 ** 20} MiB, and a set, a map or all siblings together ${maxKeptBytes / 2 ** 20} MiB`,
       );
     const after = this.#ledger.apply(change, stored, this.#identify(planned.result));
     const answer = {
@@ -105,9 +119,12 @@ export class LocalWrite {
       copies: 1,
       result: planned.result,
     } as const;
+    if (op.kind === 'edit' || rowOfPolicy(this.#core.settings.policy).showsAll === true) {
+      const shown = showWithContext(this.#core, key, after);
+      // An increment needs a key with one value, so its sum shows all that the context covers.
+      return { ...answer, ...shown, ...(op.kind === 'incr' && { result: planned.result }) };
+    }
     if (op.kind === 'incr') return answer;
-    if (op.kind === 'edit' || rowOfPolicy(this.#core.settings.policy).showsAll === true)
-      return { ...answer, ...showWithContext(this.#core, key, after) };
     const isOverruled = after.winner !== undefined && !sameDot(after.winner, change.version);
     return isOverruled
       ? { ...answer, result: { kind: 'siblings', values: showKey(after, this.#core.settings) } }
@@ -127,8 +144,9 @@ export class LocalWrite {
       return true;
     if (value === null || (change.version.type === undefined && change.context === undefined)) return false;
     return (
-      serializeVersions(applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings)).length >
-      maxKeptChars
+      utf8Bytes(
+        serializeVersions(applyToKey({ stored, have: this.#ledger.have }, change, this.#core.settings)),
+      ) > maxKeptBytes
     );
   }
 
