@@ -48,6 +48,7 @@ test('an offline region goes on taking edits, and its follower gets them', async
   expect(await json('edit', ...wordsOf('note insert end c --region us'))).toMatchObject({ value: 'bc' });
   await type('online eu', 'wait converged');
   expect(await ok('get', 'note', '--read', 'n2')).toBe('abc\n');
+  await type('put x 1', 'del x note');
   expect(await say(['check', 'manual'])).toMatchObject({
     exit: 2,
     stdout: expect.stringContaining('not checked: note'),
@@ -166,6 +167,15 @@ test('a conflict with a deletion is replaced once a later write has changed the 
       { state: 'resolved', result: ['B'] },
       { state: 'replaced', result: ['A'] },
     ],
+  });
+});
+
+test('the conflict of a field stays when other fields change', async () => {
+  const { type, json } = await start('--nodes 2 --offline n2');
+  await type('edit m set f 1 --at n1', 'edit m set f 2 --at n2', 'online n2', 'wait converged');
+  await type('edit m set g 3', 'wait converged');
+  expect(await json('conflicts')).toMatchObject({
+    conflicts: [{ state: 'resolved', result: ['{"f":"2","g":"3"}'] }],
   });
 });
 

@@ -131,7 +131,7 @@ async function warnOfOldData(
 ): Promise<readonly string[]> {
   const { writer, regional } = modeRules(cluster.spec);
   if (regional === undefined) return [(fresh && writer?.ahead(read, fresh)) ?? []].flat();
-  const outage = regional.warnOfNoLeader(fresh ?? (await cluster.recentSnapshot()), read.node);
+  const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
   if (outage !== null) return [outage];
   const behind = fresh?.nodes.find(({ id }) => id === read.node)?.behind ?? 0;
   return behind === 0 ? [] : [`it lacked ${count(behind, 'change')} just before`];

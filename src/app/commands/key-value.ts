@@ -220,7 +220,7 @@ export async function writeKeys(
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
     const { region } = input;
     const isDetour = region !== null && at === null && regionOf(cluster.spec.regions, node) !== region;
-    const outage = isDetour ? rules.regional?.warnOfNoLeader(await cluster.recentSnapshot(), region) : null;
+    const outage = isDetour ? rules.regional?.describeOutage(await cluster.recentSnapshot(), region) : null;
     const why = typeof outage === 'string' ? `; ${outage}` : '';
     return {
       cluster: cluster.name,

@@ -1,7 +1,8 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { formatRegions } from '../../model/regions.ts';
+import { formatRegions, type Regions } from '../../model/regions.ts';
 import { findMode } from '../../replication/modes.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
 import { settingsNote, settingWords } from './mode-options.ts';
@@ -108,7 +109,7 @@ function parseSetting(
     cluster,
     mode,
     nodes: nodes.length,
-    regions: regions === undefined ? null : formatRegions(regions),
+    regions: regions === undefined ? null : formatNewRegions(regions, nodes),
     names: known
       .filter(({ live }) => live)
       .map((one) => one.name)
@@ -125,4 +126,10 @@ function parseSetting(
     command: 'up',
     message: `Only \`up\` sets ${name}, and this value needs other nodes or regions too. ${detail}`,
   });
+}
+
+/** For `up`, which numbers its nodes without the gaps that `node rm` leaves. */
+function formatNewRegions(regions: Regions, nodes: readonly NodeId[]): string {
+  const of = Object.fromEntries(nodes.map((node, i) => [`n${i + 1}`, regions.of[node]!]));
+  return formatRegions({ ...regions, of });
 }

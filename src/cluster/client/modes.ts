@@ -77,7 +77,7 @@ interface RegionalRules {
   /** Facts about the cause of an error; null leaves that to the general rules. */
   explain(snapshot: Snapshot, error: ReplabError): Facts | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
-  warnOfNoLeader(snapshot: Snapshot, regionOrNode: string): string | null;
+  describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
   /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */

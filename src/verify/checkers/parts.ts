@@ -23,6 +23,20 @@ export interface Parts {
  * parts.
  */
 export function partsOf(history: History, options: SubjectOptions): Parts {
+  const { operations } = history;
+  const edited = new Set(
+    operations.flatMap(({ f, key, outcome }) => (f === 'edit' && outcome !== 'fail' ? (key ?? []) : [])),
+  );
+  if (edited.size === 0) return groupKeys(history, options);
+  const others = operations.filter(({ key }) => key === null || !edited.has(key));
+  const { parts, unjudged } = groupKeys(withOperations(history, others), options);
+  return {
+    parts,
+    unjudged: [...unjudged, ...Array.from(edited, (key) => ({ key, why: 'there is no checker for edits' }))],
+  };
+}
+
+function groupKeys(history: History, options: SubjectOptions): Parts {
   try {
     return { parts: [{ subject: subjectOf(history, options), keys: null }], unjudged: [] };
   } catch (error) {
@@ -52,10 +66,9 @@ function separateKinds(history: History, options: SubjectOptions): Parts | null 
     } catch (error) {
       if (!(error instanceof HistoryMistake)) throw error;
       const done = [...new Set(own.map(({ f }) => f))].filter((f) => f !== 'read');
-      const mixed = done.length > 1 ? `no kind of key takes ${done.join(' and ')}` : null;
-      const why = done.includes('edit') ? 'there is no checker for edits' : mixed;
-      isMixed ||= why !== null;
-      unjudged.push({ key, why: why ?? error.message });
+      isMixed ||= done.length > 1;
+      const why = done.length > 1 ? `no kind of key takes ${done.join(' and ')}` : error.message;
+      unjudged.push({ key, why });
     }
   }
   const parts = [...keysOf.values()].map((keys) => {

@@ -60,8 +60,8 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
     },
     {
       restarts: true,
-      before: ['down', 'up --mode multi-leader --regions eu:n1/us:n2'],
-      line: 'set conflict=merge',
+      before: ['down', 'up --mode leaderless --regions eu,us --nodes 3 --n 1 --w 1 --r 1', 'node rm n1'],
+      line: 'set versions=lww',
       then: ['put x 1 --region us'],
     },
   ],

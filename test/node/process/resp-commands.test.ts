@@ -33,10 +33,8 @@ describe('commands that Redis has', () => {
       ['DBSIZE', 2],
       ['DEL a x', 1],
       ['DBSIZE', 0 + 1],
-      [
-        'SET a 1 EX 10',
-        "-ERR unsupported option 'EX': SET takes a key and a value (for NX and XX see RL.CAS)",
-      ],
+      ['SET a 1 EX 10', "-ERR unsupported option 'EX': SET takes a key and a value"],
+      ['SET a 1 NX', "-ERR unsupported option 'NX': SET takes a key and a value (for NX and XX see RL.CAS)"],
     ]);
   });
 

@@ -30,7 +30,7 @@ export const multiLeaderClient: ClientRules = {
   regional: {
     refusals: ['no-leader', 'fenced'],
     explain: explainRegions,
-    warnOfNoLeader(snapshot, word) {
+    describeOutage(snapshot, word) {
       const region = withRegions(snapshot).regions.find(
         ({ name, nodes }) => name === word || nodes.includes(word),
       );

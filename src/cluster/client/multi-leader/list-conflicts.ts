@@ -73,10 +73,9 @@ function isCurrent({ versions, shown }: ConflictRecord, stored: StoredKey, rules
     one.value === null ||
     hasVersion(stored, one) ||
     (stored.winner !== undefined && sameDot(stored.winner, one));
-  return (
-    versions.every(isLeft) &&
-    (Math.min(values.length, shown.length) > 1 || JSON.stringify(values) === JSON.stringify(shown))
-  );
+  if (!versions.every(isLeft)) return false;
+  if (!versions.some(({ type, value }) => type === undefined && value === null)) return true;
+  return Math.min(values.length, shown.length) > 1 || JSON.stringify(values) === JSON.stringify(shown);
 }
 
 /** The whole answers of the handler, because records have only their beginning. `count`: the versions that it got. */

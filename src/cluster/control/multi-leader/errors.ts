@@ -45,6 +45,6 @@ export const conflictErrors = {
     'The write would lose by the wall clock, so it was not made.',
     (f) =>
       `${detail(f, 'The key has a write with a later time.')} A write that loses must not remove the edits or increments of a key.`,
-    'Write at the node whose clock is ahead, or use another key.',
+    'Wait that long, write at a node whose clock is as far ahead, or use another key.',
   ),
 } as const satisfies Record<string, ErrorRow>;

@@ -44,7 +44,7 @@ export class HandlerProcess {
     if (this.#running !== null || this.#failure !== null) return this.#failure;
     const { port1, port2: port } = new MessageChannel();
     const signal = new Int32Array(new SharedArrayBuffer(4));
-    // A context leaks objects of its host, such as errors. With these, the handler must not get code to run, or files.
+    // A context is no security boundary. A handler that gets an object of the host must still not run code there, or open files.
     const guards = ['--disallow-code-generation-from-strings', '--permission'];
     const args = [
       ...guards,

@@ -6,7 +6,9 @@
  */
 export const handlerScript = String.raw`
 const vm = require('node:vm');
-const context = vm.createContext(Object.create(null), { microtaskMode: 'afterEvaluate' });
+// An error object would belong to this realm, and so let the handler change its prototypes.
+const importModuleDynamically = (name) => Promise.reject('a handler cannot import ' + name);
+const context = vm.createContext(Object.create(null), { microtaskMode: 'afterEvaluate', importModuleDynamically });
 
 function prepareContext() {
   const refuse = (name) => function () {
@@ -34,8 +36,8 @@ function callHandler() {
 async function load({ source, path, limitMs }) {
   vm.runInContext('(' + prepareContext + ')()', context);
   const code = /\.[cm]?ts$/.test(path) ? require('node:module').stripTypeScriptTypes(source) : source;
-  const module = new vm.SourceTextModule(code, { context, identifier: path });
-  await module.link((name) => Promise.reject('a handler cannot import ' + name));
+  const module = new vm.SourceTextModule(code, { context, identifier: path, importModuleDynamically });
+  await module.link(importModuleDynamically);
   // A promise of this context settles only while code runs there.
   await Promise.race([module.evaluate({ timeout: limitMs }), new Promise(setImmediate)]);
   if (module.status === 'errored') throw module.error;
@@ -46,7 +48,7 @@ async function load({ source, path, limitMs }) {
 
 async function call({ input, limitMs }) {
   context.$input = input;
-  return JSON.parse(vm.runInContext('(' + callHandler + ')()', context, { timeout: limitMs }));
+  return JSON.parse(vm.runInContext('(' + callHandler + ')()', context, { timeout: limitMs, importModuleDynamically }));
 }
 
 function describe(error) {

@@ -1,5 +1,7 @@
 import { assert } from '../../../lib/assert.ts';
+import { formatDuration } from '../../../lib/duration.ts';
 import { exceedsJsonBytes, utf8Bytes } from '../../../lib/text.ts';
+import { nodeOfActor } from '../../actor.ts';
 import { formatContext, parseContext } from '../../context.ts';
 import type { IdentifiedWrite } from '../../entry.ts';
 import { maxKeyBytes, maxSiblings, maxVersionBytes } from '../../limits.ts';
@@ -13,7 +15,7 @@ import {
   includesClock,
   type VersionVector,
 } from '../../version-vector.ts';
-import type { Change } from '../data/change.ts';
+import type { Change, KeyVersion } from '../data/change.ts';
 import { pickWinner, rowOfPolicy } from '../data/policies.ts';
 import { listResets } from '../data/resets.ts';
 import { applyToKey, contextOfKey, serializeVersions, type StoredKey } from '../data/stored-key.ts';
@@ -52,10 +54,7 @@ export class LocalWrite {
       const target = this.#readTarget(op, key);
       if ('code' in target) return target;
       if ((op.kind === 'put' || op.kind === 'del') && this.#losesToEdits(target.stored, op))
-        return refusalOf(
-          'clock-behind',
-          `the key has a write from a clock that is ahead of ${this.#core.self}`,
-        );
+        return this.#refuseOldClock(target.stored.winner!);
       targets.push(target);
     }
     if (this.#core.store.local.isFull()) return refusalOf('turn-failed', 'database or disk is full');
@@ -95,6 +94,14 @@ export class LocalWrite {
     return (
       [winner, ...versions].some(({ type }) => type !== undefined) &&
       pickWinner([winner, { ...this.#ledger.next, value: null }], settings) === winner
+    );
+  }
+
+  #refuseOldClock({ actor, wall }: KeyVersion): Refusal {
+    const ahead = formatDuration(wall - this.#ledger.next.wall);
+    return refusalOf(
+      'clock-behind',
+      `${nodeOfActor(actor)} wrote the key at a time that is ${ahead} ahead of the clock of ${this.#core.self}`,
     );
   }
 

@@ -33,14 +33,16 @@ test.for([
   expect(value ?? error).toMatch(expected);
 });
 
-test('the error of an import does not lead to the process', async () => {
-  const handler = openHandler(`
-    let found = '';
-    const escape = () => import('x').catch((error) => { found = 'refused'; found = typeof error.constructor.constructor('return process')(); });
-    export default () => { escape(); return found; };`);
-  const ask = () => handler.resolve(versions, 'k').value || undefined;
-  expect(await until('the import to fail', ask)).toBe('refused');
-});
+test.for(['import("x")', 'eval(\'import("x")\')', 'Promise.resolve(\'import("x")\').then(eval)'])(
+  '`%s` gives the handler no object of its host',
+  async (load) => {
+    const handler = openHandler(
+      `let found = ''; export default () => { ${load}.catch((error) => { found = typeof error; }); return found; };`,
+    );
+    const ask = () => handler.resolve(versions, 'k').value || undefined;
+    expect(await until('the import to fail', ask)).toBe('string');
+  },
+);
 
 test('after a handler has hung, other keys are postponed and not failed', async () => {
   const handler = openHandler('export default (_, key) => { while (key === "hang"); return key; }');
