@@ -203,6 +203,10 @@ export async function writeKeys(
     const hasWriter = (rules.writer ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
+    const region = at === null ? input.region : null;
+    // This comes first, because a failed question must not turn an acknowledged write into an error.
+    const outage =
+      region === null ? null : rules.regional?.describeOutage(await cluster.recentSnapshot(), region);
     const awaited = at ?? `the ${rules.writer?.noun ?? 'replicas'}`;
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
@@ -218,10 +222,8 @@ export async function writeKeys(
     const holders = holderFields(answered, cluster.spec);
     const seq = session.as === null ? null : answered.seq;
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
-    const { region } = input;
-    const isDetour = region !== null && at === null && regionOf(cluster.spec.regions, node) !== region;
-    const outage = isDetour ? rules.regional?.describeOutage(await cluster.recentSnapshot(), region) : null;
-    const why = typeof outage === 'string' ? `; ${outage}` : '';
+    const why =
+      typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
     return {
       cluster: cluster.name,
       answered,
