@@ -200,16 +200,17 @@ class LinkedClient implements KeyValueClient {
     throw new ReplabError('node-down', { cluster: this.#cluster.name, node, state });
   }
 
-  async #ask(
-    { address }: ClientTarget,
-    op: ClientOp,
-    parts: RequestParts,
-    withinMs: number,
-  ): Promise<Exchange> {
-    const speech = this.#speeches.get(address) ?? openNodeSpeech(address);
+  async #ask(target: ClientTarget, op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
+    const { address } = target;
+    const end = performance.now() + withinMs;
+    const kept = this.#speeches.get(address);
+    const speech = kept ?? openNodeSpeech(address);
     this.#speeches.set(address, speech);
     const exchange = await speech.ask(op, parts, withinMs);
     if (exchange.type !== 'answer' && exchange.type !== 'late') this.#speeches.delete(address);
+    // A kept connection may have ended with an earlier process of the node. Nothing was sent on it then.
+    if (kept !== undefined && exchange.type === 'unreachable')
+      return await this.#ask(target, op, parts, end - performance.now());
     return exchange;
   }
 

@@ -196,6 +196,25 @@ describe('Cluster', () => {
     expect(await client.get('cart')).toMatchObject({ value: '["eggs","milk"]' });
   });
 
+  test('with several leaders, the first write after a promotion finds the new leader', async () => {
+    const cluster = await up({
+      mode: 'multi-leader',
+      regions: 'eu:n1,n2/us:n3',
+      avoid: 'home',
+      homes: 'x:eu',
+    });
+    const client = cluster.client();
+    // A round of probes can end just in time by chance, so one try proves little.
+    for (const turn of [0, 1, 2, 3, 4, 5]) {
+      const [old, next] = turn % 2 === 0 ? (['n1', 'n2'] as const) : (['n2', 'n1'] as const);
+      await cluster.kill(old);
+      await cluster.promote(next);
+      expect(await client.put('x', '1')).toMatchObject({ node: next });
+      await cluster.start(old);
+      await cluster.wait('converged');
+    }
+  });
+
   test('it ends with its process, however that ends', async () => {
     const fixture = fileURLToPath(new URL('fixtures/holds-cluster.ts', import.meta.url));
     const child = spawn(process.execPath, [fixture], { stdio: ['ignore', 'pipe', 'inherit'] });

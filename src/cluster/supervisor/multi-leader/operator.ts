@@ -56,7 +56,10 @@ export function createRegionOperator(dependencies: OperatorDependencies): Cluste
           what.node === null
             ? chooseGroup(spec, what, groups, await sampler.fresh())
             : regions.nodesIn(regions.regionOf(what.node));
-        return await promoteNode(dependencies, { shard: 0, ...what }, { among, ...(call && { call }) });
+        const led = await promoteNode(dependencies, { shard: 0, ...what }, { among, ...(call && { call }) });
+        // Clients choose their leader from the newest round, and do not search for one in this mode.
+        await sampler.fresh();
+        return led;
       }),
     set: kept.set,
     members: { findSource: refuseChange, release: refuseChange },
