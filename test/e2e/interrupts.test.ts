@@ -1,11 +1,11 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { closeSync, constants, existsSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, constants, existsSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { listMarked } from '../../src/cluster/control/process-identity.ts';
 import { markOf, readRecord } from '../../src/cluster/control/cluster-record.ts';
 import { tempDir, until } from '../support/until.ts';
-import { folderOf, kept, labOf } from './labs.ts';
+import { folderOf, kept, labOf, labsDir } from './labs.ts';
 import { bin, cluster, shell, type Shell, type Started } from './replab.ts';
 import { clusterDirIn, recordIn } from './remains.ts';
 
@@ -178,9 +178,9 @@ if (!hasScript)
 
 describe.runIf(hasScript)('the terminal is closed', () => {
   /** A command in a terminal of its own. Killing `script` closes it: what runs there is sent SIGHUP. */
-  function inTerminal({ env }: Shell, args: readonly string[]) {
+  function inTerminal({ env }: Shell, args: readonly string[], wrap = (command: string) => command) {
     const command = [process.execPath, bin, ...args].map((word) => `'${word}'`).join(' ');
-    const child = spawn('script', ['-qec', command, '/dev/null'], {
+    const child = spawn('script', ['-qec', wrap(command), '/dev/null'], {
       env,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
@@ -215,7 +215,27 @@ describe.runIf(hasScript)('the terminal is closed', () => {
     await until('the second command', () => seen.stdout.includes('put x 1'), { show: () => seen });
     expect(kept(own)).toHaveLength(1);
     child.kill('SIGKILL');
-    await until('the end of the lab', () => kept(own).length === 0, { show: () => kept(own) });
+    await until('the end of the lab', () => kept(own).length === 0, {
+      show: () => kept(own).map((run) => [run, readdirSync(join(labsDir(own), run), { recursive: true })]),
+    });
+  });
+
+  // A read of a closing terminal can fail with EIO before SIGHUP arrives. In an orphaned process group it always does.
+  test('over `lab step`, which first notices a failed read: nothing of the lab is left', async () => {
+    const own = shell();
+    const { child, seen } = inTerminal(
+      own,
+      ['lab', 'step', 'one', '--dir', folderOf({ one: labOf({}) })],
+      (command) => `set -m; (${command} </dev/tty &); echo orphaned; exec tail -f /dev/null`,
+    );
+    await until('the first command', () =>
+      ['orphaned', 'up --nodes 2'].every((one) => seen.stdout.includes(one)),
+    );
+    expect(kept(own)).toHaveLength(1);
+    child.stdin.write('\n');
+    await until('the last words', () => seen.stdout.includes('fix:'), { show: () => seen });
+    expect(seen.stdout).toContain('Terminated');
+    expect(kept(own)).toEqual([]);
   });
 
   test('after `up`, and over a stream: the cluster stays', async () => {

@@ -27,9 +27,13 @@ export function folderOf(labs: Readonly<Record<string, string>>): string {
   return dir;
 }
 
+export function labsDir({ env }: Shell): string {
+  return join(env['XDG_STATE_HOME']!, 'replab', '.labs');
+}
+
 /** Runs of labs of which something is there. */
-export function kept({ env }: Shell): readonly string[] {
-  return readdirSync(join(env['XDG_STATE_HOME']!, 'replab', '.labs')).toSorted();
+export function kept(own: Shell): readonly string[] {
+  return readdirSync(labsDir(own)).toSorted();
 }
 
 interface RunDocument {

@@ -26,12 +26,20 @@ let isErrorLost = false;
 /** Closes the screen, if there is one, so that users can read what is printed next. */
 let closeScreen = (): void => {};
 
-process.on('uncaughtException', fail);
+process.on('uncaughtException', (thrown: unknown) =>
+  isLostInput(thrown) ? interrupts.hangUp() : fail(thrown),
+);
 process.on('unhandledRejection', fail);
 
 /** True if nothing reads the stream any more, because its pipe or terminal is closed. */
 function isUnread({ code }: NodeJS.ErrnoException, { isTTY }: NodeJS.WriteStream): boolean {
   return code === 'EPIPE' || (code === 'EIO' && isTTY);
+}
+
+/** A read of a closing terminal can fail before SIGHUP arrives. Neither readline nor Ink catches that error. */
+function isLostInput(thrown: unknown): boolean {
+  const { errored, isTTY } = process.stdin;
+  return isTTY && errored !== null && thrown === errored;
 }
 
 function onOutputLost(lost: NodeJS.ErrnoException): void {

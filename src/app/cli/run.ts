@@ -110,6 +110,8 @@ export async function whileRead<T>(work: Promise<T>, interrupts: Interrupts): Pr
 export interface CaughtInterrupts extends Interrupts {
   /** Starts to count again, for another command in this process. Its second interruption calls `onSecond`. */
   renew(onSecond: (code: number) => void): void;
+  /** The terminal has closed. It can say so several times, so this never counts as the second interruption. */
+  hangUp(): void;
 }
 
 /**
@@ -118,7 +120,7 @@ export interface CaughtInterrupts extends Interrupts {
  */
 const repeatedSignalMs = 250;
 
-/** The first SIGINT, SIGTERM or SIGHUP lets the command clean up, the second ends the process. */
+/** The first SIGINT, SIGTERM or SIGHUP lets the command clean up. A later SIGINT or SIGTERM ends the process. */
 export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts {
   let count = 0;
   let last: { readonly code: string; readonly atMs: number } | null = null;
@@ -129,6 +131,9 @@ export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts 
     renew(onSecond) {
       count = 0;
       second = onSecond;
+    },
+    hangUp() {
+      if (count === 0) caught('terminated', 143);
     },
   };
   const caught = (code: 'interrupted' | 'terminated', exitCode: number): void => {
@@ -142,6 +147,6 @@ export function catchInterrupts(exit: (code: number) => void): CaughtInterrupts 
   process.on('SIGINT', () => caught('interrupted', 130));
   process.on('SIGTERM', () => caught('terminated', 143));
   // A closed terminal must not leave a change half done, such as the drain of a home.
-  process.on('SIGHUP', () => caught('terminated', 143));
+  process.on('SIGHUP', () => interrupts.hangUp());
   return interrupts;
 }
