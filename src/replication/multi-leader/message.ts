@@ -31,6 +31,8 @@ export interface StreamWish {
 /** The messages of a stream have consecutive numbers, so that the receiver notices a loss. */
 export interface StreamPlace {
   readonly stream: string;
+  /** Changes whenever the sender counts from 0 again, for example because it had forgotten the receiver. */
+  readonly start: number;
   readonly seq: number;
 }
 

@@ -44,6 +44,25 @@ test('M2: one third leader bridges a cut link, until the link works again', () =
   expect(cluster.sum('sent')).toBe(9);
 });
 
+test.for([1, 2])('M2: a leader that was forgotten after %i messages gets a state', (messages) => {
+  const cluster = new QuietWorld('eu:n1,n2/us:n3', { 'log-keep': '1KB' });
+  for (let i = 0; i < messages; i += 1) {
+    cluster.put('n3', 'early', String(i));
+    cluster.pass();
+  }
+  // n1 does not learn that n2 replaces it, and n3 forgets it while it is silent.
+  cluster.world.fault({ kind: 'cut', from: ['n2'], to: ['n1'] });
+  const silence = cluster.world.fault({ kind: 'cut', from: ['n1'], to: ['n3'] });
+  cluster.operator.promote('n2');
+  cluster.pass(3000);
+  cluster.put('n3', 'late', 'v');
+  cluster.put('n3', 'trims the log', 'v'.repeat(2000));
+  cluster.pass();
+  cluster.world.heal(silence);
+  cluster.pass(3000);
+  expect([cluster.status('n1').traffic.merges, cluster.get('n1', 'late')]).toEqual([1, 'v']);
+});
+
 test.for([
   ['lww-hlc', 'b'],
   ['lww-wall', null],

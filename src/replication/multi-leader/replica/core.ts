@@ -80,7 +80,13 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
   /** No other replica of this node draws the same id. */
   drawId(): string {
     const { disk, boot } = this.store.local.get();
-    return `${disk}.${boot}.${Math.floor(this.now * 1000).toString(36)}.${(this.#ids += 1)}`;
+    return `${disk}.${boot}.${Math.floor(this.now * 1000).toString(36)}.${this.drawNumber()}`;
+  }
+
+  /** Shorter than an id, and unique only within this replica. */
+  drawNumber(): number {
+    this.#ids += 1;
+    return this.#ids;
   }
 
   sendChanges(to: NodeId, place: StreamPlace | null, changes: readonly Change[]): void {

@@ -27,6 +27,8 @@ export class PeerLeader {
   state: IncomingState | null = null;
   readonly #core: MultiLeaderCore;
   #stream: string;
+  /** From the first message of the stream that has arrived. */
+  #start: number | null = null;
   #nextSeq = 0;
 
   constructor(core: MultiLeaderCore, node: NodeId, { actor, life }: Have) {
@@ -48,6 +50,7 @@ export class PeerLeader {
   /** Asks for everything that this leader lacks. Messages of the old stream then cause no further questions. */
   askAgain(): void {
     this.#stream = this.#core.drawId();
+    this.#start = null;
     this.#nextSeq = 0;
     this.awaitsHave = true;
   }
@@ -55,10 +58,13 @@ export class PeerLeader {
   /** True if the message is the next one of the current stream. */
   admit({ class: kind, place }: ChangeBatch | StreamProbe | StatePart): boolean {
     if (place?.stream !== this.#stream) return false;
-    if (place.seq !== this.#nextSeq) {
-      if (place.seq > this.#nextSeq) this.askAgain();
+    this.#start ??= place.start;
+    // After a second start, the numbers no longer tell a new message from a repeated one.
+    if (place.start !== this.#start || place.seq > this.#nextSeq) {
+      this.askAgain();
       return false;
     }
+    if (place.seq < this.#nextSeq) return false;
     if (kind !== 'probe') this.#nextSeq += 1;
     return true;
   }

@@ -30,6 +30,7 @@ export class ChangeSender {
   readonly #core: MultiLeaderCore;
   readonly #peer: PeerLeader;
   #wish: StreamWish | null = null;
+  #start = 0;
   #seq = 0;
   /** The last entry that was looked at; null if it has to be found. */
   #cursor: number | null = null;
@@ -55,6 +56,7 @@ export class ChangeSender {
     this.#sent = isNew ? have : joinClocks(this.#sent, have);
     this.#inFlight = isNew ? [] : this.#inFlight.filter(({ upTo }) => !includesClock(have, upTo));
     if (!isNew) return;
+    this.#start = this.#core.drawNumber();
     this.#seq = 0;
     this.#cursor = null;
     if (this.#state !== null) this.#state.sent = this.#countArrived(this.#state);
@@ -69,7 +71,7 @@ export class ChangeSender {
     if (this.#wish !== null && (this.#inFlight.length > 0 || this.#state !== null))
       this.#core.send(this.#peer.node, {
         class: 'probe',
-        place: { stream: this.#wish.stream, seq: this.#seq },
+        place: { stream: this.#wish.stream, start: this.#start, seq: this.#seq },
       });
   }
 
@@ -170,7 +172,7 @@ export class ChangeSender {
 
   #takePlace(): StreamPlace {
     this.#seq += 1;
-    return { stream: this.#wish!.stream, seq: this.#seq - 1 };
+    return { stream: this.#wish!.stream, start: this.#start, seq: this.#seq - 1 };
   }
 }
 

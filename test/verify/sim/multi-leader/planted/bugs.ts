@@ -119,6 +119,18 @@ export const multiLeaderBugs: readonly Planted[] = [
     caughtBy: [whole],
   },
   {
+    bug: 'a receiver does not notice that its stream starts again',
+    edits: [edit('replica/peer', 'place.start !== this.#start || ', '')],
+    options: {
+      ...failovers,
+      modeOptions: { 'log-keep': '1KB', 'election-timeout': '300ms' },
+      faultsMs: 4000,
+      workload: { clients: 3, thinkMs: [50, 150], keys: 2, timeoutMs: 300, valueChars: [300, 600] },
+      chaos: { kinds: ['partition', 'pause'], gapMs: [100, 500], lastsMs: [1000, 3000] },
+    },
+    caughtBy: [whole],
+  },
+  {
     bug: 'a write has no context',
     edits: [edit('replica/writes', 'context: all }', 'context: [] }')],
     options: busy({}, 'cut'),
