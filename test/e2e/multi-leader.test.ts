@@ -65,6 +65,14 @@ test('a client in a region without a leader learns why it does not read its writ
   });
 });
 
+test('get and watch say what a region lacks, and its name stands for its nodes', async () => {
+  const { type, run, json } = await start();
+  await type('isolate us', 'put x 2 --at n3', 'put x 1 --at n1', 'put y 1 --at n1');
+  expect((await run(wordsOf('get y --read n3'))).stderr).toContain('it lacked 2 changes');
+  expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/^x .* will conflict$/m);
+  expect(await json('pause', 'eu')).toMatchObject({ nodes: [{ id: 'n1' }, { id: 'n2' }] });
+});
+
 test('watch shows where long versions differ', async () => {
   const { type, run } = await start('--nodes 2 --offline n2');
   const shared = 'the quick brown fox jumps over the very lazy';
