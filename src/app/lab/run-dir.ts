@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { labClusterName, labPlaces, stateOfPlace } from '../../cluster/control/lab-cluster.ts';
 import { placeRecord } from '../../cluster/control/lab-places.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors.ts';
-import { listClusters, makePrivateDir, paths } from '../../cluster/control/state-dir.ts';
+import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/control/state-dir.ts';
 import type { Lab } from './lab.ts';
 
 /** The folder of a run. It contains the state directory of its cluster, and later the artifacts. */
@@ -63,7 +63,7 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
       }
     },
     keep: () => record(dir, null),
-    remove: () => rmSync(dir, { recursive: true, force: true }),
+    remove: () => removeTree(dir),
   };
 }
 

@@ -1,8 +1,8 @@
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { labPlaces, stateOfPlace } from './lab-cluster.ts';
 import { isAlive, type ProcessIdentity } from './process-identity.ts';
-import { listClusters } from './state-dir.ts';
+import { listClusters, removeTree } from './state-dir.ts';
 import { takeDownCluster } from './take-down.ts';
 
 /** The file in which a run records its process. */
@@ -46,5 +46,5 @@ function stateOf(dir: string): LabPlace['state'] | null {
 export async function removeLabPlace(dir: string): Promise<void> {
   const root = stateOfPlace(dir);
   for (const { name } of listClusters(root)) await takeDownCluster(root, name, { keep: false });
-  rmSync(dir, { recursive: true, force: true });
+  removeTree(dir);
 }

@@ -1,6 +1,8 @@
+import { once } from 'node:events';
 import { chmodSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   readRecord,
@@ -15,6 +17,7 @@ import {
   makePrivateDir,
   refuseForeignDirectory,
   removeClusterDir,
+  removeTree,
   stateRoot,
 } from '../../../src/cluster/control/state-dir.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
@@ -216,6 +219,28 @@ describe('the path of the control socket', () => {
     mkdirSync(join(root, '.c1~removed', 'nodes'), { recursive: true });
     expect(listClusters(root)).toEqual([]);
     removeClusterDir(clusterIn(root, 'c1'), null);
+    expect(readdirSync(root)).toEqual([]);
+  });
+
+  test('a tree is gone after its removal, even if another thread deletes in it', async () => {
+    const root = tempDir();
+    const other = new Worker(
+      `const { parentPort } = require('node:worker_threads');
+       parentPort.on('message', (path) => {
+         parentPort.postMessage('begun');
+         try { require('node:fs').rmSync(path, { recursive: true }); } catch {}
+       });`,
+      { eval: true, execArgv: [] },
+    );
+    onTestFinished(async () => void (await other.terminate()));
+    for (let round = 0; round < 20; round += 1) {
+      const inner = join(root, String(round), 'inner');
+      mkdirSync(inner, { recursive: true });
+      for (let i = 0; i < 200; i += 1) writeFileSync(join(inner, String(i)), '');
+      other.postMessage(inner);
+      await once(other, 'message');
+      removeTree(join(root, String(round)));
+    }
     expect(readdirSync(root)).toEqual([]);
   });
 });
