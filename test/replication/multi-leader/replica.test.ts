@@ -64,6 +64,23 @@ test.for([1, 2])('M2: a leader that was forgotten after %i messages gets a state
 });
 
 test.for([
+  { causes: 1, held: 25 },
+  { causes: 25, held: 1 },
+])('M2: a new topology brings $causes large causes of $held held changes', ({ causes, held }) => {
+  const cluster = new QuietWorld(3, { 'forward-after': 'off' });
+  const write = (node: NodeId, count: number): void => {
+    for (let i = 0; i < count; i += 1) cluster.put(node, `${node}/${i}`, 'v'.repeat(50_000));
+    cluster.pass();
+  };
+  cluster.world.fault({ kind: 'cut', from: ['n1'], to: ['n3'] });
+  write('n1', causes);
+  write('n2', held);
+  cluster.operator.set({ topology: 'circular' });
+  cluster.pass(3000);
+  expect(cluster.status('n3').totals.keys).toBe(causes + held);
+});
+
+test.for([
   ['lww-hlc', 'b'],
   ['lww-wall', null],
 ])('M6: under %s, a write and a later concurrent deletion leave %s', ([conflict, value]) => {

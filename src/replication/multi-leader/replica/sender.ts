@@ -53,18 +53,16 @@ export class ChangeSender {
     const isNew = wish.stream !== this.#wish?.stream;
     this.#wish = wish;
     if (this.#state !== null && includesClock(have, this.#state.have)) this.#state = null;
-    this.#sent = isNew ? have : joinClocks(this.#sent, have);
-    this.#inFlight = isNew ? [] : this.#inFlight.filter(({ upTo }) => !includesClock(have, upTo));
-    if (!isNew) return;
-    this.#start = this.#core.drawNumber();
-    this.#seq = 0;
-    this.#cursor = null;
-    if (this.#state !== null) this.#state.sent = this.#countArrived(this.#state);
+    this.#sent = joinClocks(this.#sent, have);
+    this.#inFlight = this.#inFlight.filter(({ upTo }) => !includesClock(have, upTo));
+    if (isNew) this.#startStream();
   }
 
   /** Called when the topology has changed, because skipped changes may have to be sent now. */
   lookAgain(): void {
     this.#cursor = null;
+    // The peer may hold the changes in flight until the skipped ones arrive, so the window would never open again.
+    if (this.#inFlight.length > 0) this.#startStream();
   }
 
   probe(): void {
@@ -86,6 +84,15 @@ export class ChangeSender {
       this.#core.trace('state-sent', { to: this.#peer.node, lacks: countLacking(this.#peer.have, have) });
     }
     if (this.#state !== null) this.#sendState(this.#state);
+  }
+
+  #startStream(): void {
+    this.#start = this.#core.drawNumber();
+    this.#seq = 0;
+    this.#cursor = null;
+    this.#sent = this.#peer.have;
+    this.#inFlight = [];
+    if (this.#state !== null) this.#state.sent = this.#countArrived(this.#state);
   }
 
   /** False: the log does not have the changes that the peer needs next. */

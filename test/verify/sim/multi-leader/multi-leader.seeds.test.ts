@@ -3,7 +3,10 @@ import type { TraceName } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
 import { runSim } from '../../../../src/verify/sim/run.ts';
+import { tempDir } from '../../../support/until.ts';
+import { hunt } from '../planted/hunt.ts';
 import { testSeeds } from '../seeds.ts';
+import { smallWindows } from './planted/bugs.ts';
 
 const marks: readonly (TraceName | `refused ${RefusedCode}`)[] = [
   'conflict',
@@ -38,4 +41,9 @@ test('the rules hold while followers copy snapshots, and are promoted', () => {
   const { failure, marks: reached } = runSim({ mode: 'multi-leader', seed: 1, seeds: 10, nodes: 3, options });
   expect(failure).toBeNull();
   expect(reached['snapshot-installed']).toBeGreaterThan(0);
+});
+
+test('the rules hold while the windows are full, and the topology changes', async () => {
+  const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
+  expect([...(await hunt('multi-leader', smallWindows, seeds, tempDir()))]).toEqual([]);
 });

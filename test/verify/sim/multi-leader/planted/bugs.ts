@@ -28,6 +28,22 @@ const failovers: Partial<SimOptions> = {
 };
 const merges = busy({ 'log-keep': '1KB' }, 'offline');
 
+/** No bug. Seeds that fill the real windows and batches are too slow to run many of them, so this shrinks both. */
+export const smallWindows: Planted = {
+  bug: 'small windows',
+  edits: [
+    edit('replica/sender', 'windowBytes = 1024 * 1024', 'windowBytes = 1024'),
+    edit('replica/sender', 'batchBytes = 128 * 1024', 'batchBytes = 128'),
+  ],
+  options: {
+    ...busy({ 'forward-after': 'off' }),
+    faultsMs: 2500,
+    workload: { clients: 3, thinkMs: [30, 100], keys: 3, timeoutMs: 500, valueChars: [100, 200] },
+    chaos: { kinds: ['rewire', 'cut', 'reset'], gapMs: [100, 400], lastsMs: [700, 2000] },
+  },
+  caughtBy: [whole],
+};
+
 export const multiLeaderBugs: readonly Planted[] = [
   {
     bug: 'a tie of stamps has no total order',
@@ -129,6 +145,14 @@ export const multiLeaderBugs: readonly Planted[] = [
       chaos: { kinds: ['partition', 'pause'], gapMs: [100, 500], lastsMs: [1000, 3000] },
     },
     caughtBy: [whole],
+  },
+  {
+    ...smallWindows,
+    bug: 'a full window stays closed after a change of the topology',
+    edits: [
+      ...smallWindows.edits,
+      edit('replica/sender', 'if (this.#inFlight.length > 0) this.#startStream();', ''),
+    ],
   },
   {
     bug: 'a write has no context',
