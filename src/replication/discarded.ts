@@ -1,4 +1,4 @@
-import type { Entry } from './entry.ts';
+import { isWriteEntry, type Entry } from './entry.ts';
 import { sameEpoch, type Epoch } from './position.ts';
 
 /**
@@ -29,7 +29,7 @@ export interface DiscardedRun {
 export function runsOf(entries: readonly DiscardedEntry[]): readonly DiscardedRun[] {
   const runs: DiscardedRun[] = [];
   for (const { at, body, needs, acknowledged = null } of entries) {
-    if (body.kind !== 'rows') continue;
+    if (!isWriteEntry({ body })) continue;
     const run = runs.at(-1);
     const continuesRun =
       run !== undefined &&

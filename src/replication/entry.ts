@@ -1,6 +1,6 @@
 import { addHash, hash48, type Hash48 } from '../lib/hash.ts';
 import { formatPosition, type Position } from './position.ts';
-import type { Result } from './request.ts';
+import type { KeyWriteOp, Result } from './request.ts';
 
 /**
  * A value of a column, in a form that keeps its type in JSON. Text and null stand for themselves. A number without a
@@ -30,8 +30,45 @@ export interface RowChange {
 export type EntryBody =
   /** `source`: a mode's own record of the write that changed the rows. */
   | { readonly kind: 'rows'; readonly changes: readonly RowChange[]; readonly source?: unknown }
+  /** The trigger log: `old` has only the primary key, if the row has one. */
+  | { readonly kind: 'changes'; readonly changes: readonly RowChange[] }
+  /** The logical and the trigger log: a transaction that changes the schema. A text is one statement. */
+  | { readonly kind: 'schema'; readonly steps: readonly (string | RowChange)[] }
+  /** The statement log: a transaction, or a write of keys. */
+  | {
+      readonly kind: 'statement';
+      readonly sql: string;
+      readonly params?: readonly ColumnValue[];
+      readonly values?: ReplacedValues;
+    }
+  | { readonly kind: 'operation'; readonly op: KeyWriteOp }
+  /** The wal log: the pages of one commit, in base64, and the numbers of pages and keys in the file afterwards. */
+  | {
+      readonly kind: 'pages';
+      readonly pageSize: number;
+      readonly pageCount: number;
+      readonly keys: number;
+      readonly pages: readonly (readonly [page: number, bytes: string])[];
+    }
   | { readonly kind: 'epochStart' }
   | { readonly kind: 'config'; readonly config: unknown };
+
+/** With these values, a statement has the same effect on every node. */
+export interface ReplacedValues {
+  /** The time that `now` stands for, in ms. */
+  readonly wall: number;
+  /** The seed of `random()`. */
+  readonly seed: string;
+  /** For each table, the highest id that AUTOINCREMENT had given out before. */
+  readonly sequences: readonly (readonly [table: string, last: ColumnValue])[];
+}
+
+/** The kinds of entries that clients' writes make. */
+export const writeKinds = ['rows', 'changes', 'schema', 'statement', 'operation', 'pages'] as const;
+
+export function isWriteEntry({ body }: Pick<Entry, 'body'>): boolean {
+  return body.kind !== 'epochStart' && body.kind !== 'config';
+}
 
 export type BodyKind = EntryBody['kind'];
 

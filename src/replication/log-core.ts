@@ -2,6 +2,7 @@ import { assert } from '../lib/assert.ts';
 import { seal, zeroChain, type Entry, type IdentifiedWrite, type Sealed } from './entry.ts';
 import { containedIn, receivable } from './log-rules.ts';
 import { compareEpochs, forkOf, sameEpoch, type Position } from './position.ts';
+import { countUnlogged } from './rows.ts';
 import type { Log } from './store.ts';
 import type { Head, Measure, Medium } from './store-medium.ts';
 
@@ -48,7 +49,7 @@ export function logOf(medium: Medium): TurnLog {
       const sealed = seal(lastChain, { at, wall, writes: wellFormed(writes), body });
       end.write(sealed);
       head().applied = at.index;
-      if (body.kind === 'rows') turn.unlogged -= body.changes.length;
+      turn.unlogged -= countUnlogged(body);
       dedupe.add(sealed.entry);
       return sealed.entry;
     },

@@ -75,6 +75,8 @@ export type OperatorCommand =
       readonly from: readonly NodeId[];
       readonly collect: boolean;
     }
+  /** For a halted follower: go on after the entry that it cannot apply. The answer has the position of that entry. */
+  | { readonly kind: 'skip' }
   /** For a leader: change these settings. They become a log entry, so that every replica learns them. */
   | { readonly kind: 'set'; readonly settings: Readonly<Record<string, string>> }
   /**
@@ -166,7 +168,11 @@ export type TraceName =
   | 'state-sent'
   | 'state-merged'
   | 'salvaged'
-  | 'stopped'
+  /** The replica applies no more entries. */
+  | 'halted'
+  | 'skipped'
+  /** A transaction of `sql --hold` has begun. */
+  | 'transaction-open'
   | 'recovered'
   /** From the host: it dropped messages to a peer, because the queue was full. */
   | 'send-dropped';

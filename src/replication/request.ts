@@ -1,11 +1,13 @@
 import type { ValueEdit } from './edit.ts';
 import type { NodeId } from './node-id.ts';
 import type { Epoch, Position } from './position.ts';
+import type { SqlReadOp, SqlResult, SqlWriteOp, TablesResult } from './sql/tables.ts';
 
 /** Chosen by the host, and unique within a boot. */
 export type RequestId = number;
 
 export type ReadOp =
+  | SqlReadOp
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'mget'; readonly keys: readonly string[] }
   | { readonly kind: 'exists'; readonly keys: readonly string[] }
@@ -19,10 +21,15 @@ export type ReadOp =
   /** Like `scan`, but returns the rows in the form in which the mode stores them, so that nodes can be compared. */
   | { readonly kind: 'scan-versions'; readonly after: string | null; readonly limit: number };
 
-/** Reads that the state of a log can answer. */
-export type StateReadOp = Exclude<ReadOp, { readonly kind: 'versions' | 'scan-versions' | 'hints' }>;
+/** Reads of keys that the state of a log can answer. */
+export type StateReadOp = Exclude<
+  ReadOp,
+  SqlReadOp | { readonly kind: 'versions' | 'scan-versions' | 'hints' }
+>;
 
-export type WriteOp =
+export type WriteOp = KeyWriteOp | SqlWriteOp;
+
+export type KeyWriteOp =
   | { readonly kind: 'put'; readonly key: string; readonly value: string }
   | { readonly kind: 'del'; readonly keys: readonly string[] }
   /** `by`: a signed decimal 64-bit integer. A missing key counts as 0. */
@@ -101,6 +108,8 @@ export interface StandIn {
 }
 
 export type Result =
+  | SqlResult
+  | TablesResult
   | { readonly kind: 'value'; readonly value: string | null }
   | { readonly kind: 'values'; readonly values: readonly (string | null)[] }
   | { readonly kind: 'count'; readonly count: number }
@@ -147,6 +156,10 @@ export type RefusedCode =
   | 'overflow'
   | 'too-large'
   | 'unsupported'
+  /** SQLite has refused a statement; the detail is its message. */
+  | 'sql-error'
+  /** SQLite would run the statement, but a node that shares its transactions among clients cannot. */
+  | 'sql-not-allowed'
   /** The log does not yet contain what the client has seen. */
   | 'behind'
   /** The log will never contain what the client has seen, because it is not part of this log's history. */
@@ -217,14 +230,23 @@ export type Outcome =
       readonly context?: string;
     };
 
-/** False for reads of versions, which only modes without a log keep for each key. */
+export function readsTables(op: Op): op is SqlReadOp {
+  return op.kind === 'query' || op.kind === 'tables';
+}
+
+/** False for reads of tables, and for reads of versions, which only modes without a log keep for each key. */
 export function readsState(op: ReadOp): op is StateReadOp {
-  return op.kind !== 'versions' && op.kind !== 'scan-versions' && op.kind !== 'hints';
+  return !readsTables(op) && op.kind !== 'versions' && op.kind !== 'scan-versions' && op.kind !== 'hints';
 }
 
 export function isWrite(op: Op): op is WriteOp {
   return (
-    op.kind === 'put' || op.kind === 'del' || op.kind === 'incr' || op.kind === 'cas' || op.kind === 'edit'
+    op.kind === 'put' ||
+    op.kind === 'del' ||
+    op.kind === 'incr' ||
+    op.kind === 'cas' ||
+    op.kind === 'edit' ||
+    op.kind === 'sql'
   );
 }
 

@@ -1,6 +1,7 @@
 import { assert, unreachable } from '../lib/assert.ts';
 import { addHash, hash48, subtractHash, type Hash48 } from '../lib/hash.ts';
-import type { EntryBody, Row, RowChange } from './entry.ts';
+import { isWriteEntry, type EntryBody, type Row, type RowChange } from './entry.ts';
+import { namedKeys } from './request.ts';
 
 /** The digest of a store's contents is the sum of these hashes over all rows. Columns are in the order of the table. */
 export function rowHash(table: string, row: Row): Hash48 {
@@ -18,16 +19,34 @@ export function growth(change: RowChange): number {
   return (change.old === null ? 1 : 0) - (change.new === null ? 1 : 0);
 }
 
+/** The changed rows that the entry names. The entries of a statement log and of a wal log name none. */
 export function changesOf(body: EntryBody): readonly RowChange[] {
   switch (body.kind) {
     case 'rows':
+    case 'changes':
       return body.changes;
+    case 'schema':
+      return body.steps.filter((step) => typeof step !== 'string');
+    case 'statement':
+    case 'operation':
+    case 'pages':
     case 'epochStart':
     case 'config':
       return [];
     default:
       return unreachable(body);
   }
+}
+
+/** The share of an entry in `TurnState.unlogged`. */
+export function countUnlogged(body: EntryBody): number {
+  if (body.kind === 'rows') return body.changes.length;
+  return isWriteEntry({ body }) ? 1 : 0;
+}
+
+/** An entry changes keys or tables, never both, because SQL cannot write to `kv`. */
+export function writesKeys(changes: readonly RowChange[]): boolean {
+  return changes.every(({ table }) => table === 'kv');
 }
 
 /** The changes that undo `changes`: each one reversed, the last one first. */
@@ -62,14 +81,24 @@ export function asKeyChange({ table, old, new: now }: RowChange): KeyChange | nu
   return { key, old: old?.value ?? null, new: now?.value ?? null };
 }
 
+/** The keys that the entry writes, as far as it names them: pages do not. */
+export function keysWritten(body: EntryBody): readonly string[] {
+  if (body.kind === 'operation') return namedKeys(body.op) ?? [];
+  return changesOf(body).flatMap(({ table, old, new: now }) => {
+    const key = (old ?? now)?.['key'];
+    return table === 'kv' && typeof key === 'string' ? [key] : [];
+  });
+}
+
 function isPair(row: Row | null, key: string): row is (Row & KeyValue) | null {
   return row === null || (row['key'] === key && typeof row['value'] === 'string');
 }
 
 /** Why an entry cannot be applied: the row in the store is not the row that the entry changes. */
-export function describeMisfit(change: RowChange): string {
-  const key = (change.old ?? change.new)?.['key'];
-  assert(change.old !== null || change.new !== null, 'a change has a row before or after it');
-  const where = `${change.table} ${JSON.stringify(key ?? null)}`;
+export function describeMisfit(change: RowChange, key: readonly string[]): string {
+  const row = change.old ?? change.new;
+  assert(row !== null, 'a change has a row before or after it');
+  const values = key.length === 0 ? Object.values(row) : key.map((column) => row[column] ?? null);
+  const where = `${change.table} ${values.map((value) => JSON.stringify(value).slice(0, 80)).join(', ')}`;
   return change.old === null ? `${where} already exists` : `${where} is not as it was before the entry`;
 }

@@ -41,3 +41,12 @@ export function wordOption(name: string, words: readonly [string, ...string[]], 
     check: oneWordOf(...words),
   };
 }
+
+/** Like `wordOption`, for an option that only `up` sets. */
+export function fixedWordOption(
+  name: string,
+  words: readonly [string, ...string[]],
+  summary: string,
+): OptionSpec {
+  return { ...wordOption(name, words, summary), live: false };
+}

@@ -13,6 +13,7 @@ import type {
   Snapshots,
   SnapshotWriter,
 } from './snapshots.ts';
+import { itemHash } from './sql/tables.ts';
 import type { FrozenTables, Head, Medium } from './store-medium.ts';
 
 /** The snapshots of a store, on any medium. */
@@ -59,11 +60,13 @@ function readerOf(log: TurnLog, header: SnapshotHeader, frozen: FrozenTables): S
         }
         return taken;
       }
+      const items = takeRows(frozen.items, (item) => JSON.stringify(item).length);
       const pairs = takeRows(frozen.pairs, pairBytes);
       const writes = takeRows(frozen.writes, (write) => JSON.stringify(write).length);
       const entries = takeRows(frozen.entries, entryBytes);
       writesHash = writes.reduce(addWriteHash, writesHash);
-      return { pairs, writes, entries, bytes, end: isFull ? null : { writesHash } };
+      const end = isFull ? null : { writesHash };
+      return { ...(items.length > 0 && { items }), pairs, writes, entries, bytes, end };
     },
   };
 }
@@ -91,7 +94,12 @@ function writerOf(medium: Medium, log: TurnLog, header: SnapshotHeader): Snapsho
     return true;
   }
 
-  function addRows({ pairs, writes }: SnapshotChunk): void {
+  function addRows({ items = [], pairs, writes }: SnapshotChunk): void {
+    for (const item of items) {
+      staged.addItem(item);
+      found.digest = addHash(found.digest, itemHash(item));
+      if ('keys' in item) found.keys += item.keys;
+    }
     for (const [key, value] of pairs) {
       staged.addPair(key, value);
       found.digest = addHash(found.digest, rowHash('kv', { key, value }));

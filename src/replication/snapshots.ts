@@ -2,10 +2,12 @@ import type { Hash48 } from '../lib/hash.ts';
 import type { Entry, IdentifiedWrite } from './entry.ts';
 import type { Position } from './position.ts';
 import type { Pair } from './read-answer.ts';
+import type { TableItem } from './sql/tables.ts';
 import type { Head } from './store-medium.ts';
 
 /**
- * Copies the state and the end of the log from one store to another. No call takes longer if there is more data.
+ * Copies the state and the end of the log from one store to another. No call takes longer if there are more keys;
+ * only the install of the users' tables does.
  * Readers and writers end with a rollback, a recovery and the process.
  */
 export interface Snapshots {
@@ -36,6 +38,8 @@ export interface RememberedWrite extends IdentifiedWrite {
 }
 
 export interface SnapshotChunk {
+  /** Absent if there are none. */
+  readonly items?: readonly TableItem[];
   readonly pairs: readonly Pair[];
   readonly writes: readonly RememberedWrite[];
   readonly entries: readonly Entry[];

@@ -1,67 +1,137 @@
-import { assert } from '../lib/assert.ts';
-import type { RowChange } from './entry.ts';
+import { assert, unreachable } from '../lib/assert.ts';
+import type { Entry, EntryBody, RowChange } from './entry.ts';
+import { logKinds } from './log-kinds.ts';
 import { epochAt, type Position } from './position.ts';
 import { answerRead } from './read-answer.ts';
-import { changesOf, inverse, describeMisfit } from './rows.ts';
-import type { Log, State } from './store.ts';
+import type { KeyWriteOp } from './request.ts';
+import { countUnlogged, describeMisfit, inverse, keyChange, writesKeys } from './rows.ts';
+import type { Executed, Log, State } from './store.ts';
 import type { Medium } from './store-medium.ts';
-import { planWrite } from './write-plan.ts';
+import { planWrite, type Assignment } from './write-plan.ts';
 
 /** The state of a store, on any medium. */
 export function storeStateOf(medium: Medium, log: Log): State {
-  const { head, turn, kv, dedupe } = medium;
+  const { head, turn, kv, dedupe, tables } = medium;
   const view = { ...kv, size: () => head().keys };
+  const digestKind = medium.logKind === 'wal' ? 'pages' : 'rows';
 
   const positionOf = (index: number): Position => ({ epoch: epochAt(head().epochs, index), index });
   const applied = (): Position => positionOf(head().applied);
-
-  const assign: State['assign'] = (assignments) => {
-    medium.write();
-    for (const { key, value } of assignments) kv.assign(key, value);
-    const changes = kv.takeChanges();
-    turn.unlogged += changes.length;
-    return changes;
+  const assertNext = (entry: Entry): void => {
+    const next = entry.at.index === head().applied + 1 && log.chainAt(entry.at) === entry.chain;
+    assert(next, 'an entry is applied right after the one before it in the log', { at: entry.at });
+  };
+  const countApplied = (entry: Entry): void => {
+    head().applied = entry.at.index;
+    dedupe.add(entry);
   };
   return {
     execute(op) {
-      const plan = planWrite(op, kv.get);
-      if (!plan.ok) return plan;
-      const { assignments, result } = plan;
-      if (assignments.length === 0) return { ok: true, result, body: null };
-      return { ok: true, result, body: { kind: 'rows', changes: assign(assignments) } };
+      const executed = op.kind === 'sql' ? tables.execute(op) : executeKeyWrite(medium, op);
+      if (executed.ok && executed.body !== null) turn.unlogged += countUnlogged(executed.body);
+      return executed;
     },
-    assign,
+    draft: (text) => tables.draft(text),
+    assign(assignments) {
+      const changes = assignKeys(medium, assignments);
+      turn.unlogged += changes.length;
+      return changes;
+    },
     read: (op) => answerRead(op, view),
+    query: (op) => tables.read(op),
     repeated(client, seq) {
       const found = dedupe.find(client.toWellFormed(), seq);
       return found === null ? null : { at: positionOf(found.index), result: found.result };
     },
     apply(entry) {
-      const next = entry.at.index === head().applied + 1 && log.chainAt(entry.at) === entry.chain;
-      assert(next, 'an entry is applied right after the one before it in the log', { at: entry.at });
-      const stopped = makeChanges(medium, changesOf(entry.body));
+      assertNext(entry);
+      const stopped = applyBody(medium, entry.body);
       if (stopped !== null) return { ok: false, stopped };
-      head().applied = entry.at.index;
-      dedupe.add(entry);
+      countApplied(entry);
       return { ok: true };
+    },
+    skip(entry) {
+      assertNext(entry);
+      medium.write();
+      countApplied(entry);
     },
     undo(entry) {
       const newest = entry.at.index === head().applied && log.chainAt(entry.at) === entry.chain;
       assert(newest, 'only the entry that was applied last is undone', { at: entry.at });
-      if (makeChanges(medium, inverse(changesOf(entry.body))) !== null) return false;
+      const opposite = findOpposite(entry.body);
+      if (opposite === null || applyBody(medium, opposite) !== null) return false;
       head().applied = entry.at.index - 1;
       dedupe.remove(entry);
       return true;
     },
     applied,
-    digest: () => ({ kind: 'rows', at: applied(), value: head().digest }),
+    digest: () => ({ kind: digestKind, at: applied(), value: head().digest }),
     size: () => head().keys,
   };
 }
 
-/** Makes all changes, or makes none and returns why. A single change needs no savepoint: it is made or does nothing. */
-function makeChanges({ write, atomically, kv }: Medium, changes: readonly RowChange[]): string | null {
+function executeKeyWrite(medium: Medium, op: KeyWriteOp): Executed {
+  const plan = planWrite(op, medium.kv.get);
+  if (!plan.ok) return plan;
+  const { assignments, result } = plan;
+  if (assignments.length === 0) return { ok: true, result, body: null };
+  const changes = assignKeys(medium, assignments);
+  const body = logKinds[medium.logKind].describeKeyWrite(op, changes) ?? medium.tables.takePages();
+  return body === null ? { ok: false, code: 'too-large' } : { ok: true, result, body };
+}
+
+function assignKeys({ write, kv }: Medium, assignments: readonly Assignment[]): readonly RowChange[] {
   write();
+  for (const { key, value } of assignments) kv.assign(key, value);
+  return kv.takeChanges();
+}
+
+/** Only entries with all old values can be undone. */
+function findOpposite(body: EntryBody): EntryBody | null {
+  if (body.kind === 'rows') return { kind: 'rows', changes: inverse(body.changes) };
+  return body.kind === 'epochStart' || body.kind === 'config' ? body : null;
+}
+
+/** Makes all changes of the entry, or makes none and returns why. */
+function applyBody(medium: Medium, body: EntryBody): string | null {
+  const { kv, tables } = medium;
+  medium.write();
+  switch (body.kind) {
+    case 'epochStart':
+    case 'config':
+      return null;
+    case 'rows':
+      return writesKeys(body.changes) ? changeKeys(medium, body.changes) : tables.apply(body);
+    case 'changes':
+      if (!writesKeys(body.changes)) return tables.apply(body);
+      return changeKeys(
+        medium,
+        body.changes.map((change) => addOldValue(change, kv.get)),
+      );
+    case 'operation': {
+      const plan = planWrite(body.op, kv.get);
+      if (!plan.ok) return `${body.op.kind} fails here: ${plan.code}`;
+      assignKeys(medium, plan.assignments);
+      return null;
+    }
+    case 'schema':
+    case 'statement':
+    case 'pages':
+      return tables.apply(body);
+    default:
+      return unreachable(body);
+  }
+}
+
+/** A trigger log names the old row only by its key. If the key does not exist, the change stays a misfit. */
+function addOldValue(change: RowChange, get: (key: string) => string | null): RowChange {
+  const key = change.old?.['key'];
+  const value = typeof key === 'string' ? get(key) : null;
+  return value === null ? change : { ...change, old: keyChange(key as string, value, null).old };
+}
+
+/** A single change needs no savepoint: it is made or does nothing. */
+function changeKeys({ atomically, kv }: Medium, changes: readonly RowChange[]): string | null {
   let misfit: RowChange | undefined;
   const makeAll = (): boolean => {
     misfit = changes.find((change) => !kv.tryChange(change));
@@ -69,5 +139,5 @@ function makeChanges({ write, atomically, kv }: Medium, changes: readonly RowCha
   };
   if (changes.length > 1) atomically(makeAll);
   else makeAll();
-  return misfit === undefined ? null : describeMisfit(misfit);
+  return misfit === undefined ? null : describeMisfit(misfit, ['key']);
 }

@@ -1,9 +1,11 @@
 import type { Hash48 } from '../lib/hash.ts';
 import type { BodyKind, Entry, RowChange, Sealed } from './entry.ts';
+import type { LogKindName } from './log-kinds.ts';
 import type { Epoch, EpochStart, Position } from './position.ts';
 import type { Pair } from './read-answer.ts';
 import type { Result } from './request.ts';
 import type { RememberedWrite, SnapshotHeader } from './snapshots.ts';
+import type { SqlTables, TableItem } from './sql/tables.ts';
 import type { HashRange, VersionPartition, VersionRow, Versions } from './versions.ts';
 
 /**
@@ -18,7 +20,9 @@ export interface Medium {
   write(): void;
   /** Runs `work` in a savepoint: if it returns false, everything that it wrote is undone. */
   atomically(work: () => boolean): boolean;
+  readonly logKind: LogKindName;
   readonly kv: KvTable;
+  readonly tables: SqlTables;
   readonly log: LogTable;
   readonly dedupe: DedupeTable;
   readonly copies: CopyTables;
@@ -117,6 +121,7 @@ export interface CopyTables {
 export interface FrozenTables {
   /** The newest config entry up to the base. */
   readonly config: Entry | null;
+  readonly items: Iterator<TableItem>;
   /** Null asks for a pause: the medium has skipped many rows that are newer than the snapshot. */
   readonly pairs: Iterator<Pair | null>;
   /** The window of each client, as it was at the base. */
@@ -128,6 +133,7 @@ export interface FrozenTables {
 
 /** A second set of tables, which no read sees before `install`. */
 export interface StagedTables {
+  addItem(item: TableItem): void;
   addPair(key: string, value: string): void;
   addWrite(write: RememberedWrite): void;
   addEntry(sealed: Sealed, total: number): void;

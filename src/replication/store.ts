@@ -3,8 +3,9 @@ import type { DiscardedEntry } from './discarded.ts';
 import type { EntryBody, BodyKind, Entry, IdentifiedWrite, RowChange } from './entry.ts';
 import type { DiskId } from './node-id.ts';
 import type { Epoch, Containment, EpochStart, Position } from './position.ts';
-import type { RefusedCode, Result, StateReadOp, WriteOp } from './request.ts';
+import type { Result, StateReadOp, WriteOp } from './request.ts';
 import type { Snapshots } from './snapshots.ts';
+import type { OrRefused, SqlTables } from './sql/tables.ts';
 import type { Versions } from './versions.ts';
 import type { Assignment } from './write-plan.ts';
 
@@ -54,9 +55,11 @@ export interface LocalFacts {
 export interface State {
   /** Runs in its own savepoint: after `ok: false` nothing has changed. `body` is null if the write changes nothing. */
   execute(op: WriteOp): Executed;
+  readonly draft: SqlTables['draft'];
   /** Like `execute`, for a mode that plans its own rows, and limits their size. Texts must be well-formed. */
   assign(assignments: readonly Assignment[]): readonly RowChange[];
   read(op: StateReadOp): Result;
+  readonly query: SqlTables['read'];
   /** The result of the write with this (client, seq), or null if this replica's state does not contain it. */
   repeated(client: string, seq: number): { readonly at: Position; readonly result: Result } | null;
   /**
@@ -64,7 +67,9 @@ export interface State {
    * has changed then.
    */
   apply(entry: Entry): { readonly ok: true } | { readonly ok: false; readonly stopped: string };
-  /** Undoes the entry at `applied()`. False if the entry has no old values, so that a snapshot is needed. */
+  /** Counts the entry after `applied()` as applied, without its changes. */
+  skip(entry: Entry): void;
+  /** Undoes the entry at `applied()`. False if it has no old values, or they do not fit: a snapshot is needed then. */
   undo(entry: Entry): boolean;
   applied(): Position;
   digest(): Digest;
@@ -72,13 +77,12 @@ export interface State {
   size(): number;
 }
 
-export type Executed =
-  | { readonly ok: true; readonly result: Result; readonly body: EntryBody | null }
-  | { readonly ok: false; readonly code: RefusedCode };
+export type Executed = OrRefused<{ readonly result: Result; readonly body: EntryBody | null }>;
 
 /** A hash of the contents that does not depend on their order, and the position to which it belongs. */
 export interface Digest {
-  readonly kind: 'rows';
+  /** Nodes with a wal log do not see rows change, so they hash the pages of their file. */
+  readonly kind: 'rows' | 'pages';
   readonly at: Position;
   readonly value: Hash48;
 }
@@ -138,6 +142,16 @@ export interface EntryDraft {
   readonly body: EntryBody;
 }
 
+/** A database file after all of its write-ahead log was moved into it. */
+export interface Checkpoint {
+  readonly at: Position;
+  readonly file: string;
+  readonly bytes: number;
+  readonly pageSize: number;
+  /** Of the file that a wal log copies. Null with other logs, because their files need not be equal. */
+  readonly sha256: string | null;
+}
+
 /** The part for the host. A commit writes node.db before data.db. */
 export interface HostStore extends Store {
   begin(): void;
@@ -150,6 +164,8 @@ export interface HostStore extends Store {
   rollback(): void;
   /** Called after a failed turn: clears all caches and reads the disk again. */
   recover(): void;
+  /** Call it between two turns. */
+  checkpoint(): Checkpoint;
   close(): void;
   /** Like `close`, for a disk that will not be opened again: nothing has to be made durable. */
   abandon(): void;

@@ -2,7 +2,7 @@ import { unreachable } from '../lib/assert.ts';
 import { addInt64 } from '../lib/int64.ts';
 import { exceedsJsonBytes, jsonBytes } from '../lib/text.ts';
 import { maxEntryBytes, maxKeyBytes, maxValueBytes } from './limits.ts';
-import type { RefusedCode, Result, WriteOp } from './request.ts';
+import type { KeyWriteOp, RefusedCode, Result } from './request.ts';
 
 /** A key and its new value. Null removes an existing key. */
 export interface Assignment {
@@ -23,7 +23,7 @@ const tooLarge: WritePlan = { ok: false, code: 'too-large' };
  * The meaning of each write, the same for all stores. `get` reads the current value. Text is made well-formed first (a
  * lone surrogate becomes U+FFFD), because UTF-8 cannot hold anything else.
  */
-export function planWrite(op: WriteOp, get: Get): WritePlan {
+export function planWrite(op: KeyWriteOp, get: Get): WritePlan {
   switch (op.kind) {
     case 'put':
       return planPut(op.key.toWellFormed(), op.value.toWellFormed());

@@ -13,6 +13,7 @@ import {
   type Version,
 } from '../../replication/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
+import type { Checkpoint } from '../../replication/store.ts';
 import { formatShards } from '../../replication/token.ts';
 import { ReplabError } from '../control/errors.ts';
 import { openResp } from './resp-connection.ts';
@@ -30,6 +31,7 @@ export interface NodeSpeech extends Speech {
   /** The entries after `index`, up to `maxBytes`. If there are any, the answer has at least one. */
   log(shard: number, index: number, maxBytes: number, withinMs: number): Promise<Told<readonly Entry[]>>;
   discarded(shard: number, withinMs: number): Promise<Told<readonly DiscardedEntry[]>>;
+  checkpoint(shard: number, withinMs: number): Promise<Told<Checkpoint>>;
 }
 
 /** An answer that is not the outcome of an operation, or the reason why there is no answer. */
@@ -87,6 +89,8 @@ export function openNodeSpeech(address: string): NodeSpeech {
         withinMs,
         (value) => readRows(value) as readonly DiscardedEntry[],
       ),
+    checkpoint: (shard, withinMs) =>
+      tell(['RL.CHECKPOINT', 'SHARD', shard], withinMs, (value) => JSON.parse(textOf(value)) as Checkpoint),
     close: () => connection.close(),
   };
 }
@@ -132,6 +136,16 @@ function commandOf(op: ClientOp, parts: RequestParts): readonly string[] | null 
     }
     case 'versions':
       return ['RL.VERSIONS', op.key, ...options];
+    case 'sql':
+    case 'query':
+      return [
+        op.kind === 'sql' ? 'RL.SQL' : 'RL.QUERY',
+        op.sql,
+        ...(op.params === undefined ? [] : ['PARAMS', JSON.stringify(op.params)]),
+        ...('holdMs' in op ? ['HOLD', String(op.holdMs)] : []),
+      ];
+    case 'tables':
+      return ['RL.TABLES'];
     case 'hints':
       return ['RL.HINTS'];
     case 'scan':
@@ -212,6 +226,10 @@ function readResult(op: ClientOp, value: RespValue): Result {
         ...(last && { floors: JSON.parse(textOf(last)) as Record<number, string> }),
       };
     }
+    case 'sql':
+    case 'query':
+    case 'tables':
+      return JSON.parse(textOf(value)) as Result;
     case 'hints':
       return { kind: 'hints', hints: JSON.parse(textOf(value)) as HeldHint[] };
     case 'versions':

@@ -27,7 +27,7 @@ export interface Speech {
 /** The reads that clients make. */
 export type ClientRead = Extract<
   ReadOp,
-  { readonly kind: 'get' | 'scan' | 'versions' | 'scan-versions' | 'hints' }
+  { readonly kind: 'get' | 'scan' | 'versions' | 'scan-versions' | 'hints' | 'query' | 'tables' }
 >;
 
 export type ClientOp = WriteOp | ClientRead;

@@ -42,6 +42,8 @@ export const refusedCodes = {
   overflow: 'overflow',
   'too-large': 'too-large',
   unsupported: 'unsupported',
+  'sql-error': 'sql-error',
+  'sql-not-allowed': 'sql-not-allowed',
   behind: 'not-seen-yet',
   'write-lost': 'write-lost',
   'cross-shard': 'cross-shard',

@@ -68,6 +68,18 @@ export const nodeErrors = {
     (f) => because(f, detail(f, 'Its transaction failed and was rolled back.')),
     (f) => endCause(f, seeEvents(f)),
   ),
+  'sql-error': row(
+    refused,
+    (f) => `SQLite: ${f.detail ?? 'the statement failed'}.`,
+    'The whole transaction was rolled back.',
+    'Correct the statement, and send it again.',
+  ),
+  'sql-not-allowed': row(
+    refused,
+    'replab does not run this statement.',
+    (f) => detail(f, 'It could harm the writes of other clients.'),
+    '`replab help log-kinds` lists the limits of SQL.',
+  ),
   'not-an-integer': row(
     refused,
     (f) => `${f.key ?? 'The value'} is not an integer.`,

@@ -196,6 +196,7 @@ export class RunningNode {
       status: (shard) => this.#hosts[shard]!.status(),
       facts: (shard) => mode.factsOf(this.#hosts[shard]!.status()),
       log: (shard) => stores[shard]!.log,
+      checkpoint: (shard) => stores[shard]!.checkpoint(),
       discarded: (shard) => stores[shard]!.local.discarded(),
     };
   }

@@ -14,6 +14,9 @@ export function routeOf(op: Op, shards: number, named = 0): ShardRoute {
     case 'scan-versions':
     case 'hints':
     case 'copies':
+    case 'sql':
+    case 'query':
+    case 'tables':
       return named;
     case 'mget':
     case 'exists':

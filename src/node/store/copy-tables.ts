@@ -54,6 +54,7 @@ export class SqliteCopyTables implements CopyTables {
     const addPair = sql.prepare(`insert or replace into ${prefix}kv values (?, ?)`);
     const addEntry = entryWriter(sql, `${prefix}replab_log`);
     return {
+      addItem: () => undefined,
       addPair: (key, value) => void addPair.run(key, value),
       addWrite: rememberedWriter(sql, `${prefix}replab_dedupe`),
       addEntry,

@@ -57,6 +57,7 @@ export interface DataFileOptions {
   readonly keepPromise: (epoch: Epoch) => void;
 }
 
+const noSql = { ok: false, code: 'unsupported' } as const;
 const busyTimeoutMs = 5000;
 
 export function openDataFile(options: DataFileOptions): DataFile {
@@ -99,6 +100,14 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     head,
     write: transaction.write,
     atomically: savepointOf(sql, capture),
+    logKind: 'logical',
+    tables: {
+      execute: () => noSql,
+      draft: () => noSql,
+      read: () => noSql,
+      apply: () => noSql.code,
+      takePages: () => null,
+    },
     kv: kvRows(sql, capture, transaction.read),
     log: logRows(sql),
     dedupe: dedupeRows(sql),

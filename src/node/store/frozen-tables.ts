@@ -52,6 +52,7 @@ export function freezeTables(sql: DatabaseSync, capture: Capture, base: number, 
   });
   return {
     config,
+    items: [].values(),
     pairs: readPairs(),
     writes: readWritesUpTo(sql, base),
     entries: readEntriesAfter(sql, base, last),

@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { Snapshots } from '../../replication/snapshots.ts';
-import type { HostStore, Local, Log, State } from '../../replication/store.ts';
+import type { Checkpoint, HostStore, Local, Log, State } from '../../replication/store.ts';
 import type { TurnState } from '../../replication/store-medium.ts';
 import type { Versions } from '../../replication/versions.ts';
 import { auditData } from './audit.ts';
@@ -107,6 +107,10 @@ class ShardStore implements SqliteStore {
     this.#files.node.reload();
     this.#openData.reload();
     this.#failed = this.#stale = false;
+  }
+
+  checkpoint(): Checkpoint {
+    throw new Error('this store makes no checkpoints');
   }
 
   close(): void {

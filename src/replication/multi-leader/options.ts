@@ -1,5 +1,5 @@
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, wordOption } from '../shared-options.ts';
+import { durationFrom, electionTimeout, fixedWordOption, wordOption } from '../shared-options.ts';
 import { snapshotOptions } from '../single-leader/snapshot-options.ts';
 import { conflictPolicies } from './data/policies.ts';
 import { parseHomes } from './homes.ts';
@@ -10,11 +10,6 @@ export const handlerPrefix = 'custom=';
 const policyForms = Object.keys(conflictPolicies).map((name) =>
   name === 'custom' ? `${handlerPrefix}FILE` : name,
 );
-
-/** An option that only `up` sets. The first word is the default. */
-function fixedWords(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {
-  return { ...wordOption(name, words, summary), live: false };
-}
 
 function liveDuration(name: string, fallback: string, summary: string): OptionSpec {
   return { name, placeholder: 'DURATION', summary, fallback, live: true, check: durationFrom(1) };
@@ -67,17 +62,17 @@ export const multiLeaderOptions: readonly OptionSpec[] = [
     live: true,
     check: (text) => (/^[\w-]+(,[\w-]+)*$/.test(text) ? null : 'none, or a list of regions or nodes'),
   },
-  fixedWords(
+  fixedWordOption(
     'causal',
     ['on', 'off'],
     'whether a change waits for all changes that its origin had when it made it',
   ),
-  fixedWords(
+  fixedWordOption(
     'eager',
     ['off', 'on'],
     'whether a leader picks the winner as each change arrives; replicas can then diverge',
   ),
-  fixedWords(
+  fixedWordOption(
     'loop-guard',
     ['on', 'off'],
     'whether a change stops once it has passed all leaders of a circle',

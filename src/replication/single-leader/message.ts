@@ -57,6 +57,8 @@ export interface Subscribe {
   readonly chain: Hash48;
   /** The follower cannot undo the entries up to this index. */
   readonly baseIndex: number;
+  /** Only with a wal log, whose entries fit no other size. */
+  readonly pageSize?: number;
 }
 
 /** Part of each answer that can take writes out of the subscriber's log. */
@@ -78,6 +80,8 @@ export type Reject = {
     | ({ readonly reason: 'fork'; readonly fork: Position } & RejoinTerms)
     /** The subscriber must copy this snapshot first, and then subscribe again. */
     | ({ readonly reason: 'needs-snapshot'; readonly offer: SnapshotOffer } & RejoinTerms)
+    /** The subscriber cannot use the pages of this log, so it halts. */
+    | { readonly reason: 'page-size'; readonly pageSize: number }
     /** The logs have different chains at the same position. No rule can join them, so the follower stops. */
     | { readonly reason: 'diverged'; readonly at: Position }
   );

@@ -6,6 +6,7 @@ import type { OptionSpec } from '../mode.ts';
 import { durationFrom, oneWordOf } from '../shared-options.ts';
 import type { ModeOptions } from '../protocol.ts';
 import { failoverOptions, type FailoverSettings } from './failover-options.ts';
+import { findLogContradiction, logOptions } from './log-options.ts';
 import { snapshotOptions, type SnapshotSettings } from './snapshot-options.ts';
 
 /** Which followers must hold a write before it is acknowledged. */
@@ -105,6 +106,7 @@ export const singleLeaderOptions: readonly OptionSpec[] = [
   },
   ...failoverOptions,
   ...snapshotOptions,
+  ...logOptions,
 ];
 
 /**
@@ -117,7 +119,7 @@ export function parseSettings(texts: ModeOptions, members: readonly NodeId[]): S
     if (expected !== null) return `${name}: expected ${expected}`;
   }
   const settings = readSettings(texts);
-  return findContradiction(settings) ?? settings;
+  return findContradiction(settings) ?? findLogContradiction(texts) ?? settings;
 }
 
 /** Settings from texts that were checked when they were given. The members may have changed since. */

@@ -44,6 +44,10 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly rewinding: boolean;
   /** True while it has writes that the leader lacks, and the setting `rejoin` does not let it discard them. */
   readonly keptOut: boolean;
+  /** It has only the published part of the tables, so it can never lead. */
+  readonly hasSubset: boolean;
+  /** The entry at which it has halted, if `skip` can go past it. */
+  readonly skippable: Position | null;
   /** The live settings in force, as text. */
   readonly settings: Readonly<Record<string, string>>;
   /**

@@ -1,3 +1,4 @@
+import { assert } from '../../lib/assert.ts';
 import { compareText } from '../../lib/text.ts';
 import { dedupeWindow } from '../../replication/limits.ts';
 import type { RememberedWrite } from '../../replication/snapshots.ts';
@@ -27,6 +28,7 @@ export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): Copy
       const { values, log, clients } = tables.copy();
       return {
         config: configUpTo(log, base),
+        items: [].values(),
         pairs: [...values].toSorted(([a], [b]) => compareText(a, b)).values(),
         writes: writesUpTo(clients, base).values(),
         entries: log.rows.flatMap(({ entry }) => (entry.at.index > base ? [entry] : [])).values(),
@@ -38,6 +40,7 @@ export function memoryCopies(journal: Journal, tables: Copied<TablesCopy>): Copy
       const writes: RememberedWrite[] = [];
       const rows: MeasuredEntry[] = [];
       return {
+        addItem: () => assert(false, 'a simulated disk has no tables'),
         addPair: (key, value) => void values.set(key, value),
         addWrite: (write) => void writes.push(write),
         addEntry: ({ entry }, total) => void rows.push({ entry, total }),

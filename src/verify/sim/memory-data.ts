@@ -1,7 +1,9 @@
 import { logOf, type TurnLog } from '../../replication/log-core.ts';
+import type { LogKindName } from '../../replication/log-kinds.ts';
 import type { Epoch } from '../../replication/position.ts';
 import { snapshotsOf } from '../../replication/snapshots-core.ts';
 import type { Snapshots } from '../../replication/snapshots.ts';
+import type { SqlTables } from '../../replication/sql/tables.ts';
 import { storeStateOf } from '../../replication/state-core.ts';
 import type { Head, Medium, TurnState } from '../../replication/store-medium.ts';
 import type { State } from '../../replication/store.ts';
@@ -30,10 +32,24 @@ export interface MemoryData extends Copied<DataCopy> {
   lose(commits: number): void;
 }
 
+/** A wal log consists of the pages of SQLite, so only real processes can have one. */
+export type SimulatedLogKind = Exclude<LogKindName, 'wal'>;
+
+const noSql = { ok: false, code: 'unsupported', detail: 'a simulated disk has no tables' } as const;
+
+const noTables: SqlTables = {
+  execute: () => noSql,
+  draft: () => noSql,
+  read: () => noSql,
+  apply: () => noSql.detail,
+  takePages: () => null,
+};
+
 export function memoryData(
   journal: Journal,
   turn: TurnState,
   keepPromise: (epoch: Epoch) => void,
+  logKind: SimulatedLogKind,
 ): MemoryData {
   const head = emptyHead();
   const kv = memoryKv(journal, head);
@@ -66,7 +82,9 @@ export function memoryData(
       }
       return done;
     },
+    logKind,
     kv,
+    tables: noTables,
     log: table,
     dedupe,
     copies: memoryCopies(journal, tables),

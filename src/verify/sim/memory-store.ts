@@ -4,7 +4,7 @@ import type { Epoch } from '../../replication/position.ts';
 import type { TurnLog } from '../../replication/log-core.ts';
 import { newTurn, type TurnState } from '../../replication/store-medium.ts';
 import type { HostStore } from '../../replication/store.ts';
-import { memoryData, type DataCopy } from './memory-data.ts';
+import { memoryData, type DataCopy, type SimulatedLogKind } from './memory-data.ts';
 import { journalOf, type Journal } from './memory-journal.ts';
 import { memoryNode, type NodeCopy } from './memory-node.ts';
 import type { Copied } from './memory-tables.ts';
@@ -50,12 +50,12 @@ export interface MemoryStore extends HostStore, Copied<DiskCopy> {
  * Creates an empty disk at its first boot. The store is deterministic, and the time for a turn depends only on its
  * changes.
  */
-export function createMemoryStore(disk: DiskId): MemoryStore {
+export function createMemoryStore(disk: DiskId, logKind: SimulatedLogKind = 'logical'): MemoryStore {
   const turn = newTurn();
   const nodeFile = journalOf(turn);
   const dataFile = journalOf(turn);
   const keepPromise = (epoch: Epoch): void => node.keepPromise(epoch);
-  const data = memoryData(dataFile, turn, keepPromise);
+  const data = memoryData(dataFile, turn, keepPromise, logKind);
   const files = filesOf(nodeFile, dataFile);
   const node = memoryNode(nodeFile, disk, () => data.log.last().epoch);
   const life: Life = { alive: true, stale: false };
@@ -77,6 +77,9 @@ export function createMemoryStore(disk: DiskId): MemoryStore {
     snapshots: data.snapshots,
     versions: data.versions,
     ...turnsOf(life, turn, { log: data.log, files, dropTurn }),
+    checkpoint() {
+      throw new Error('a simulated disk has no file');
+    },
     close: crash,
     abandon: crash,
     crash,

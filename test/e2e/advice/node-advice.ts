@@ -36,6 +36,8 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'no-such-copy': [{ line: 'disk n2 restore monday' }],
   'node-silent': [{ before: ['pause n2'], line: 'promote n2' }],
   'no-such-shard': { forPeople: 'which shard is meant' },
+  'sql-error': { forPeople: 'which statement is meant' },
+  'sql-not-allowed': { forPeople: 'which statement is meant' },
   behind: [
     {
       before: ['isolate n3', 'put x 1', 'wait caught-up n2', 'kill n1'],

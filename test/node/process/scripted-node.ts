@@ -147,6 +147,8 @@ const idleStatus: SingleLeaderStatus = {
   stopped: null,
   rewinding: false,
   keptOut: false,
+  hasSubset: false,
+  skippable: null,
   settings: {},
   settingsAt: 0,
   pending: 0,

@@ -42,6 +42,8 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     stopped: null,
     rewinding: false,
     keptOut: false,
+    hasSubset: false,
+    skippable: null,
     settings: { sync: '1' },
     settingsAt: index === 0 ? 0 : 2,
     pending: 0,

@@ -22,6 +22,8 @@ function bodyText(entry: Entry): string {
       return `settings ${describeConfig(body.config as ModeOptions)}`;
     case 'rows':
       return keyChanges(entry).map(changeText).join(', ');
+    default:
+      return body.kind;
   }
 }
 

@@ -4,7 +4,7 @@ import type { Position } from '../../../replication/position.ts';
 import type { ReplicaFacts } from '../../../replication/mode.ts';
 import type { ReplicaStatus } from '../../../replication/protocol.ts';
 import type { Op, Outcome, Request } from '../../../replication/request.ts';
-import type { Log } from '../../../replication/store.ts';
+import type { Checkpoint, Log } from '../../../replication/store.ts';
 import type { ShardEpochs, ShardPositions } from '../../../replication/token.ts';
 import { error, type Reply, type RespValue, type RespVersion } from '../resp-value.ts';
 import type { ClientPorts } from '../resp-outcome.ts';
@@ -94,6 +94,7 @@ export interface ServedNode {
   facts(shard: number): ReplicaFacts;
   log(shard: number): Pick<Log, 'base' | 'last' | 'epochs' | 'read'>;
   discarded(shard: number): readonly Entry[];
+  checkpoint(shard: number): Checkpoint;
 }
 
 /** An arity without a limit. The parser limits the arguments of every command. */

@@ -4,6 +4,7 @@ import { counterCommands } from './counters.ts';
 import { keyCommands } from './keys.ts';
 import { rlDataCommands } from './rl-data.ts';
 import { rlNodeCommands } from './rl-node.ts';
+import { rlSqlCommands } from './rl-sql.ts';
 import { serverCommands } from './server.ts';
 import { transactionCommands } from './transactions.ts';
 
@@ -13,6 +14,7 @@ export const respCommands: ReadonlyMap<string, RespCommand> = new Map(
     ...keyCommands,
     ...counterCommands,
     ...rlDataCommands,
+    ...rlSqlCommands,
     ...rlNodeCommands,
     ...connectionCommands,
     ...serverCommands,

@@ -27,6 +27,9 @@ export function replyOf(result: Result): RespValue {
         result.rows,
         result.floors === undefined ? [] : [JSON.stringify(result.floors)],
       );
+    case 'sql':
+    case 'tables':
+      return respBulk(JSON.stringify(result));
     case 'hints':
       return respBulk(JSON.stringify(result.hints));
     case 'replicas':

@@ -20,7 +20,7 @@ const readOptions = '[R level] [FROM node,…] [CONTEXT text]';
 const writeOptions = '[W level] [CONTEXT text]';
 
 /** Answers with `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
-function askWithPosition(op: ReadOp | WriteOp, parts: AskedParts = {}): Ask {
+export function askWithPosition(op: ReadOp | WriteOp, parts: AskedParts = {}): Ask {
   return {
     kind: 'ask',
     op,

@@ -96,6 +96,22 @@ export const rlNodeCommands: readonly RespCommand[] = [
     run: runInShard(2, logUsage, ([after, maxBytes], shard, node) => readLog(after!, maxBytes!, shard, node)),
   },
   {
+    name: 'RL.CHECKPOINT',
+    usage: 'RL.CHECKPOINT [SHARD n]',
+    summary: "Moves SQLite's write-ahead log into the database file, and describes that file as JSON.",
+    arity: [0, 2],
+    kind: 'node',
+    keys: 'none',
+    afterEarlier: true,
+    run: runInShard(0, 'RL.CHECKPOINT [SHARD n]', (_, shard, node) => {
+      try {
+        return respBulk(JSON.stringify(node.checkpoint(shard)));
+      } catch (failure) {
+        return error(`REFUSED turn-failed ${(failure as Error).message}`);
+      }
+    }),
+  },
+  {
     name: 'RL.DISCARDED',
     usage: 'RL.DISCARDED [SHARD n]',
     summary: "Entries that this node cut off its log to follow another leader's, each as JSON.",

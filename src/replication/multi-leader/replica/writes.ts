@@ -139,7 +139,7 @@ export class LocalWrite {
   }
 
   #plan(op: Exclude<WriteOp, { kind: 'del' }>, stored: StoredKey): PlannedVersion | Refusal {
-    assert(op.kind !== 'cas', 'a replica gets only operations of its mode');
+    assert(op.kind !== 'cas' && op.kind !== 'sql', 'a replica gets only operations of its mode');
     if (op.kind === 'incr') return planIncrement(this.#core, stored, op.by, this.#ledger.next);
     if (op.kind === 'edit') return planEdit(this.#core, stored, op.edit, this.#ledger.next);
     return { content: { value: op.value.toWellFormed() }, result: { kind: 'written' } };

@@ -88,7 +88,7 @@ export const singleLeaderFields: ModeFields = {
       ],
       unknown: unknownLag,
     },
-    field('digest', objectShape({ kind: scalar('string', ['rows']), at: text, value: text }), {
+    field('digest', objectShape({ kind: scalar('string', ['rows', 'pages']), at: text, value: text }), {
       cell: ({ digest }) => digest?.value ?? '?',
     }),
     field('candidate', flag),

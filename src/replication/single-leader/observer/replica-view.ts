@@ -19,7 +19,7 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly applied: PositionView;
   readonly committed: PositionView;
   readonly lag: LagView;
-  readonly digest: { readonly kind: 'rows'; readonly at: string; readonly value: string } | null;
+  readonly digest: { readonly kind: 'rows' | 'pages'; readonly at: string; readonly value: string } | null;
   readonly candidate: boolean;
   readonly established: boolean;
   readonly lease: boolean | null;

@@ -132,7 +132,7 @@ export class Answers {
     }
     const executed = state.execute(op);
     if (!executed.ok) {
-      this.#core.reply(id, { type: 'refused', code: executed.code });
+      this.#core.refuse(id, executed);
       return false;
     }
     const { body, result } = executed;
@@ -149,8 +149,10 @@ export class Answers {
   }
 
   #read(id: RequestId, op: ReadOp): boolean {
-    const { at, result } = this.#core.read(op);
-    this.#waitAsRead({ id, at, result, countsCopies: false });
+    const outcome = this.#core.read(op);
+    if (outcome.type === 'ok')
+      this.#waitAsRead({ id, at: outcome.at, result: outcome.result, countsCopies: false });
+    else this.#core.reply(id, outcome);
     return true;
   }
 

@@ -1,10 +1,13 @@
-import { formatPosition } from '../../position.ts';
+import type { Entry } from '../../entry.ts';
 import type { Core } from './core.ts';
 
 const pageBytes = 1024 * 1024;
 
-/** Applies the log up to `index`. Returns why an entry does not fit, or null. */
-export function applyLog({ store, receivedInTurn }: Core, index: number): string | null {
+/** Applies the log up to `index`. Returns the first entry that does not fit, or null. */
+export function applyLog(
+  { store, receivedInTurn }: Core,
+  index: number,
+): { readonly entry: Entry; readonly why: string } | null {
   const { log, state } = store;
   while (state.applied().index < index) {
     const offset = state.applied().index + 1 - (receivedInTurn[0]?.at.index ?? Number.POSITIVE_INFINITY);
@@ -13,7 +16,7 @@ export function applyLog({ store, receivedInTurn }: Core, index: number): string
     for (const entry of entries) {
       if (entry.at.index > index) break;
       const applied = state.apply(entry);
-      if (!applied.ok) return `${applied.stopped} at ${formatPosition(entry.at)}`;
+      if (!applied.ok) return { entry, why: applied.stopped };
     }
   }
   return null;

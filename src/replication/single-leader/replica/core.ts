@@ -1,11 +1,20 @@
 import { assert } from '../../../lib/assert.ts';
 import { runsOf, type DiscardedEntry, type DiscardedRun } from '../../discarded.ts';
 import type { Entry } from '../../entry.ts';
-import type { DiskId, NodeId } from '../../node-id.ts';
+import { readLogFormat, type LogFormat } from '../../log-kinds.ts';
+import { nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import { Outbox } from '../../outbox.ts';
 import { formatPosition, sameEpoch, type Epoch, type Position } from '../../position.ts';
 import type { Boot } from '../../protocol.ts';
-import { readsState, type Outcome, type ReadOp, type Request } from '../../request.ts';
+import {
+  readsState,
+  readsTables,
+  type Outcome,
+  type ReadOp,
+  type Request,
+  type RequestId,
+} from '../../request.ts';
+import type { Refused } from '../../sql/tables.ts';
 import type { Store } from '../../store.ts';
 import {
   countsDisk,
@@ -37,6 +46,11 @@ export class Core extends Outbox<SingleLeaderMessage> {
   readonly store: Store;
   readonly rng: Boot['rng'];
   readonly options: Boot['options'];
+  readonly format: LogFormat;
+  /** A rewind has failed to undo the entry with this index, so only a snapshot can remove it. */
+  undoFloor = 0;
+  /** The last entry that did not fit the state. */
+  misfit: Entry | null = null;
   /** The nodes that the cluster should have. A leader changes the members in its log until they are these. */
   wantedMembers: readonly NodeId[];
   /** When this replica last heard a leader, or was one. */
@@ -65,6 +79,7 @@ export class Core extends Outbox<SingleLeaderMessage> {
     this.store = boot.store;
     this.rng = boot.rng;
     this.options = boot.options;
+    this.format = readLogFormat(boot.options, boot.self);
     this.durable = boot.store.log.last();
     this.committed = boot.store.log.base();
   }
@@ -75,6 +90,19 @@ export class Core extends Outbox<SingleLeaderMessage> {
 
   get voted(): Epoch {
     return this.store.local.get().voted;
+  }
+
+  /** Under `publish`, only the node that led first has all tables. */
+  get hasSubset(): boolean {
+    const first = this.store.log.epochs()[0];
+    return (
+      this.format.publication !== null && first !== undefined && nodeOfDisk(first.epoch.disk) !== this.self
+    );
+  }
+
+  /** A later page depends on the ones before it, so no entry of a wal log can be left out. */
+  get skippable(): Entry | null {
+    return this.misfit?.body.kind === 'pages' ? null : this.misfit;
   }
 
   /** The index at which the newest epoch of the log begins. */
@@ -181,8 +209,18 @@ export class Core extends Outbox<SingleLeaderMessage> {
     return local === true ? 'local' : this.settings.readLevel;
   }
 
-  read(op: ReadOp): Outcome & { readonly type: 'ok' } {
+  refuse(id: RequestId, refused: Refused): void {
+    this.reply(id, outcomeOfRefusal(refused));
+  }
+
+  read(op: ReadOp): Outcome {
     const { state } = this.store;
+    if (readsTables(op)) {
+      const answer = state.query(op);
+      return answer.ok
+        ? { type: 'ok', at: state.applied(), copies: 1, result: answer.result }
+        : outcomeOfRefusal(answer);
+    }
     assert(readsState(op), 'a replica gets only operations of its mode');
     return { type: 'ok', at: state.applied(), copies: 1, result: state.read(op) };
   }
@@ -213,4 +251,8 @@ export class Core extends Outbox<SingleLeaderMessage> {
       peers: membership.members.filter((member) => member !== this.self),
     };
   }
+}
+
+function outcomeOfRefusal({ code, detail }: Refused): Outcome {
+  return { type: 'refused', code, ...(detail !== undefined && { detail }) };
 }

@@ -1,4 +1,5 @@
 import { unreachable } from '../../../lib/assert.ts';
+import type { Entry } from '../../entry.ts';
 import type { NodeId } from '../../node-id.ts';
 import { comparePositions, formatPosition, sameEpoch, samePosition, type Position } from '../../position.ts';
 import type { MessageInput } from '../../protocol.ts';
@@ -6,6 +7,7 @@ import type { ReadOp, Request, RequestId } from '../../request.ts';
 import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
 import { findFollowerRefusal } from './follower-refusal.ts';
+import { describeOtherPages, divergedLog } from './halt-reasons.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import type { Append, Heartbeat, Reject, SnapshotOffer, SnapshotPart, StreamId } from '../message.ts';
 import { Rejoin } from './rejoin.ts';
@@ -99,7 +101,7 @@ export class Follower {
         this.#newStreamAfter(gapMs);
         return;
       case 'fork':
-        this.#stop(`diverged at ${formatPosition(message.previous)}`);
+        this.#halt(message.previous, divergedLog);
         return;
       case 'broken':
         this.#refuseEntries(message.previous, 'the entries do not follow one another, or were changed');
@@ -127,8 +129,12 @@ export class Follower {
       case 'needs-snapshot':
         return this.#onOffer(message.offer);
       case 'diverged':
-        this.#stop(`diverged at ${formatPosition(message.at)}`);
-        return;
+        return this.#halt(message.at, divergedLog);
+      case 'page-size':
+        return this.#halt(
+          this.#core.store.log.last(),
+          describeOtherPages(message.pageSize, this.#core.format.pageSize),
+        );
       case 'fork':
         this.#onFork(message.fork);
         return;
@@ -184,6 +190,15 @@ export class Follower {
     this.#applyUpTo(this.#core.store.log.last());
   }
 
+  /** The state then lacks the changes of this entry for ever. */
+  skip(entry: Entry): void {
+    this.#core.store.state.skip(entry);
+    this.#core.trace('skipped', { at: formatPosition(entry.at) });
+    this.stopped = this.#core.misfit = null;
+    this.#apply();
+    this.#newStream();
+  }
+
   #onOffer(offer: SnapshotOffer): void {
     // A late offer must not take back entries that this log has gained since.
     if (comparePositions(offer.header.head.last, this.#core.store.log.last()) <= 0)
@@ -228,7 +243,8 @@ export class Follower {
 
   #subscribe(): void {
     if (this.#watch.leader === null || this.#stream === null || this.stopped !== null) return;
-    const { log } = this.#core.store;
+    const { store, undoFloor, format } = this.#core;
+    const { log } = store;
     const last = log.last();
     this.#subscribedAt = this.#core.now;
     this.#core.send(this.#watch.leader, {
@@ -238,7 +254,8 @@ export class Follower {
       epochs: log.epochs(),
       last,
       chain: log.chainAt(last)!,
-      baseIndex: log.base().index,
+      baseIndex: Math.max(log.base().index, undoFloor),
+      ...(format.kind === 'wal' && { pageSize: format.pageSize }),
     });
   }
 
@@ -249,7 +266,9 @@ export class Follower {
 
   #applyUpTo({ index }: Position): void {
     const misfit = this.stopped === null ? applyLog(this.#core, index) : null;
-    if (misfit !== null) this.#stop(misfit);
+    if (misfit === null) return;
+    this.#core.misfit = misfit.entry;
+    this.#halt(misfit.entry.at, misfit.why);
   }
 
   /**
@@ -292,8 +311,9 @@ export class Follower {
     this.#newStreamAfter(resubscribeMs);
   }
 
-  #stop(reason: string): void {
-    this.stopped = reason;
-    this.#core.trace('stopped', { reason, at: formatPosition(this.#core.store.state.applied()) });
+  #halt(position: Position, reason: string): void {
+    const at = formatPosition(position);
+    this.stopped = `halted at ${at}: ${reason}`;
+    this.#core.trace('halted', { at, reason });
   }
 }

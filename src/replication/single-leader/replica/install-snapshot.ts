@@ -20,6 +20,8 @@ export function installSnapshot(
   const unlisted = Math.max(0, log.base().index - fork.index);
   discardEntries(core, entriesAfter(core, unlisted > 0 ? log.base() : fork), rejoin);
   writer.install();
+  core.undoFloor = 0;
+  core.misfit = null;
   core.noteCommit();
   core.forgetConfig();
   core.committed = log.base();

@@ -39,6 +39,8 @@ export function runOperatorCommand(
       return holdWrites(parts, command.forMs);
     case 'promise':
       return promise(parts, command.epoch, command.at);
+    case 'skip':
+      return skipEntry(parts);
     case 'members':
       parts.core.wantMembers(command.nodes);
       parts.roles.leader?.changeMembers();
@@ -53,8 +55,20 @@ export function runOperatorCommand(
 
 function changeSettings({ core, roles }: ReplicaParts, changes: ModeOptions): Outcome {
   if (roles.leader === null) return notLeader(roles);
-  const settings = parseSettings({ ...formatSettings(core.settings), ...changes }, core.fullMembers);
+  const settings = parseSettings(
+    { ...core.options, ...formatSettings(core.settings), ...changes },
+    core.fullMembers,
+  );
   return typeof settings === 'string' ? unsupported(settings) : okAt(roles.leader.changeSettings(settings));
+}
+
+function skipEntry({ core, roles }: ReplicaParts): Outcome {
+  const { follower, stopped } = roles;
+  const entry = core.skippable;
+  if (follower === null || stopped === null) return unsupported('it has not halted');
+  if (entry === null) return unsupported(`no single entry is the cause: it has ${stopped}`);
+  follower.skip(entry);
+  return okAt(entry.at);
 }
 
 function holdWrites({ core, roles, gate }: ReplicaParts, forMs: number): Outcome {
@@ -104,7 +118,7 @@ function promote(
   const begin = (): Outcome =>
     okAt(roles.beginEpoch(epoch, { config: needsConfig ? { settings, membership } : undefined }));
   if (!hasVoters || imposedVoters !== undefined)
-    return roles.prepareToLead() ? begin() : unsupported(`it is stopped: ${roles.stopped}`);
+    return roles.prepareToLead() ? begin() : unsupported(`it has ${roles.stopped}`);
   if (!core.counts(core.disk)) return unsupported('its disk does not vote yet');
   const detail = 'it did not get the votes of a majority';
   candidate.standAtOnce(epoch, (hasWon) =>
@@ -131,11 +145,16 @@ function membershipAfter(
   return withVoters(withJoining(left, self), [...voters, disk]);
 }
 
-function findRefusal({ disk, promised, voted }: Core, { stopped }: Roles, epoch: Epoch): string | null {
+function findRefusal(
+  { disk, promised, voted, hasSubset }: Core,
+  { stopped }: Roles,
+  epoch: Epoch,
+): string | null {
+  if (hasSubset) return 'it has only the published tables and columns';
   if (epoch.disk !== disk) return `the epoch ${formatEpoch(epoch)} belongs to another disk`;
   if (compareEpochs(epoch, promised) <= 0 || compareEpochs(epoch, voted) < 0)
     return `it already knows the epoch ${formatEpoch(voted)}`;
-  return stopped === null ? null : `it is stopped: ${stopped}`;
+  return stopped === null ? null : `it has ${stopped}`;
 }
 
 function okAt(at: Position): Outcome {

@@ -35,6 +35,8 @@ export function statusOf(
     stopped: leading ? null : role.stopped,
     rewinding: leading ? false : role.rewinding,
     keptOut: !leading && role.rejoin.isKeptOut,
+    hasSubset: core.hasSubset,
+    skippable: core.skippable?.at ?? null,
     settings: formatSettings(settings),
     settingsAt: configIndex,
     pending: leading ? role.pendingCount : 0,

@@ -1,5 +1,5 @@
 import type { DiscardedEntry } from '../../discarded.ts';
-import type { Entry } from '../../entry.ts';
+import { writeKinds, type Entry } from '../../entry.ts';
 import { formatPosition, type Position } from '../../position.ts';
 import { leastCopies } from '../ack-rule.ts';
 import type { Core } from './core.ts';
@@ -20,7 +20,9 @@ export class Rejoin {
   /** Whether the log may lose its entries after `fork`. Trimmed entries count as writes, because they may be. */
   admit(fork: Position): boolean {
     const { log } = this.#core.store;
-    const refuses = this.setting === 'refuse' && (log.newest('rows')?.at ?? log.base()).index > fork.index;
+    const hasWrites = (): boolean =>
+      writeKinds.some((kind) => (log.newest(kind)?.at ?? log.base()).index > fork.index);
+    const refuses = this.setting === 'refuse' && hasWrites();
     if (refuses && !this.isKeptOut)
       this.#core.trace('kept-out', { after: formatPosition(fork), entries: log.last().index - fork.index });
     this.isKeptOut = refuses;

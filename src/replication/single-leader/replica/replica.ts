@@ -141,6 +141,7 @@ export class SingleLeaderReplica implements Replica {
     const { leader, follower, current } = this.#roles;
     if (name === 'token') this.#gate.serveWaiting();
     else if (name === 'held') this.#gate.serveHeld();
+    else if (name === 'transaction') this.#gate.commitDue();
     else if (name === 'campaign') this.#candidate.onTimer();
     else if (name === 'suspect' && follower?.suspectIfSilent() === true) this.#candidate.stand();
     else if (name === 'heartbeat' && leader?.mustResign === true)

@@ -1,18 +1,21 @@
 import { writersOf, type Entry } from '../../entry.ts';
 import { formatPosition, samePosition, type Position } from '../../position.ts';
-import { asKeyChange } from '../../rows.ts';
+import { keysWritten } from '../../rows.ts';
 import type { Core } from './core.ts';
 import type { Rejoin } from './rejoin.ts';
 
 /**
  * Undoes the entries of this log after `fork`, newest first, by the old values that each entry has. Entries that are
- * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen.
+ * cut are kept in node.db and reported one by one, so that no acknowledged write vanishes unseen. If an entry cannot be
+ * undone, the log stays as it is, and the next subscription asks for a snapshot.
  */
 export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
   const { log, state } = core.store;
   const cut = entriesAfter(core, fork);
   for (const entry of cut.toReversed()) {
-    if (entry.at.index <= state.applied().index) state.undo(entry);
+    if (entry.at.index > state.applied().index || state.undo(entry)) continue;
+    core.undoFloor = entry.at.index;
+    return;
   }
   discardEntries(core, cut, rejoin);
   log.cutAfter(fork);
@@ -47,9 +50,8 @@ export function entriesAfter(core: Core, position: Position): readonly Entry[] {
   return entries;
 }
 
-/** The keys that an entry wrote, as text for people; null if it wrote none. */
+/** The keys that an entry wrote, as text for people; null if it names none. */
 function keysOf(entry: Entry): string | null {
-  if (entry.body.kind !== 'rows') return null;
-  const keys = entry.body.changes.flatMap((change) => asKeyChange(change)?.key ?? []);
-  return [...new Set(keys)].join(',');
+  const keys = keysWritten(entry.body);
+  return keys.length === 0 ? null : [...new Set(keys)].join(',');
 }

@@ -2,42 +2,46 @@ import { sameEpoch } from '../../position.ts';
 import { isWrite, type Request, type RequestId } from '../../request.ts';
 import type { Core } from './core.ts';
 import { HeldRequests } from './held-requests.ts';
+import { OpenTransactions } from './open-transactions.ts';
 import type { Roles } from './roles.ts';
 import { TokenWaits } from './token-waits.ts';
 import { WriteLock } from './write-lock.ts';
 
-/** Gives each request of a client to the current role, once it waits for no switchover, copy or entry. */
+/** Gives each request of a client to the current role, once it waits for no switchover, copy, transaction or entry. */
 export class RoleGate {
   readonly held: HeldRequests;
   readonly #core: Core;
   readonly #roles: Roles;
   readonly #tokens: TokenWaits;
   readonly #lock = new WriteLock();
+  readonly #open: OpenTransactions;
 
   constructor(core: Core, roles: Roles) {
     this.#core = core;
     this.#roles = roles;
     this.held = new HeldRequests(core);
     this.#tokens = new TokenWaits(core);
+    this.#open = new OpenTransactions(core);
   }
 
   /**
    * Only a log that contains the request's token may serve it. A read can wait for that. A write cannot: a leader's
    * log gets no entries but its own, so it will never have the entries of an older epoch that it lacks.
    */
-  serve(id: RequestId, request: Request, untilMs: number): void {
+  serve(id: RequestId, request: Request, untilMs: number, hasLock = false): void {
     const { op, after } = request;
     const role = this.#roles.current;
     if (this.held.holds(op, role)) {
       this.held.add({ id, request, untilMs });
       return;
     }
-    if ((this.#isLocked || !this.#lock.isEmpty) && this.#lock.holds(request)) {
+    const mayWait = hasLock ? this.#isLocked : this.#isLocked || !this.#lock.isEmpty;
+    if (mayWait && this.#lock.holds(request)) {
       this.#lock.add({ id, request, untilMs });
       return;
     }
     const check = after === undefined || !this.#serves(request) ? null : this.#tokens.check(after);
-    if (check === null || check.held === 'yes') role.onRequest(id, request);
+    if (check === null || check.held === 'yes') this.#pass(id, request);
     else if (check.held === 'not-yet' && !isWrite(op) && this.#core.now < untilMs)
       this.#tokens.add({ id, request, untilMs });
     else this.#tokens.refuse(id, check);
@@ -45,6 +49,11 @@ export class RoleGate {
 
   serveWaiting(): void {
     for (const { id, request, untilMs } of this.#tokens.takeAll()) this.serve(id, request, untilMs);
+  }
+
+  /** A commit passes the gate again, because the role may have changed. It goes before the writes that waited for it. */
+  commitDue(): void {
+    for (const { id, request } of this.#open.takeDue()) this.serve(id, request, this.#core.now, true);
   }
 
   serveHeld(): void {
@@ -63,7 +72,19 @@ export class RoleGate {
 
   /** During a switchover the locked requests move to `held`, so that they stay ahead of later ones. */
   get #isLocked(): boolean {
-    return this.held.epoch === null && this.#roles.leader?.subscriptions.locksWrites === true;
+    const { leader } = this.#roles;
+    return (
+      this.held.epoch === null &&
+      leader !== null &&
+      (leader.subscriptions.locksWrites || this.#open.locksWrites)
+    );
+  }
+
+  #pass(id: RequestId, request: Request): void {
+    const { op } = request;
+    if (op.kind === 'sql' && op.holdMs !== undefined && this.#roles.leader !== null)
+      this.#open.begin(id, request, op);
+    else this.#roles.current.onRequest(id, request);
   }
 
   #serves(request: Request): boolean {

@@ -84,6 +84,11 @@ export class Subscriptions {
   #open(peer: Peer, input: MessageInput, message: Subscribe): boolean {
     const { log } = this.#core.store;
     const answer = { class: 'reject', epoch: this.#core.promised, stream: message.stream } as const;
+    const { pageSize } = this.#core.format;
+    if ((message.pageSize ?? pageSize) !== pageSize) {
+      this.#core.send(input.from, { ...answer, reason: 'page-size', pageSize });
+      return false;
+    }
     const fork = log.fork(message.epochs, message.last);
     const why = this.#findSnapshotReason(message, fork);
     if (why !== null) {
@@ -103,8 +108,8 @@ export class Subscriptions {
 
   #findSnapshotReason({ last, baseIndex }: Subscribe, fork: Position): string | null {
     const { log, state } = this.#core.store;
-    if (last.index === 0 && state.size() > 0) return 'it has no data';
-    if (fork.index < baseIndex) return 'it has trimmed the entries that it must undo';
+    if (last.index === 0 && state.digest().value !== 0) return 'it has no data';
+    if (fork.index < baseIndex) return 'it cannot undo the entries that the leader lacks';
     // A follower that can rewind does that first.
     return fork.index === last.index && fork.index < log.base().index ? 'its part of the log is gone' : null;
   }

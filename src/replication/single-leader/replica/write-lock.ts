@@ -6,7 +6,7 @@ interface Locked {
   readonly untilMs: number;
 }
 
-/** The requests that wait for the end of a copy under `--snapshot locking`. The host limits their number. */
+/** The requests that wait for an open transaction, or for a copy under `--snapshot locking`. The host limits them. */
 export class WriteLock {
   readonly #waiting: Locked[] = [];
   readonly #keys = new Set<string>();

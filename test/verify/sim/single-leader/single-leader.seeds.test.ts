@@ -38,7 +38,7 @@ const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
 const rareMarks: readonly TraceName[] = seeds >= 1700 ? ['writes-resumed'] : [];
 
 /** No log diverges. */
-const never: readonly TraceName[] = ['stopped'];
+const never: readonly TraceName[] = ['halted'];
 
 testSeeds('single-leader', { marks: [...marks, ...rareMarks], never, actions: operatorActions });
 

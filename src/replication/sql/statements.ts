@@ -1,0 +1,70 @@
+import { isKeyword, tokenizeSql, type SqlToken } from './sql-tokens.ts';
+
+export interface SqlStatement {
+  /** Without the semicolon that ends it. */
+  readonly text: string;
+  readonly tokens: readonly SqlToken[];
+}
+
+/** The statements of a request. A request is one transaction, so BEGIN and COMMIT around all of it are left out. */
+export function splitStatements(sql: string): readonly SqlStatement[] {
+  const statements: SqlStatement[] = [];
+  let tokens: SqlToken[] = [];
+  const endStatement = (): void => {
+    if (tokens.length > 0) statements.push({ text: sql.slice(tokens[0]!.start, tokens.at(-1)!.end), tokens });
+    tokens = [];
+  };
+  for (const token of tokenizeSql(sql)) {
+    if (isKeyword(token, ';') && !isInsideTrigger(tokens)) endStatement();
+    else tokens.push(token);
+  }
+  endStatement();
+  const [first, last] = [statements[0], statements.at(-1)];
+  const isWrapped = isOnly(first, 'begin') && isOnly(last, 'commit', 'end');
+  return isWrapped ? statements.slice(1, -1) : statements;
+}
+
+function isOnly(statement: SqlStatement | undefined, ...verbs: readonly string[]): boolean {
+  const [verb, ...rest] = statement?.tokens ?? [];
+  const isOption = (token: SqlToken): boolean =>
+    isKeyword(token, 'transaction', 'deferred', 'immediate', 'exclusive');
+  return isKeyword(verb, ...verbs) && rest.every(isOption);
+}
+
+/** The body of a trigger has semicolons of its own, and ends with `; END`. */
+function isInsideTrigger(tokens: readonly SqlToken[]): boolean {
+  const isTrigger =
+    isKeyword(tokens[0], 'create') && isKeyword(tokens[isKeyword(tokens[1], 'temp') ? 2 : 1], 'trigger');
+  return isTrigger && !(isKeyword(tokens.at(-1), 'end') && isKeyword(tokens.at(-2), ';'));
+}
+
+export function changesSchema({ tokens }: SqlStatement): boolean {
+  return isKeyword(tokens[0], 'create', 'drop', 'alter');
+}
+
+export function writesRows({ tokens }: SqlStatement): boolean {
+  if (!isKeyword(tokens[0], 'with')) return isKeyword(tokens[0], 'insert', 'replace', 'update', 'delete');
+  return tokens.some((token) => isKeyword(token, 'into', 'update', 'delete'));
+}
+
+/** Whether any node can answer the request. It may still be wrong; a node runs it without the right to write. */
+export function onlyReads(sql: string): boolean {
+  return splitStatements(sql).every(
+    (statement) =>
+      isKeyword(statement.tokens[0], 'select', 'values', 'with', 'explain', 'pragma') &&
+      !writesRows(statement),
+  );
+}
+
+export function countParameters({ tokens }: SqlStatement): number {
+  return tokens.filter(({ kind }) => kind === 'parameter').length;
+}
+
+/** Whether the text has the conflict rule REPLACE, and not only the function of that name. */
+export function replacesRows(tokens: readonly SqlToken[]): boolean {
+  return tokens.some((token, i) => isKeyword(token, 'replace') && !isKeyword(tokens[i + 1], '('));
+}
+
+export function quoteName(name: string): string {
+  return `"${name.replaceAll('"', '""')}"`;
+}

@@ -1,0 +1,14 @@
+import type { ColumnValue } from '../entry.ts';
+
+/** Whether a value from a client has one of the forms of `ColumnValue`. */
+export function isColumnValue(value: unknown): value is ColumnValue {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (value === null || typeof value === 'string') return true;
+  const [first, ...rest] = typeof value === 'object' ? Object.entries(value) : [];
+  const [type, text] = (first ?? []) as readonly unknown[];
+  if (typeof text !== 'string' || rest.length > 0) return false;
+  if (type === 'integer')
+    return /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
+  if (type === 'real') return text.trim() !== '' && !Number.isNaN(Number(text));
+  return type === 'blob' && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
+}
