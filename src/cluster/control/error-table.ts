@@ -1,4 +1,5 @@
 import type { RefusedCode, UnknownCode } from '../../replication/request.ts';
+import { changeErrors } from './change-errors.ts';
 import { clusterErrors } from './cluster-errors.ts';
 import type { ErrorRow } from './error-row.ts';
 import { fileErrors } from './file-errors.ts';
@@ -20,6 +21,7 @@ export const errorTable = {
   ...loadErrors,
   ...leaderErrors,
   ...memberErrors,
+  ...changeErrors,
   ...nodeErrors,
   ...sessionErrors,
   ...versionErrors,

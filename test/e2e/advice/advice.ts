@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../../src/cluster/control/error-table.ts';
+import { changeAdvice } from './change-advice.ts';
 import { clusterAdvice } from './cluster-advice.ts';
 import { conflictAdvice } from './conflict-advice.ts';
 import { memberAdvice } from './member-advice.ts';
@@ -13,6 +14,7 @@ export const advice: Readonly<Record<ErrorCode, Advice>> = {
   ...labAdvice,
   ...loadAdvice,
   ...memberAdvice,
+  ...changeAdvice,
   ...nodeAdvice,
   ...sessionAdvice,
   ...versionAdvice,

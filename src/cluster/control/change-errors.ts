@@ -1,0 +1,47 @@
+import { c, row, type ErrorRow } from './error-row.ts';
+import { exitCodes } from './exit-codes.ts';
+import type { Facts } from './message.ts';
+
+const { refused } = exitCodes;
+
+function readAfter(facts: Facts, position: Facts[string] | undefined): string {
+  const shard = typeof facts.shard === 'number' ? ` --shard ${facts.shard}` : '';
+  return `\`replab log${c(facts)} --cdc${shard} --after ${position}\``;
+}
+
+/** Errors of programs that read the changed rows from a log. */
+export const changeErrors = {
+  'no-rows-in-log': row(
+    refused,
+    (f) => `A ${f.kind} log does not say which rows changed.`,
+    (f) => `Its entries contain ${f.ships}. Only a database with the same data can turn them into rows.`,
+    (f) =>
+      `Start a cluster whose log has rows: \`replab up -c rows --log logical\`. Or read the entries as they are: \`replab log${c(f)}\`.`,
+  ),
+  'position-discarded': row(
+    refused,
+    (f) => `The log of ${f.node} does not contain ${f.position}.`,
+    (f) =>
+      f.common
+        ? `A failover has discarded the entries after ${f.common}. A program that has read them has changes that the cluster has lost.`
+        : 'A failover or a reset has discarded this entry, or the position belongs to another log.',
+    (f) =>
+      f.common
+        ? `Undo those changes in your copy; \`replab lost${c(f)}\` lists the acknowledged ones. Then continue: ${readAfter(f, f.common)}.`
+        : `Empty your copy, and read the log from its beginning: ${readAfter(f, 0)}.`,
+  ),
+  'position-ahead': row(
+    refused,
+    (f) => `The log of ${f.node} does not reach ${f.position}.`,
+    (f) => `It ends at ${f.last}. The node is behind, or the position belongs to another log.`,
+    (f) =>
+      `If the node is behind, wait for it: \`replab wait${c(f)} caught-up\`. Otherwise read the log from its beginning: ${readAfter(f, 0)}.`,
+  ),
+  'changes-trimmed': row(
+    refused,
+    (f) => `The log of ${f.node} no longer has the changes up to ${f.base}.`,
+    'The node has trimmed these entries, or has got a snapshot instead of them. A larger value of the setting log-keep keeps entries for longer.',
+    (f) =>
+      `Copy the present data in another way, or continue without these changes: ${readAfter(f, f.base)}.`,
+  ),
+} as const satisfies Record<string, ErrorRow>;
