@@ -1,3 +1,4 @@
+import type { EntryBody } from '../replication/entry.ts';
 import type { NodeId } from '../replication/node-id.ts';
 
 /** The acknowledged writes that a cluster has lost since `up` or `reset`. `replab lost --json` prints it. */
@@ -8,7 +9,7 @@ export interface LostReport {
   readonly perhaps: number;
   /** True if `count` is exact: `perhaps` is 0, and `unknown` is empty. */
   readonly complete: boolean;
-  /** A write of several keys has one element for each key. */
+  /** A write of several keys has one element for each key. Any other write has one element. */
   readonly writes: readonly LostChange[];
   /** Runs of lost writes with a known position, whose keys and values no disk and no history has. */
   readonly unlisted: readonly {
@@ -24,13 +25,18 @@ export interface LostReport {
 export interface LostChange {
   readonly shard: number;
   readonly at: string;
+  /** Null for a write of tables, and for pages unless a history names their key. */
   readonly key: string | null;
   /** Null for a deletion. If `operation` is not null, this is its argument. */
   readonly value: string | null;
-  /** The value before the write; null if there was none, or if the write is `gone`. */
+  /** The value before the write; null if there was none, or if it is not known. */
   readonly was: string | null;
-  /** The operation, such as `incr`, if only a history has the write. */
+  /** False if the write is `gone`, or if its kind of log does not record old values. */
+  readonly wasKnown: boolean;
+  /** The operation, such as `incr`, if only a history has the write, or if the log does not have its result. */
   readonly operation: string | null;
+  /** An entry that names no key: its line in `replab log`, and its body. Pages have no body here. */
+  readonly entry: { readonly text: string; readonly body: EntryBody | null } | null;
   /** A user (`--as`), `manual`, or a load and its process: `l1/3`. Null for a Redis client without a name. */
   readonly client: string | null;
   /** By the clock of the node that took the write. Null if the write is `gone`. */

@@ -52,7 +52,7 @@ class Line {
   constructor(host: Host, argv: readonly string[]) {
     const end = argv.indexOf('--');
     const json = argv.slice(0, end < 0 ? argv.length : end).includes('--json');
-    const { out, err, inherited, suggests = true, calledAs, columns, errorColumns } = host;
+    const { out, err, inherited, suggests = true, calledAs, columns, errorColumns, drained } = host;
     this.host = host;
     this.globals = inherited;
     this.output = {
@@ -64,6 +64,7 @@ class Line {
       ...(calledAs === undefined ? {} : { calledAs }),
       ...(columns === undefined ? {} : { columns }),
       ...(errorColumns === undefined ? {} : { errorColumns }),
+      ...(drained === undefined ? {} : { drained }),
       out,
       err,
     };

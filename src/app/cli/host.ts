@@ -11,6 +11,8 @@ export type Globals = ParsedCommand['globals'];
 export interface Host {
   out(text: string): void;
   err(text: string): void;
+  /** Resolves when standard output can take more text. */
+  drained?(): Promise<void>;
   readonly colour: boolean;
   /** The width of the terminal now; unknown if absent. */
   columns?(): number | undefined;

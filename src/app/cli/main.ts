@@ -53,6 +53,11 @@ function onOutputLost(lost: NodeJS.ErrnoException): void {
   process.exit(exitCodeOf(error));
 }
 
+/** The callback of a write also runs if the write fails, which the event `drain` does not. */
+async function drained(): Promise<void> {
+  if (process.stdout.writableNeedDrain) await new Promise((resolve) => process.stdout.write('', resolve));
+}
+
 /** Loads only the code of completion, because shells call it at every tab. Prints no errors. */
 async function completeOnly(): Promise<number> {
   const { completeForShell } = await import('./complete/main.ts');
@@ -65,6 +70,7 @@ async function executeLine(): Promise<number> {
   const host: Host = {
     out,
     err,
+    drained,
     colour: wantsColour(process.stdout, process.env),
     columns: () => process.stdout.columns,
     errorColumns: () => process.stderr.columns,

@@ -22,6 +22,8 @@ export interface Output {
   columns?(): number | undefined;
   /** As in `Host`. */
   errorColumns?(): number | undefined;
+  /** As in `Host`. */
+  drained?(): Promise<void>;
   out(text: string): void;
   err(text: string): void;
 }
@@ -46,7 +48,7 @@ export function printDocument(result: DocumentResult, output: Output): void {
 
 /** Prints the items. Returns them as JSON if `isKept`, else null. */
 export async function printStream(
-  { items, empty }: StreamResult,
+  { items, empty, paced }: StreamResult,
   output: Output,
   isKept: boolean,
 ): Promise<readonly unknown[] | null> {
@@ -59,6 +61,7 @@ export async function printStream(
     if (isKept && json !== null) kept.push(json);
     const line = output.json ? (json === null ? null : encodeLine(json)) : text(output.style, columns);
     if (line !== null) output.out(output.json ? line : `${line}\n`);
+    if (paced === true) await output.drained?.();
   }
   if (count === 0 && empty !== undefined && !output.json && !output.quiet)
     output.err(`${output.style.dim(adaptCommands(empty, output))}\n`);

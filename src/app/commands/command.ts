@@ -171,6 +171,8 @@ export interface StreamResult {
   readonly items: AsyncIterable<StreamItem>;
   /** A sentence for people, shown if the stream has no items. */
   readonly empty?: string;
+  /** The next item is read only when the output can take it, so that a slow pipe does not fill the memory. */
+  readonly paced?: boolean;
   /** Called after the last item. If absent, the exit code is 0. */
   exit?(): ExitCode;
 }

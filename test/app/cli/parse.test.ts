@@ -79,7 +79,7 @@ describe('arguments and options', () => {
     expect((await parse('promote', 'n2', '--force')).input.options).toEqual({ shard: null, force: true });
     expect((await parse('events', '--after', '7')).input.options).toMatchObject({ after: 7, follow: false });
     expect((await parse('log', '--after', '2@n1/30')).input.options).toMatchObject({
-      after: 30,
+      after: { at: { index: 30 } },
       limit: null,
     });
   });

@@ -41,6 +41,49 @@ describe('an entry of the log, for people', () => {
     expect(entryLine(one, plain)).toBe(line);
   });
 
+  const ann = { id: 1, name: 'Ann' };
+  const insert = { table: 'users', old: null, new: ann };
+  const values = { wall: 0, seed: 'a1', sequences: [['users', 7]] } as const;
+  test.for<readonly [EntryBody, string]>([
+    [
+      rows({ ...insert, old: ann, new: { id: 1, name: null } }, { ...insert, old: ann, new: null }),
+      'update users (id=1, name=NULL) was (name="Ann"); delete users (id=1, name="Ann")',
+    ],
+    [
+      rows(...Array.from({ length: 5 }, () => insert)),
+      `${'insert users (id=1, name="Ann"); '.repeat(3)}… 2 more rows`,
+    ],
+    [
+      { kind: 'changes', changes: [{ ...insert, old: { id: 1 } }] },
+      'change table: update users (id=1, name="Ann") where (id=1)',
+    ],
+    [
+      { kind: 'changes', changes: [{ table: 'kv', old: { key: 'x' }, new: { key: 'x', value: '2' } }] },
+      'change table: x = "2"',
+    ],
+    [
+      { kind: 'schema', steps: ['create table users\n  (id, name)', insert] },
+      'schema: create table users (id, name); insert users (id=1, name="Ann")',
+    ],
+    [
+      {
+        kind: 'statement',
+        sql: 'insert into t values (?, ?)',
+        params: [{ real: '1' }, { blob: 'AP8=' }],
+        values,
+      },
+      "statement: insert into t values (?, ?)  params (1.0, x'00ff')  with (now=1970-01-01T00:00:00.000Z, seed=a1, last id of users=7)",
+    ],
+    [{ kind: 'operation', op: { kind: 'incr', key: 'n', by: '2' } }, 'operation: incr n by 2'],
+    [
+      { kind: 'pages', pageSize: 512, pageCount: 9, keys: 0, pages: [[7, 'AAAA']] },
+      '1 page of 512 bytes: 7  (the file has 9)',
+    ],
+    [rows(keyChange('\u001b[2J', null, '\u009b\u202e')), '\\u001b[2J = "\\u009b\\u202e"'],
+  ])('kind %#', ([body, line]) => {
+    expect(entryLine(entry(body), plain)).toBe(`1@n1/3        ${line}`);
+  });
+
   test('a long value is cut, and its length told', () => {
     expect(entryLine(entry(rows(keyChange('x', null, 'a'.repeat(100)))), plain)).toBe(
       `1@n1/3        x = "${'a'.repeat(60)}"… (100 characters)`,

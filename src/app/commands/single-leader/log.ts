@@ -1,39 +1,36 @@
 import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
-import { followLog, listLog, type LogItem } from '../../../cluster/client/single-leader/log-follower.ts';
-import { type NodeReader, openNodeReader } from '../../../cluster/client/node-reader.ts';
-import { observedRoles, selectNode } from '../../../cluster/client/selectors.ts';
-import { positionView } from '../../../replication/position-view.ts';
-import { ofShard } from '../../../model/shard-view.ts';
-import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
-import type { UnreadableView } from '../../../replication/single-leader/observer/view.ts';
+import { openNodeReader } from '../../../cluster/client/node-reader.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { chooseLog } from '../../../cluster/client/single-leader/choose-log.ts';
+import { followLog, listLog } from '../../../cluster/client/single-leader/log-follower.ts';
 import { withLeaders } from '../../../cluster/client/single-leader/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
-import type { Entry } from '../../../replication/entry.ts';
-import { formatPosition, parsePosition } from '../../../replication/position.ts';
-import { type CommandResult, type Option, type StreamItem, defineCommand } from '../command.ts';
-import { type DiscardedFilter, type GivenUp, readDiscarded } from './discarded.ts';
-import { entryLine } from './entry-line.ts';
-import { opening } from '../opening.ts';
+import { ofShard, shardCount } from '../../../model/shard-view.ts';
+import type { SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
+import { readLogFormat } from '../../../replication/log-kinds.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { type CommandResult, defineCommand } from '../command.ts';
 import { nodeWords } from '../completes.ts';
-import { UsageError, completing, flag, integer, optional } from '../params.ts';
+import { opening } from '../opening.ts';
+import { completing, flag, integer, optional } from '../params.ts';
 import { checkedShard, shardOption } from '../shards.ts';
-import type { Style } from '../style.ts';
-import { diskName, nodeOfDisk, parseDisk } from '../../../replication/node-id.ts';
-import { count } from '../../../lib/text.ts';
+import { listChanges } from './log/change-lines.ts';
+import { afterOption, type Cursor } from './log/cursor.ts';
+import { describeItems, listDiscarded } from './log/entry-items.ts';
+import { sumUpLog } from './log/totals.ts';
 
 const shownAtFirst = 20;
 
-const after: Option<number | null> = {
-  placeholder: 'INDEX',
-  summary: 'show only entries after this index, or after a position such as 1@n1/12',
-  fallback: null,
-  parse(given) {
-    if (given === undefined) return null;
-    const index = /^\d{1,15}$/.test(given) ? Number(given) : parsePosition(given)?.index;
-    if (index === undefined) throw new UsageError('an index such as 12, or a position such as 1@n1/12');
-    return index;
-  },
-};
+interface LogOptions {
+  readonly after: Cursor | null;
+  readonly limit: number | null;
+  readonly shard: number | null;
+  readonly follow: boolean;
+  readonly discarded: boolean;
+  readonly sizes: boolean;
+  readonly totals: boolean;
+  readonly cdc: boolean;
+}
 
 export const logCommand = defineCommand({
   name: 'log',
@@ -42,6 +39,9 @@ export const logCommand = defineCommand({
     `Without --after, the command prints the newest ${shownAtFirst} entries. A position such as 1@n1/12 consists of the epoch, 1@n1 (its number and its leader), and the index in the log, 12. In 3@n1.2/5, n1 has its second disk: \`reset\` and \`kill --wipe\` replace a disk.`,
     'A log may begin later than at index 1: nodes trim old entries (`--log-keep`), and a new node gets a snapshot instead of them. A line says so if entries that you asked for are gone.',
     '--discarded lists the entries that nodes discarded when they began to follow another leader, and whether the write had been acknowledged. `perhaps acknowledged` means that the process that knew it has ended. If no running node has the value of a lost write, only its position is shown. `replab lost` also reads the disks of nodes that are down.',
+    'A line shortens long values and lists; --json has the whole entry, with `bytes` and `rows`. The size is that of the entry as JSON, in which pages are base64. --totals adds up the entries of writes, in the whole log unless --after or --limit narrows it: `writes`, `bytes`, `rows`, `pages`, `bytesPerWrite`, `rowsPerWrite` and `pagesPerWrite`.',
+    '--cdc (change data capture) prints one line of JSON for each change, from the beginning of the log: `op` is insert, update or delete with `table`, `old` and `new`, or schema with `sql`. Keys are rows of the table kv. `last` marks the last change of a transaction. `--after CURSOR` continues exactly after the line with this `cursor`. It needs `up --log logical` or `--log trigger`, because the other logs contain no rows.',
+    'Without a node, --cdc --follow moves to the new leader after a failover. It also prints writes that are not acknowledged yet. It never skips a change: if a failover has discarded its position, or the log is trimmed beyond it, it ends with exit code 8 and says where to continue.',
   ],
   args: {
     node: completing(
@@ -50,191 +50,120 @@ export const logCommand = defineCommand({
     ),
   },
   options: {
-    after,
-    limit: integer('N', 'show at most this many entries, the newest ones', 1, 1_000_000),
+    after: afterOption,
+    limit: integer(
+      'N',
+      'show at most this many entries, the newest ones; with --cdc, the first changes',
+      1,
+      1_000_000,
+    ),
     follow: flag('continue, and print new entries as they arrive'),
     discarded: flag('show the entries that nodes discarded, of all nodes and shards unless you name one'),
+    sizes: flag('show the size of each entry in bytes'),
+    totals: flag('add up the bytes, rows and pages of the writes, instead of listing them'),
+    cdc: flag('print each changed row as a line of JSON, with a cursor to continue from'),
     shard: shardOption('the shard whose log to show (default 0)'),
   },
   examples: [
     { run: 'replab log', does: 'the newest entries of the leader' },
     { run: 'replab log n2 --after 1@n1/1 --json', does: 'all entries of n2 after a position, as JSON lines' },
     { run: 'replab log --discarded', does: 'the entries that nodes have cut off their logs' },
+    { run: 'replab log --totals', does: 'the bytes and rows per write, to compare kinds of log' },
+    {
+      run: 'replab log --cdc --shard 0 --after 1@n1/1',
+      does: 'the changed rows after a position or a cursor',
+    },
     { run: 'replab log --shard 1', does: 'the log of shard 1, from its leader' },
   ],
-  endless: ({ options }) => options.follow,
+  endless: ({ options }) => options.follow && !(options.cdc && options.limit !== null),
   async run(context, { args, options }): Promise<CommandResult> {
+    checkOptions(options);
     const cluster = await openCluster(opening(context));
-    const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
-    const shard = checkedShard(options.shard ?? 0, snapshot);
-    const asked = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
-    if (options.discarded)
-      return {
-        kind: 'stream',
-        items: discarded(cluster, snapshot, { node: asked, shard: options.shard, limit: options.limit }),
-        empty: 'No node has discarded an entry.',
-      };
-    const seen = ofShard(snapshot, shard);
-    const view = viewOf(seen, asked ?? longest(seen));
-    const reader = openNodeReader(view, { cluster: cluster.name, shard });
-    const last = view.received?.index ?? 0;
-    const limit = options.limit ?? (options.after === null ? shownAtFirst : last);
-    const from = Math.max(options.after ?? 0, last - limit);
-    const items = options.follow ? followLog(reader, from, context.signal) : listLog(reader, from, last);
-    return {
-      kind: 'stream',
-      items: closing(describeItems(items, view.id, shard), reader, cluster),
-      empty: 'There are no entries after this position.',
-    };
+    try {
+      const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
+      const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      const shard = chooseShard(options, snapshot);
+      const asked = { ...options, node, shard, signal: context.signal };
+      if (options.discarded) {
+        const items = closing(listDiscarded(snapshot, { ...asked, shard: options.shard }), cluster);
+        return { kind: 'stream', items, empty: 'No node has discarded an entry.' };
+      }
+      if (!options.cdc) return await readLog(cluster, snapshot, asked);
+      return { kind: 'stream', items: closing(listChanges(cluster, asked), cluster), paced: options.follow };
+    } catch (error) {
+      cluster.close();
+      throw error;
+    }
   },
 });
 
-/** The leader, or else the node with the longest log among those that answer. */
-function longest(snapshot: SingleLeaderSnapshot): string {
-  const leader = snapshot.leaders.find(({ newest }) => newest)?.id;
-  if (leader !== undefined) return leader;
-  const byIndex = (node: SingleLeaderNode): number => node.received?.index ?? -1;
-  const best = snapshot.nodes.toSorted((a, b) => byIndex(b) - byIndex(a))[0];
-  if (best === undefined || best.received === null) {
-    throw new ReplabError('selector-empty', {
-      selector: '@leader',
-      roles: observedRoles(snapshot),
-      cluster: snapshot.cluster,
+const exclusions = [
+  ['cdc', 'discarded'],
+  ['cdc', 'totals'],
+  ['cdc', 'sizes'],
+  ['totals', 'discarded'],
+  ['totals', 'follow'],
+] as const;
+
+function checkOptions(options: LogOptions): void {
+  const pair = exclusions.find((names) => names.every((name) => options[name]));
+  if (pair !== undefined)
+    throw new ReplabError('usage', { message: `--${pair[0]} cannot be combined with --${pair[1]}.` });
+  if (!options.cdc && typeof options.after?.done === 'number')
+    throw new ReplabError('usage', { message: 'A cursor inside a transaction needs --cdc.' });
+}
+
+function chooseShard({ after, shard, cdc }: LogOptions, snapshot: SingleLeaderSnapshot): number {
+  const named = after?.shard ?? shard;
+  if (shard !== null && named !== shard)
+    throw new ReplabError('usage', {
+      message: `The cursor belongs to shard ${named}, not to shard ${shard}.`,
+    });
+  // A program that silently got only shard 0 would miss changes.
+  if (named === null && cdc && shardCount(snapshot) > 1) {
+    const message = `Each of the ${shardCount(snapshot)} shards has its own changes: choose one with --shard. Tables are in shard 0.`;
+    throw new ReplabError('usage', { message });
+  }
+  return checkedShard(named ?? 0, snapshot);
+}
+
+async function readLog(
+  cluster: ClusterConnection,
+  snapshot: SingleLeaderSnapshot,
+  asked: LogOptions & { readonly node: NodeId | null; readonly shard: number; readonly signal: AbortSignal },
+): Promise<CommandResult> {
+  const { after, shard, follow, totals } = asked;
+  const view = chooseLog(ofShard(snapshot, shard), asked.node);
+  const reader = openNodeReader(view, { cluster: cluster.name, shard });
+  const last = view.received?.index ?? 0;
+  const limit = asked.limit ?? (after === null && !totals ? shownAtFirst : last);
+  const at = after?.at ?? 0;
+  const from = at === 'end' ? last : Math.max(typeof at === 'number' ? at : at.index, last - limit);
+  const items = follow ? followLog(reader, from, asked.signal) : listLog(reader, from, last);
+  if (totals) {
+    const log = readLogFormat(cluster.spec.options, view.id).kind;
+    return await sumUpLog(closing(items, reader, cluster), {
+      cluster: cluster.name,
+      node: view.id,
+      shard,
+      log,
     });
   }
-  return best.id;
+  return {
+    kind: 'stream',
+    items: closing(describeItems(items, view.id, shard, asked.sizes), reader, cluster),
+    empty: 'There are no entries after this position.',
+    paced: follow,
+  };
 }
 
-function viewOf(snapshot: SingleLeaderSnapshot, id: string): SingleLeaderNode {
-  const view = snapshot.nodes.find((node) => node.id === id)!;
-  if (view.received === null)
-    throw new ReplabError('node-down', { cluster: snapshot.cluster, node: id, state: view.state });
-  return view;
-}
-
-async function* closing(
-  items: AsyncIterable<StreamItem>,
-  reader: NodeReader,
-  cluster: ClusterConnection,
-): AsyncGenerator<StreamItem> {
+async function* closing<T>(
+  items: AsyncIterable<T>,
+  ...opened: readonly { close(): void }[]
+): AsyncGenerator<T> {
   try {
     yield* items;
   } finally {
-    reader.close();
-    cluster.close();
+    for (const one of opened) one.close();
   }
-}
-
-async function* describeItems(
-  items: AsyncIterable<LogItem>,
-  node: string,
-  shard: number,
-): AsyncGenerator<StreamItem> {
-  for await (const item of items) {
-    if (item.kind === 'entry') yield itemOf(node, shard, item.entry);
-    else if (item.kind === 'trimmed') {
-      yield {
-        json: { schema: 'replab.log-trimmed/1', node, shard, base: positionView(item.base) },
-        text: (style) =>
-          style.caution(
-            `the log of ${node} begins after ${formatPosition(item.base)}; it has only the result of earlier entries`,
-          ),
-      };
-    } else {
-      yield {
-        json: { schema: 'replab.log-rewound/1', node, shard, index: item.index },
-        text: (style) => style.caution(`${node} discarded the entries after index ${item.index}`),
-      };
-    }
-  }
-}
-
-async function* discarded(
-  cluster: ClusterConnection,
-  snapshot: SingleLeaderSnapshot,
-  asked: { readonly node: string | null; readonly shard: number | null; readonly limit: number | null },
-): AsyncGenerator<StreamItem> {
-  try {
-    const entries = await readDiscarded(cluster.name, snapshot, asked);
-    const items = [...unreadableItems(snapshot, asked), ...entries.map(givenUp)];
-    yield* asked.limit === null ? items : items.slice(-asked.limit);
-  } finally {
-    cluster.close();
-  }
-}
-
-function givenUp({ nodes, shard, entry, acknowledged }: GivenUp): StreamItem {
-  return {
-    json: { ...jsonOf(nodes[0]!, shard, entry), discarded: true, nodes, acknowledged },
-    text: (style) =>
-      `${nodes.join(' ')} discarded  ${entryLine(entry, style)}${toldText(entry, acknowledged, style)}`,
-  };
-}
-
-/** Only writes of clients are acknowledged, not the first entry of an epoch and not settings. */
-function toldText({ body }: Entry, acknowledged: boolean | null, style: Style): string {
-  if (body.kind !== 'rows') return '';
-  if (acknowledged === null) return style.caution('  perhaps acknowledged');
-  return acknowledged ? style.bad('  acknowledged') : style.dim('  never acknowledged');
-}
-
-function itemOf(node: string, shard: number, entry: Entry): StreamItem {
-  return {
-    json: { ...jsonOf(node, shard, entry), discarded: false },
-    text: (style) => entryLine(entry, style),
-  };
-}
-
-function jsonOf(node: string, shard: number, entry: Entry): object {
-  return { schema: 'replab.log-entry/1', node, shard, ...entry, at: positionView(entry.at) };
-}
-
-/** Lost writes whose values cannot be read: they are trimmed, their disk is gone, or its node does not answer. */
-export function unreadableItems(
-  { nodes, lost }: SingleLeaderSnapshot,
-  asked: DiscardedFilter,
-): readonly StreamItem[] {
-  return lost.unreadable.flatMap((run) => {
-    const node = nodeOfDisk(parseDisk(run.disk)!);
-    const isAsked = (asked.node ?? node) === node && (asked.shard ?? run.shard) === run.shard;
-    return isAsked
-      ? [
-          unreadableItem(
-            run,
-            node,
-            nodes.find(({ disk }) => diskName(disk) === run.disk),
-          ),
-        ]
-      : [];
-  });
-}
-
-function unreadableItem(
-  run: UnreadableView,
-  node: string,
-  owner: SingleLeaderSnapshot['nodes'][number] | undefined,
-): StreamItem {
-  const { disk, shard, acknowledged } = run;
-  const first = parsePosition(run.first)!;
-  const last = formatPosition({ ...first, index: first.index + run.count - 1 });
-  const places = run.count === 1 ? run.first : `${run.first} to ${last}`;
-  const values = run.count === 1 ? 'the value' : 'the values';
-  const hidden =
-    owner?.role === null
-      ? `${node} does not answer, and only its disk has ${values}`
-      : `${node} has trimmed ${values} from its log`;
-  const why = owner === undefined ? `only the old disk ${disk} had ${values}` : hidden;
-  const told = acknowledged === true ? 'acknowledged' : 'perhaps acknowledged';
-  return {
-    json: {
-      schema: 'replab.log-unreadable/1',
-      node,
-      disk,
-      shard,
-      at: positionView(first),
-      count: run.count,
-      acknowledged,
-    },
-    text: (style) => `${places}  ${style.bad(`${count(run.count, 'lost write')}, ${told}`)}: ${why}`,
-  };
 }

@@ -18,6 +18,7 @@ export const lostCommand = defineCommand({
     '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
     'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
     '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it compares the values, and says so. It exits with 1 if it skips anything.',
+    'A lost SQL transaction, and an entry of pages under `--log wal`, counts as one write, and is listed as `replab log` shows it. `--restore` writes only keys back, and says why it leaves out the rest: SQL, pages, and an `incr` under `--log statement`.',
   ],
   args: {},
   options: {
@@ -33,8 +34,9 @@ export const lostCommand = defineCommand({
     withCluster(opening(context), async (cluster) => {
       // Help and completion load this command too, and should not have to load SQLite.
       const { findLostWrites } = await import('./lost/find-lost.ts');
-      const report = await findLostWrites(cluster, (line) => context.progress(line));
-      if (options.restore) return await restoreKept(context, report);
+      const find = () => findLostWrites(cluster, (line) => context.progress(line));
+      const report = await find();
+      if (options.restore) return await restoreKept(context, report, find);
       return {
         kind: 'document',
         json: { schema: 'replab.lost/1', cluster: cluster.name, ...report },

@@ -29,17 +29,17 @@ export interface ChangedRow {
   readonly new: Row | null;
 }
 
-export type Change = ChangedRow | { readonly op: 'schema'; readonly sql: string };
+export type DecodedChange = ChangedRow | { readonly op: 'schema'; readonly sql: string };
 
 /** One write entry of the log. */
-export interface Transaction {
+export interface LoggedTransaction {
   /** The node whose log it was read from. */
   readonly node: NodeId;
   readonly at: Position;
   /** The wall clock of the leader that wrote it, in ms. */
   readonly wall: number;
   /** In the order in which they happened. Empty if `--publish` leaves out all of them. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly DecodedChange[];
 }
 
 export interface ChangeSource {
@@ -48,6 +48,8 @@ export interface ChangeSource {
   readonly shard: number;
   /** The log must contain a position. A number is an index in whichever epoch; 0 is the beginning. */
   readonly after: Position | number | 'end';
+  /** The stream begins with the transaction at the position `after`, for a consumer that has done a part of it. */
+  readonly repeatsFirst?: boolean;
   /** False: the stream ends where the log ended when it began. True: it ends only with `signal` or an error. */
   readonly follow: boolean;
   readonly signal: AbortSignal;
@@ -71,7 +73,7 @@ export function requireRows({ name, spec }: Pick<ClusterConnection, 'name' | 'sp
 export async function* streamChanges(
   cluster: ClusterConnection,
   source: ChangeSource,
-): AsyncGenerator<Transaction> {
+): AsyncGenerator<LoggedTransaction> {
   requireRows(cluster);
   const { follow, signal } = source;
   const place = new Place(cluster, source);
@@ -96,7 +98,7 @@ export async function* streamChanges(
   }
 }
 
-export function decodeChanges({ body }: Pick<Entry, 'body'>): readonly Change[] {
+function decodeChanges({ body }: Pick<Entry, 'body'>): readonly DecodedChange[] {
   const steps = body.kind === 'schema' ? body.steps : changesOf(body);
   return steps.map((step) => (typeof step === 'string' ? { op: 'schema', sql: step } : decodeRow(step)));
 }
@@ -161,7 +163,8 @@ class Place {
     const { after, shard, follow } = this.#source;
     const facts = { cluster: this.#cluster.name, node, ...(shard > 0 && { shard }) };
     const start = this.#seen?.read ?? (typeof after === 'object' ? after : await locate(reader, after));
-    const entries = await reader.log(start.index, readBytes).catch(catchTrimmed);
+    const repeats = this.#seen === null && this.#source.repeatsFirst === true && start.index > 0;
+    const entries = await reader.log(start.index - (repeats ? 1 : 0), readBytes).catch(catchTrimmed);
     // The history is read last: if it has the start and the last entry, the node has not rewound in between.
     const log = await readHistory(reader);
     const found = findPosition(log, start);
@@ -182,9 +185,10 @@ class Place {
     }
     if ('base' in entries)
       throw new ReplabError('changes-trimmed', { ...facts, position, base: formatPosition(entries.base) });
+    const newest = entries.at(-1)?.at ?? (repeats ? null : start);
+    if (newest === null || findPosition(log, newest) !== 'yes') return null;
     this.#seen ??= { read: start, yielded: start };
-    const isWhole = findPosition(log, entries.at(-1)?.at ?? start) === 'yes';
-    return isWhole ? { node, entries, last: log.last } : null;
+    return { node, entries, last: log.last };
   }
 }
 

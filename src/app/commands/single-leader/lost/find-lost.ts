@@ -1,8 +1,8 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { keyChanges } from '../../../../cluster/client/single-leader/key-changes.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import type { SingleLeaderSnapshot } from '../../../../model/single-leader/snapshot.ts';
+import { isWriteEntry } from '../../../../replication/entry.ts';
 import {
   comparePositions,
   formatPosition,
@@ -11,6 +11,8 @@ import {
 } from '../../../../replication/position.ts';
 import { shardsOf } from '../../../../replication/shard.ts';
 import { joinCopies, type GivenUp } from '../discarded.ts';
+import { describeBody } from '../entry-line.ts';
+import { readKeyWrites } from '../log/key-writes.ts';
 import { markLaterWrites } from './later-writes.ts';
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';
@@ -119,22 +121,23 @@ function describeEntry(
   { entry, shard, nodes, copies, acknowledged }: GivenUp,
   record: RecordedWrite | undefined,
 ): readonly LostChange[] {
-  if (acknowledged === false) return [];
+  if (acknowledged === false || !isWriteEntry(entry)) return [];
   const unkept = copies.some(({ isInLog }) => isInLog) ? 'stranded' : 'discarded';
-  return keyChanges(entry).map((change) => ({
-    shard,
-    at: formatPosition(entry.at),
-    key: change.key,
-    value: change.new,
-    was: change.old,
-    operation: null,
+  const place = { shard, at: formatPosition(entry.at) };
+  const fate = {
     client: record?.client ?? entry.writes?.[0]?.client ?? null,
     time: new Date(entry.wall).toISOString(),
     acknowledged,
     state: copies.some(({ kept }) => kept) ? 'kept' : unkept,
     since: null,
     nodes,
-  }));
+  } as const;
+  const keys = readKeyWrites(entry.body);
+  if (keys.length > 0) return keys.map((write) => ({ ...place, ...write, entry: null, ...fate }));
+  const isPages = entry.body.kind === 'pages';
+  const { key = null, value = null, operation = null } = isPages ? (record ?? {}) : {};
+  const content = { text: describeBody(entry), body: isPages ? null : entry.body };
+  return [{ ...place, key, value, operation, was: null, wasKnown: false, entry: content, ...fate }];
 }
 
 function describeRecord(record: RecordedWrite): LostChange {
@@ -142,6 +145,8 @@ function describeRecord(record: RecordedWrite): LostChange {
     ...record,
     at: formatPosition(record.at),
     was: null,
+    wasKnown: false,
+    entry: null,
     time: null,
     acknowledged: true,
     state: 'gone',

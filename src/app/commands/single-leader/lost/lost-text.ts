@@ -21,8 +21,15 @@ export function formatLost(report: LostReport, limit: number | null, style: Styl
 }
 
 export function tabulateLost(writes: readonly LostChange[], style: Style): string {
-  const head = ['POSITION', 'KEY', 'VALUE', 'CLIENT', 'TIME (UTC)', 'STATE'];
-  return table(head, writes.map(rowOf), style);
+  const keys = writes.filter(({ key, entry }) => key !== null || entry === null);
+  const others = writes.filter(({ key, entry }) => key === null && entry !== null);
+  const [position, rest] = ['POSITION', ['CLIENT', 'TIME (UTC)', 'STATE']] as const;
+  // The text of an entry is long, so it comes last, in a table of its own.
+  const otherRows = others.map((write) => [...rowOf(write).toSpliced(1, 2), write.entry!.text]);
+  return [
+    ...(keys.length === 0 ? [] : [table([position, 'KEY', 'VALUE', ...rest], keys.map(rowOf), style)]),
+    ...(others.length === 0 ? [] : [table([position, ...rest, 'ENTRY'], otherRows, style)]),
+  ].join('\n\n');
 }
 
 function formatVerdict({ count: known, perhaps, complete }: LostReport, style: Style): string {
@@ -73,6 +80,6 @@ function showName(name: string | null): string {
   return /^[!-~]{1,60}$/.test(name) ? name : quoted(name);
 }
 
-function placeOf(shard: number, at: string): string {
+export function placeOf(shard: number, at: string): string {
   return shard === 0 ? at : `${shard}=${at}`;
 }
