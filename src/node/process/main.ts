@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { flushCompileCache } from 'node:module';
 import { unreachable } from '../../lib/assert.ts';
+import { readLogFormat } from '../../replication/log-kinds.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { TraceEvent } from '../../replication/protocol.ts';
 import { openDisk } from '../store/shard-store.ts';
@@ -79,6 +80,11 @@ async function startNode(init: NodeInit): Promise<void> {
     shards,
     durability,
     state: machine.disk,
+    setting: {
+      format: readLogFormat(init.options, init.self),
+      node: init.self,
+      wall: () => machine.clock.wall(),
+    },
   });
   const watching = new StoreWatch(stores);
   if (init.auditFirst === true) watching.isSound(firstAuditMs);

@@ -1,6 +1,8 @@
 import { DatabaseSync } from 'node:sqlite';
 import { addHash, type Hash48 } from '../../lib/hash.ts';
 import { sealTexts, type IdentifiedWrite } from '../../replication/entry.ts';
+import type { LogFormat } from '../../replication/log-kinds.ts';
+import { itemHash } from '../../replication/sql/tables.ts';
 import { rowHash } from '../../replication/rows.ts';
 import {
   emptyPartition,
@@ -9,6 +11,7 @@ import {
   versionPartitions,
 } from '../../replication/versions-core.ts';
 import { loadHead } from './head.ts';
+import { readItems } from './table-store.ts';
 import { loadPartitions, versionOf } from './version-rows.ts';
 
 /**
@@ -17,12 +20,12 @@ import { loadPartitions, versionOf } from './version-rows.ts';
  * difference, or null. The audit reads a snapshot through its own connection, so turns go on meanwhile. It yields after
  * every few rows, and the caller may stop it there.
  */
-export function* auditData(file: string): Generator<void, string | null> {
+export function* auditData(file: string, format: LogFormat): Generator<void, string | null> {
   const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
   try {
     sql.exec('begin');
     const differs =
-      (yield* auditRows(sql, file)) ?? (yield* auditLog(sql, file)) ?? (yield* auditVersions(sql));
+      (yield* auditRows(sql, file, format)) ?? (yield* auditLog(sql, file)) ?? (yield* auditVersions(sql));
     return differs === null ? null : `${file} was changed by another program, or is damaged: ${differs}.`;
   } finally {
     sql.close();
@@ -32,7 +35,7 @@ export function* auditData(file: string): Generator<void, string | null> {
 /** The number of rows between two yields. */
 const rowsPerStep = 64;
 
-function* auditRows(sql: DatabaseSync, file: string): Generator<void, string | null> {
+function* auditRows(sql: DatabaseSync, file: string, format: LogFormat): Generator<void, string | null> {
   const { digest, keys } = loadHead(sql, file);
   let [sum, count]: [Hash48, number] = [0, 0];
   const rows = sql.prepare('select key, value from kv').iterate();
@@ -41,8 +44,15 @@ function* auditRows(sql: DatabaseSync, file: string): Generator<void, string | n
     count += 1;
     if (count % rowsPerStep === 0) yield;
   }
+  let items = 0;
+  for (const item of readItems(sql, format)) {
+    sum = addHash(sum, itemHash(item));
+    if ('keys' in item) count += item.keys;
+    items += 1;
+    if (items % rowsPerStep === 0) yield;
+  }
   if (count !== keys) return `it holds ${count} keys, and its node wrote ${keys}`;
-  return sum === digest ? null : 'a key or a value is not what its node wrote';
+  return sum === digest ? null : `${items > 0 ? 'a table, ' : ''}a key or a value is not what its node wrote`;
 }
 
 interface LogRow {

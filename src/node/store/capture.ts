@@ -2,12 +2,13 @@ import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
 import type { Row, RowChange, ColumnValue } from '../../replication/entry.ts';
 import { digestAfter, growth } from '../../replication/rows.ts';
 import type { Head } from '../../replication/store-medium.ts';
+import { quoteName } from '../../replication/sql/statements.ts';
+import { columnValueOf } from './sql/column-values.ts';
 
 /**
- * Collects the rows that statements change, in order, with all old and new values, and updates the digest. TEMP
+ * Collects the keys that statements change, in order, with all old and new values, and updates the digest. TEMP
  * triggers on the node's own connection call a function for each row. So they also see what the caller of a statement
  * does not know (old values, the effect of conflict clauses), and they do not change the schema in the file.
- * `recursive_triggers` must be on, or the delete that OR REPLACE implies is not seen.
  */
 export interface Capture {
   /** Returns the rows changed since the last call. */
@@ -129,7 +130,6 @@ function triggerOf(
   listener: (values: readonly SQLOutputValue[]) => void,
 ): Trigger {
   const name = quoteName(`replab_${event}_${table}`);
-  // Integers arrive as bigint. As numbers they could not be told from reals, and those beyond 2^53 would throw.
   sql.function(name.slice(1, -1), { varargs: true, useBigIntArguments: true }, (...values) => {
     listener(values);
     return null;
@@ -139,19 +139,4 @@ function triggerOf(
     create: `create temp trigger if not exists ${name} after ${event} on main.${quoteName(table)} begin select ${name}(${values.join()}); end`,
     drop: `drop trigger temp.${name}`,
   };
-}
-
-function columnValueOf(value: SQLOutputValue): ColumnValue {
-  if (typeof value === 'string' || value === null) return value;
-  if (typeof value === 'bigint') {
-    const integer = Number(value);
-    return Number.isSafeInteger(integer) ? integer : { integer: String(value) };
-  }
-  if (typeof value !== 'number') return { blob: Buffer.from(value).toString('base64') };
-  const hasFraction = Number.isFinite(value) && !Number.isInteger(value);
-  return hasFraction ? value : { real: Object.is(value, -0) ? '-0' : String(value) };
-}
-
-function quoteName(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
 }

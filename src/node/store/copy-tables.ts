@@ -3,14 +3,17 @@
  * in use. So it is part of an ordinary transaction, and a disk has no files that a crash could leave in disagreement.
  */
 import type { DatabaseSync } from 'node:sqlite';
+import type { LogFormat } from '../../replication/log-kinds.ts';
+import type { TableItem } from '../../replication/sql/tables.ts';
 import type { CopyTables, FrozenTables, StagedTables } from '../../replication/store-medium.ts';
 import type { Capture } from './capture.ts';
 import { dedupeSchema, rememberedWriter } from './dedupe-rows.ts';
-import { freezeTables } from './frozen-tables.ts';
+import { freezeItems, freezeTables } from './frozen-tables.ts';
 import { replaceHistory } from './head.ts';
 import { kvSchema } from './kv-rows.ts';
 import { entryWriter, logSchema } from './log-rows.ts';
-import type { Transaction } from './transaction.ts';
+import type { DataParts } from './sql/row-tables.ts';
+import type { TableStore } from './table-store.ts';
 
 const copyPrefix = 'replab_copy_';
 const copiedTables = [
@@ -18,29 +21,50 @@ const copiedTables = [
   { name: 'replab_dedupe', schema: dedupeSchema, key: 'client, seq, idx' },
   { name: 'replab_log', schema: logSchema, key: 'idx' },
 ] as const;
+/** The users' tables wait here as JSON. The install creates them, because their names are in their triggers and views. */
+const itemTable = {
+  name: 'replab_item',
+  schema: 'create table replab_item (id integer primary key, item text not null)',
+  key: 'id',
+};
+const stagedTables = [...copiedTables, itemTable];
 
 /** One sweep deletes rows for this long. To drop a table with 1 GB at once would stop the node for seconds. */
 const sweepMs = 3;
 const sweepRows = 32;
 
+interface CopiedParts extends DataParts {
+  readonly capture: Capture;
+  readonly tables: TableStore;
+  readonly format: LogFormat;
+}
+
 export class SqliteCopyTables implements CopyTables {
   readonly #sql: DatabaseSync;
-  readonly #transaction: Transaction;
-  readonly #capture: Capture;
+  readonly #parts: CopiedParts;
   readonly #frozen = new Set<FrozenTables>();
   /** The prefix of the tables that a running copy fills. All other tables of copies are leftovers. */
   #staging: string | null = null;
   #mayHaveLeftovers = true;
 
-  constructor(sql: DatabaseSync, transaction: Transaction, capture: Capture) {
-    this.#sql = sql;
-    this.#transaction = transaction;
-    this.#capture = capture;
+  constructor(parts: CopiedParts) {
+    this.#parts = parts;
+    this.#sql = parts.sql;
   }
 
   freeze(base: number, last: number): FrozenTables | null {
-    if (this.#transaction.begun) return null;
-    const frozen = freezeTables(this.#sql, this.#capture, base, last);
+    const { sql, file, transaction, capture, format } = this.#parts;
+    if (transaction.begun) return null;
+    const tables = freezeItems(file, format);
+    const keys = freezeTables(sql, capture, base, last);
+    const frozen = {
+      ...keys,
+      items: tables.items,
+      release() {
+        keys.release();
+        tables.release();
+      },
+    };
     this.#frozen.add(frozen);
     return { ...frozen, release: () => this.#release(frozen) };
   }
@@ -49,18 +73,19 @@ export class SqliteCopyTables implements CopyTables {
     const sql = this.#sql;
     // An index keeps its name when its table is renamed, so each copy needs a number that was never used.
     const prefix = `${copyPrefix}${String(sql.prepare('pragma schema_version').get()!['schema_version'])}_`;
-    for (const { name, schema } of copiedTables) sql.exec(schema.replaceAll(name, prefix + name));
+    for (const { name, schema } of stagedTables) sql.exec(schema.replaceAll(name, prefix + name));
     this.#setStaging(prefix);
     const addPair = sql.prepare(`insert or replace into ${prefix}kv values (?, ?)`);
     const addEntry = entryWriter(sql, `${prefix}replab_log`);
+    const addItem = sql.prepare(`insert into ${prefix}replab_item (item) values (?)`);
     return {
-      addItem: () => undefined,
+      addItem: (item) => void addItem.run(JSON.stringify(item)),
       addPair: (key, value) => void addPair.run(key, value),
       addWrite: rememberedWriter(sql, `${prefix}replab_dedupe`),
       addEntry,
       install: ({ head, config }) => {
         if (config !== null) addEntry({ entry: config, body: JSON.stringify(config.body), writes: null }, 0);
-        this.#swapTables(prefix);
+        this.#parts.tables.install(readStagedItems(sql, prefix), () => this.#swapTables(prefix));
         replaceHistory(sql, head);
         this.#setStaging(null);
       },
@@ -78,8 +103,8 @@ export class SqliteCopyTables implements CopyTables {
   sweep(): void {
     if (!this.hasLeftovers()) return;
     const table = this.#findLeftover()!;
-    this.#transaction.write();
-    const { key } = copiedTables.find(({ name }) => table.endsWith(name))!;
+    this.#parts.transaction.write();
+    const { key } = stagedTables.find(({ name }) => table.endsWith(name))!;
     const remove = this.#sql.prepare(
       `delete from ${table} where (${key}) in (select ${key} from ${table} limit ${sweepRows})`,
     );
@@ -105,7 +130,7 @@ export class SqliteCopyTables implements CopyTables {
 
   /** SQLite prepares all statements again, so they then use the new tables. Triggers would stay with the old ones. */
   #swapTables(prefix: string): void {
-    this.#capture.pause();
+    this.#parts.capture.pause();
     for (const { name } of copiedTables) {
       this.#sql.exec(`alter table ${name} rename to ${prefix}old_${name}`);
       this.#sql.exec(`alter table ${prefix}${name} rename to ${name}`);
@@ -119,4 +144,11 @@ export class SqliteCopyTables implements CopyTables {
       .map(({ name }) => name as string)
       .find((name) => this.#staging === null || !name.startsWith(this.#staging));
   }
+}
+
+/** Reads row by row, because SQLite changes no schema while a statement is open. */
+function* readStagedItems(sql: DatabaseSync, prefix: string): Generator<TableItem> {
+  const next = sql.prepare(`select id, item from ${prefix}replab_item where id > ? order by id limit 1`);
+  for (let row = next.get(0); row !== undefined; row = next.get(row['id']!))
+    yield JSON.parse(row['item'] as string) as TableItem;
 }

@@ -24,6 +24,12 @@ import { dedupeRows, dedupeSchema } from './dedupe-rows.ts';
 import { headSchema, headWriter, loadHead } from './head.ts';
 import { kvRows, kvSchema } from './kv-rows.ts';
 import { logRows, logSchema } from './log-rows.ts';
+import { pageSchema } from './pages/page-rows.ts';
+import { PageTables } from './pages/page-tables.ts';
+import { RowTables } from './sql/row-tables.ts';
+import { changeTableSchema } from './sql/table-capture.ts';
+import type { SqlSetting } from './sql/user-connection.ts';
+import type { TableStore } from './table-store.ts';
 import type { DiskState } from './disk.ts';
 import { corruptStore } from './store-error.ts';
 import { transactionOf, type Transaction } from './transaction.ts';
@@ -39,6 +45,7 @@ export interface DataFile {
   saveHead(): void;
   /** Replaces the state in memory with the state on disk. */
   reload(): void;
+  checkpoint: TableStore['checkpoint'];
   limitPages(pages: number | null): void;
   /** This number changes when another connection writes to the file. */
   fileVersion(): number;
@@ -48,6 +55,8 @@ export interface DataFile {
 
 export interface DataFileOptions {
   readonly file: string;
+  readonly pageFile: string;
+  readonly setting: SqlSetting;
   readonly cluster: string;
   readonly durability: Durability;
   readonly turn: TurnState;
@@ -57,7 +66,6 @@ export interface DataFileOptions {
   readonly keepPromise: (epoch: Epoch) => void;
 }
 
-const noSql = { ok: false, code: 'unsupported' } as const;
 const busyTimeoutMs = 5000;
 
 export function openDataFile(options: DataFileOptions): DataFile {
@@ -67,8 +75,9 @@ export function openDataFile(options: DataFileOptions): DataFile {
     return withStoreErrors(file, () => {
       if (fresh && !freshDisk) throw corruptStore(file, 'it is empty, but node.db is not');
       if (durability === 'full') sql.exec('pragma synchronous = full');
+      if (fresh) sql.exec(`pragma page_size = ${options.setting.format.pageSize}`);
       sql.exec('pragma journal_mode = wal');
-      if (fresh) createTables(sql, cluster);
+      if (fresh) createTables(sql, options);
       sql.exec(`pragma synchronous = ${durability}`);
       if (freshDisk && loadHead(sql, file).last.index > 0) {
         throw corruptStore(file, 'it has a log, but node.db is missing or empty');
@@ -81,34 +90,34 @@ export function openDataFile(options: DataFileOptions): DataFile {
   }
 }
 
-function createTables(sql: DatabaseSync, cluster: string): void {
+function createTables(sql: DatabaseSync, { cluster, setting }: DataFileOptions): void {
+  const schemas = [kvSchema, dedupeSchema, logSchema, headSchema, versionSchema];
+  if (setting.format.kind === 'wal') schemas.push(pageSchema);
+  if (setting.format.kind === 'trigger') schemas.push(changeTableSchema);
   sql.exec('begin immediate');
-  createSchema(sql, [kvSchema, dedupeSchema, logSchema, headSchema, versionSchema].join(';'), cluster);
+  createSchema(sql, schemas.join(';'), cluster);
   sql.exec('commit');
 }
 
 function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
-  const { file, turn, state, keepPromise } = options;
+  const { file, pageFile, setting, turn, state, keepPromise } = options;
   let current = loadHead(sql, file);
   const head = (): Head => current;
   const transaction = transactionOf(sql, turn, state);
   const capture = captureOf(sql, head);
   const versions = versionRows(sql, transaction.read);
-  const copies = new SqliteCopyTables(sql, transaction, capture);
+  const parts = { file, sql, transaction, head };
+  const tables =
+    setting.format.kind === 'wal' ? new PageTables(parts, pageFile, setting) : new RowTables(parts, setting);
+  const copies = new SqliteCopyTables({ ...parts, capture, tables, format: setting.format });
   const medium: Medium = {
     turn,
     head,
     write: transaction.write,
     atomically: savepointOf(sql, capture),
-    logKind: 'logical',
-    tables: {
-      execute: () => noSql,
-      draft: () => noSql,
-      read: () => noSql,
-      apply: () => noSql.code,
-      takePages: () => null,
-    },
-    kv: kvRows(sql, capture, transaction.read),
+    logKind: setting.format.kind,
+    kv: tables instanceof PageTables ? tables.kv : kvRows(sql, capture, transaction.read),
+    tables,
     log: logRows(sql),
     dedupe: dedupeRows(sql),
     copies,
@@ -132,14 +141,17 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
       current = loadHead(sql, file);
       versions.reload();
       capture.reset();
+      tables.forget();
       copies.reset();
       log.startTurn();
     },
+    checkpoint: () => tables.checkpoint(),
     limitPages: (pages) => sql.exec(`pragma max_page_count = ${pages ?? sqliteMaxPages}`),
     fileVersion: () => (version.get() as { readonly data_version: number }).data_version,
     disableSyncs: () => sql.exec('pragma synchronous = off'),
     close() {
       copies.reset();
+      tables.close();
       sql.close();
     },
   };
@@ -166,13 +178,14 @@ function savepointOf(sql: DatabaseSync, capture: Capture): Medium['atomically'] 
 const sqliteMaxPages = 4294967294;
 
 /**
- * `recursive_triggers` lets the capture see the delete that OR REPLACE implies. Unless durability is `full`, the file
+ * Foreign keys are off, because a node that applies rows must not repeat their cascades, and SQLite cannot switch them
+ * inside a transaction. Unless durability is `full`, the file
  * is created without syncs: a power failure may lose an empty store, as it may lose the last writes. A checkpoint
  * syncs with every durability. With one for every 16 MiB of WAL instead of SQLite's 4 MiB, puts were a fifth to a third
  * faster on disk, and the longest turn took no longer.
  */
 const setUp = `
-  pragma recursive_triggers = 1;
+  pragma foreign_keys = 0;
   pragma temp_store = memory;
   pragma wal_autocheckpoint = 4000;
   pragma synchronous = off`;

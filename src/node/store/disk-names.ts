@@ -6,3 +6,8 @@ export const nodeFileName = 'node.db';
 export function dataFileName(shard: number): string {
   return shard === 0 ? 'data.db' : `data-${shard}.db`;
 }
+
+/** The file that a wal log copies: `pages.db` for the first shard, `pages-1.db` for the second. */
+export function pageFileName(shard: number): string {
+  return dataFileName(shard).replace('data', 'pages');
+}

@@ -1,12 +1,14 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
-import type { DiskId } from '../../replication/node-id.ts';
+import { defaultLogFormat } from '../../replication/log-kinds.ts';
+import { nodeOfDisk, type DiskId } from '../../replication/node-id.ts';
 import { zeroEpoch } from '../../replication/position.ts';
 import { newTurn, type TurnState } from '../../replication/store-medium.ts';
 import { openDataFile, type DataFile } from './data-file.ts';
 import { withStoreErrors } from './database.ts';
-import { dataFileName, nodeFileName } from './disk-names.ts';
+import { dataFileName, nodeFileName, pageFileName } from './disk-names.ts';
+import type { SqlSetting } from './sql/user-connection.ts';
 import { corruptStore } from './store-error.ts';
 import { lockNodeFile, type BootCount, type LockedNodeFile, type OpenNodeFile } from './node-file.ts';
 
@@ -20,6 +22,8 @@ export interface DiskOptions {
   readonly shards: number;
   /** `normal`: a killed process loses nothing. `full`: a power failure loses nothing either. */
   readonly durability: Durability;
+  /** Without it the disk has a logical log, and SQL reads the clock of the machine. */
+  readonly setting?: SqlSetting;
   /** Without it the disk has no faults. */
   readonly state?: DiskState;
 }
@@ -42,6 +46,7 @@ export class DiskFiles {
   /** The turn of each shard. At most one is open at a time. */
   readonly turns: readonly TurnState[];
   readonly state: DiskState;
+  readonly setting: SqlSetting;
   readonly #options: DiskOptions;
   readonly #data: (DataFile | null)[];
   #node: OpenNodeFile | null = null;
@@ -51,6 +56,11 @@ export class DiskFiles {
     const shards = Array.from({ length: options.shards }, (_, shard) => shard);
     this.#options = options;
     this.state = options.state ?? soundDisk;
+    this.setting = options.setting ?? {
+      format: defaultLogFormat,
+      node: nodeOfDisk(options.disk),
+      wall: Date.now,
+    };
     this.turns = shards.map(newTurn);
     this.#data = shards.map(() => null);
     withStoreErrors(options.dir, () => mkdirSync(options.dir, { recursive: true, mode: 0o700 }));
@@ -141,6 +151,8 @@ export class DiskFiles {
     }
     return openDataFile({
       file,
+      pageFile: join(this.#options.dir, pageFileName(shard)),
+      setting: this.setting,
       cluster,
       durability,
       turn: this.turns[shard]!,

@@ -13,6 +13,9 @@ import type { FrozenTables } from '../../replication/store-medium.ts';
 import type { Capture } from './capture.ts';
 import { readWritesUpTo } from './dedupe-rows.ts';
 import { readConfigUpTo, readEntriesAfter } from './log-rows.ts';
+import type { LogFormat } from '../../replication/log-kinds.ts';
+import type { TableItem } from '../../replication/sql/tables.ts';
+import { readItems } from './table-store.ts';
 
 const pageLimits = { rows: 256, chars: 32 * 1024 };
 /** The reader lets other work run after this many pages with keys that are newer than the snapshot. */
@@ -21,7 +24,12 @@ const skippingPages = 8;
 /** A null value: the key did not exist when the snapshot was taken. */
 type SavedPair = readonly [key: string, value: string | null];
 
-export function freezeTables(sql: DatabaseSync, capture: Capture, base: number, last: number): FrozenTables {
+export function freezeTables(
+  sql: DatabaseSync,
+  capture: Capture,
+  base: number,
+  last: number,
+): Omit<FrozenTables, 'items'> {
   const config = readConfigUpTo(sql, base);
   // Without a name, SQLite keeps a database in memory while it is small, and then in a file that ends with the process.
   const saved = new DatabaseSync('');
@@ -52,7 +60,6 @@ export function freezeTables(sql: DatabaseSync, capture: Capture, base: number, 
   });
   return {
     config,
-    items: [].values(),
     pairs: readPairs(),
     writes: readWritesUpTo(sql, base),
     entries: readEntriesAfter(sql, base, last),
@@ -93,4 +100,24 @@ function readPage(table: StatementSync, from: string, before: string | null): Pa
     chars += key.length + (value?.length ?? 0);
   }
   return { rows, next: before };
+}
+
+/**
+ * The users' tables can change their schema, so they are read through an open transaction after all. They come first in
+ * a snapshot, and the transaction ends with their last row.
+ */
+export function freezeItems(
+  file: string,
+  format: LogFormat,
+): { readonly items: Iterator<TableItem>; release(): void } {
+  const sql = new DatabaseSync(file, { readOnly: true, timeout: 1000 });
+  const release = (): void => {
+    if (sql.isOpen) sql.close();
+  };
+  sql.exec('begin; select count(*) from replab_head');
+  function* readAll(): Generator<TableItem> {
+    yield* readItems(sql, format);
+    release();
+  }
+  return { items: readAll(), release };
 }

@@ -110,7 +110,9 @@ class ShardStore implements SqliteStore {
   }
 
   checkpoint(): Checkpoint {
-    throw new Error('this store makes no checkpoints');
+    const data = this.#data;
+    if (data === null || this.#stale) throw new Error('the store has not recovered from a failed turn');
+    return { at: data.state.applied(), ...data.checkpoint() };
   }
 
   close(): void {
@@ -133,7 +135,7 @@ class ShardStore implements SqliteStore {
   }
 
   audit(): Generator<void, string | null> {
-    return auditData(this.#files.pathOf(this.#shard));
+    return auditData(this.#files.pathOf(this.#shard), this.#files.setting.format);
   }
 
   get #data(): DataFile | null {

@@ -1,7 +1,7 @@
 /**
  * Reads SQLite's write-ahead log (sqlite.org/fileformat2.html, section 4) and its index in `-shm` (walformat.html). The
- * header has 32 bytes: page size at 8, salts at 16 and 20. A frame has 24 bytes and a page. At 4 it has the size of the
- * database if it ends a commit, else 0; at 8 and 12 it has the salts of its generation.
+ * header has 32 bytes: page size at 8, salts at 16 and 20. A frame has 24 bytes and a page. At 0 it has the number of
+ * its page, at 4 the size of the database if it ends a commit, else 0; at 8 and 12 it has the salts of its generation.
  */
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 
@@ -39,6 +39,33 @@ export function readWal(file: string): Wal | null {
       if (frame.readUInt32BE(4) !== 0) commits.push(n + 1);
     }
     return { salts, pageSize, commits };
+  } finally {
+    closeSync(handle);
+  }
+}
+
+export type Page = readonly [page: number, bytes: Buffer];
+
+/**
+ * The pages of the commit after the first `from` frames, and the number of frames up to its end. A transaction that
+ * changed nothing has no frames. The WAL must be in its first generation, and no other process may write to it.
+ */
+export function readCommit(
+  file: string,
+  pageSize: number,
+  from: number,
+): { readonly pages: readonly Page[]; readonly frames: number } {
+  const frameBytes = frameHeaderBytes + pageSize;
+  const pages = new Map<number, Buffer>();
+  const handle = openSync(file, 'r');
+  try {
+    for (let frames = from + 1; ; frames += 1) {
+      const frame = readAt(handle, headerBytes + (frames - 1) * frameBytes, frameBytes);
+      // Frames without a commit are the rest of a transaction that was rolled back.
+      if (frame === null) return { pages: [], frames: from };
+      pages.set(frame.readUInt32BE(0), frame.subarray(frameHeaderBytes));
+      if (frame.readUInt32BE(4) !== 0) return { pages: [...pages], frames };
+    }
   } finally {
     closeSync(handle);
   }

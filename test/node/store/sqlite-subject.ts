@@ -64,6 +64,7 @@ function subjectOf(make: () => readonly SqliteStore[], shard: number) {
     begin: () => current().begin(),
     commit: () => current().commit(),
     rollback: () => current().rollback(),
+    checkpoint: () => current().checkpoint(),
     recover: () => current().recover(),
     close: () => current().close(),
     abandon: () => current().abandon(),

@@ -1,0 +1,168 @@
+import { statSync } from 'node:fs';
+import type { DatabaseSync } from 'node:sqlite';
+import type { EntryBody } from '../../../replication/entry.ts';
+import { maxEntryBytes } from '../../../replication/limits.ts';
+import type {
+  OrRefused,
+  SqlReadOp,
+  SqlResult,
+  SqlWriteOp,
+  TableItem,
+} from '../../../replication/sql/tables.ts';
+import type { KvTable } from '../../../replication/store-medium.ts';
+import { kvStatements, type KvStatements } from '../kv-rows.ts';
+import { refusalOf } from '../sql/refusal.ts';
+import { parseRequest } from '../sql/request-rules.ts';
+import type { DataParts } from '../sql/row-tables.ts';
+import { tooManyChanges } from '../sql/table-transaction.ts';
+import { UserConnection, type SqlSetting } from '../sql/user-connection.ts';
+import { listSqlWarnings } from '../sql/warnings.ts';
+import type { TableStore } from '../table-store.ts';
+import { PageFile } from './page-file.ts';
+import { pageRows, readSavedPages, type PageRows } from './page-rows.ts';
+
+type PagesBody = EntryBody & { readonly kind: 'pages' };
+
+interface Opened {
+  readonly sql: DatabaseSync;
+  readonly keys: KvStatements;
+  user?: UserConnection;
+}
+
+/** The keys and the users' tables under a wal log. Each write is one commit of pages.db, and its entry has the pages. */
+export class PageTables implements TableStore {
+  readonly #data: DataParts;
+  readonly #setting: SqlSetting;
+  readonly #file: PageFile;
+  readonly #rows: PageRows;
+  #lastOpened: Opened | null = null;
+  /** The number of keys that the uncommitted write has added. */
+  #growth = 0;
+
+  constructor(data: DataParts, path: string, setting: SqlSetting) {
+    this.#data = data;
+    this.#setting = setting;
+    this.#rows = pageRows(data.sql);
+    this.#file = new PageFile(path, setting.format.pageSize, () => readSavedPages(data.sql));
+  }
+
+  readonly kv: KvTable = {
+    get: (key) => this.#opened.keys.get(key),
+    pairsAfter: (key) => this.#opened.keys.pairsAfter(key),
+    assign: (key, value) => {
+      const { sql, keys } = this.#opened;
+      if (!sql.isTransaction) sql.exec('begin');
+      this.#growth += Number(value !== null) - Number(keys.get(key) !== null);
+      keys.assign(key, value);
+    },
+    takeChanges: () => [],
+    tryChange: () => false,
+  };
+
+  execute(op: SqlWriteOp): ReturnType<TableStore['execute']> {
+    this.#data.transaction.write();
+    const ran = this.#runRequest(op);
+    if (!ran.ok) return ran;
+    const body = this.takePages();
+    if (body === null) return refusalOf(tooManyChanges());
+    return { ...ran, body: body.pages.length > 0 ? body : null };
+  }
+
+  draft(): ReturnType<TableStore['draft']> {
+    return { ok: false, code: 'unsupported', detail: 'a wal log has one writer at a time' };
+  }
+
+  read(op: SqlReadOp): ReturnType<TableStore['read']> {
+    return this.#user.read(op);
+  }
+
+  takePages(): PagesBody | null {
+    const { sql } = this.#opened;
+    const { pageSize } = this.#setting.format;
+    const keys = this.#data.head().keys + this.#growth;
+    this.#growth = 0;
+    sql.exec('commit');
+    const pageCount = sql.prepare('pragma page_count').get()!['page_count'] as number;
+    let pages = this.#file.takeCommit();
+    // The first entry also has the pages of the empty database.
+    if (this.#rows.isEmpty()) {
+      this.#file.checkpoint();
+      pages = [...this.#file.readPages()];
+    }
+    if ((pages.length * pageSize * 4) / 3 > maxEntryBytes) {
+      this.#file.discard();
+      return null;
+    }
+    const encoded = pages.map(([page, bytes]) => [page, bytes.toString('base64')] as const);
+    const body = { kind: 'pages', pageSize, pageCount, keys, pages: encoded } as const;
+    this.#savePages(body);
+    return body;
+  }
+
+  apply(body: EntryBody): string | null {
+    if (body.kind !== 'pages' || body.pageSize !== this.#setting.format.pageSize)
+      return `this node can only apply pages of ${this.#setting.format.pageSize} bytes`;
+    this.#file.writePages(body.pages.map(([page, bytes]) => [page, Buffer.from(bytes, 'base64')]));
+    this.#savePages(body);
+    return null;
+  }
+
+  install(items: Iterable<TableItem>, swapKeys: () => void): void {
+    swapKeys();
+    this.#file.discard();
+    this.#rows.clear();
+    for (const item of items) if ('page' in item) this.#rows.save(0, item.page, item.bytes);
+  }
+
+  checkpoint(): ReturnType<TableStore['checkpoint']> {
+    const file = this.#file;
+    file.checkpoint();
+    const { pageSize } = this.#setting.format;
+    return { file: file.path, bytes: statSync(file.path).size, pageSize, sha256: file.hashContents() };
+  }
+
+  forget(): void {
+    this.#growth = 0;
+    this.#file.discard();
+  }
+
+  close(): void {
+    this.#file.discard();
+  }
+
+  get #opened(): Opened {
+    const sql = this.#file.open();
+    if (this.#lastOpened?.sql !== sql) this.#lastOpened = { sql, keys: kvStatements(sql) };
+    return this.#lastOpened;
+  }
+
+  get #user(): UserConnection {
+    const opened = this.#opened;
+    opened.user ??= new UserConnection(opened.sql, this.#setting);
+    return opened.user;
+  }
+
+  /** Leaves the transaction open, unless it is refused. */
+  #runRequest(op: SqlWriteOp): OrRefused<{ readonly result: SqlResult }> {
+    const connection = this.#user;
+    const { sql } = connection;
+    sql.exec('begin');
+    try {
+      const parsed = parseRequest(op);
+      connection.beginRequest(parsed);
+      const statements = parsed.map((statement) => connection.run(statement));
+      const warnings = listSqlWarnings(connection, parsed, this.#setting.format);
+      return { ok: true, result: { kind: 'sql', statements, warnings } };
+    } catch (error) {
+      if (sql.isTransaction) sql.exec('rollback');
+      connection.forgetCatalog();
+      return refusalOf(error);
+    }
+  }
+
+  #savePages({ pages, keys }: PagesBody): void {
+    const head = this.#data.head();
+    for (const [page, bytes] of pages) head.digest = this.#rows.save(head.digest, page, bytes);
+    head.keys = keys;
+  }
+}

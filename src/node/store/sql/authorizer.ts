@@ -1,0 +1,80 @@
+import { constants } from 'node:sqlite';
+import { oneTransaction, reservedNames } from './request-rules.ts';
+
+/** One step that SQLite asks about while it compiles a statement (sqlite.org/c3ref/c_alter_table.html). */
+export interface SqlAction {
+  readonly code: number;
+  readonly first: string;
+  readonly second: string;
+  readonly database: string;
+  /** The trigger or the view that takes the step. */
+  readonly source: string;
+}
+
+export type SqlRights = 'read' | 'write' | 'schema';
+
+const codesOf = (...names: readonly string[]): readonly number[] =>
+  names.map((name) => constants[`SQLITE_${name}` as keyof typeof constants]);
+
+const rowWrites = codesOf('INSERT', 'UPDATE', 'DELETE');
+const schemaChanges = codesOf(
+  ...['TABLE', 'INDEX', 'VIEW', 'TRIGGER'].flatMap((object) => [`CREATE_${object}`, `DROP_${object}`]),
+  'ALTER_TABLE',
+  'REINDEX',
+);
+/** ALTER TABLE runs `quick_check` by itself. */
+const readingPragmas = [
+  'table_info',
+  'table_xinfo',
+  'table_list',
+  'index_list',
+  'index_info',
+  'index_xinfo',
+  'quick_check',
+];
+
+const notReplicated = 'Temporary objects, virtual tables, ATTACH and ANALYZE are not replicated.';
+const keysAreReadOnly = 'SQL can only read the table kv. Write keys with `put`.';
+
+/** Why a user's statement may not take this step; null if it may. */
+export function findDenial(action: SqlAction, rights: SqlRights): string | null {
+  const { code, first, second } = action;
+  if (rowWrites.includes(code)) return findWriteDenial(action, rights);
+  if (schemaChanges.includes(code)) {
+    if (rights === 'read') return 'This request may only read.';
+    return first === 'kv' || second === 'kv' ? keysAreReadOnly : null;
+  }
+  switch (code) {
+    case constants.SQLITE_SELECT:
+    case constants.SQLITE_FUNCTION:
+      return null;
+    case constants.SQLITE_READ:
+      return first.toLowerCase().startsWith('replab_') ? reservedNames : null;
+    case constants.SQLITE_PRAGMA:
+      return readingPragmas.includes(first.toLowerCase())
+        ? null
+        : `PRAGMA ${first} concerns the whole node. Only those that describe tables, such as table_info, are allowed.`;
+    case constants.SQLITE_TRANSACTION:
+    case constants.SQLITE_SAVEPOINT:
+      return oneTransaction;
+    case constants.SQLITE_RECURSIVE:
+      return "A recursive query may never end, and the node cannot interrupt it. To make many rows, select from json_each('[1,2,3]').";
+    default:
+      return notReplicated;
+  }
+}
+
+function findWriteDenial(
+  { code, first: table, database, source }: SqlAction,
+  rights: SqlRights,
+): string | null {
+  if (database === 'temp' && code === constants.SQLITE_INSERT) return notReplicated;
+  // SQLite refuses direct writes to its schema, but asks about its own.
+  if (table === 'sqlite_master' || table === 'sqlite_temp_master') return null;
+  if (rights === 'read') return 'This request may only read.';
+  if (table === 'kv') return keysAreReadOnly;
+  if (table.startsWith('replab_')) return source.startsWith('replab_') ? null : reservedNames;
+  return table === 'sqlite_sequence' && rights !== 'schema'
+    ? 'Writes to sqlite_sequence are not replicated.'
+    : null;
+}

@@ -1,0 +1,133 @@
+import type { DatabaseSync } from 'node:sqlite';
+import type { ColumnValue, Row } from '../../../replication/entry.ts';
+import type { Publication } from '../../../replication/log-kinds.ts';
+import { quoteName } from '../../../replication/sql/statements.ts';
+import type { TableShape } from '../../../replication/sql/tables.ts';
+import { bindValue, columnValueOf, iterateValues, rowOfValues } from './column-values.ts';
+
+/** A table, index, view or trigger of the users. */
+export interface SchemaObject {
+  readonly type: string;
+  readonly name: string;
+  /** The table of an index or a trigger. */
+  readonly table: string;
+  readonly create: string;
+  /** True for a trigger that is set aside in `pausedTriggers`. */
+  readonly isPaused: boolean;
+}
+
+export interface ReplicatedTable extends TableShape {
+  /** The statement that creates it on another node. */
+  readonly create: string;
+  /** A name for the rowid that no column hides; null if the table has no rowid. */
+  readonly rowid: string | null;
+}
+
+export interface Catalog {
+  /** All objects of the users, in the order of their creation. */
+  readonly objects: readonly SchemaObject[];
+  readonly tables: readonly ReplicatedTable[];
+  /** The indexes, views and triggers that are replicated. */
+  readonly others: readonly SchemaObject[];
+}
+
+export const pausedTriggers = 'replab_paused_trigger';
+
+export function readCatalog(sql: DatabaseSync, publication: Publication | null): Catalog {
+  const select = `
+    select type, name, tbl_name as "table", sql as "create" from main.sqlite_schema
+    where name not glob 'replab_*' and name not glob 'sqlite_*' and name <> 'kv' order by rowid`;
+  const readObjects = (text: string, isPaused: boolean): readonly SchemaObject[] =>
+    sql
+      .prepare(text)
+      .all()
+      .map((row) => ({ ...(row as unknown as SchemaObject), isPaused }));
+  const objects = [
+    ...readObjects(select, false),
+    ...(hasTable(sql, pausedTriggers)
+      ? readObjects(`select * from ${pausedTriggers} order by rowid`, true)
+      : []),
+  ];
+  return {
+    objects,
+    tables: objects.flatMap((object) =>
+      object.type === 'table' ? (readTable(sql, object, publication) ?? []) : [],
+    ),
+    others: publication === null ? objects.filter(({ type }) => type !== 'table') : [],
+  };
+}
+
+interface ColumnInfo {
+  readonly name: string;
+  readonly type: string;
+  /** The place in the primary key, from 1; 0 for other columns. */
+  readonly pk: number;
+  /** Not 0 for a generated column. */
+  readonly hidden: number;
+}
+
+/** Null if no column of the table is published. */
+function readTable(
+  sql: DatabaseSync,
+  { name, create }: SchemaObject,
+  publication: Publication | null,
+): ReplicatedTable | null {
+  const published = publication === null ? null : publication.get(name.toLowerCase());
+  if (published === undefined) return null;
+  const all = sql
+    .prepare(`pragma main.table_xinfo(${quoteName(name)})`)
+    .all() as unknown as readonly ColumnInfo[];
+  const { wr: withoutRowid, strict } = sql.prepare(`pragma main.table_list(${quoteName(name)})`).get()!;
+  const kept = all.filter((one) => one.hidden === 0 && (published?.includes(one.name.toLowerCase()) ?? true));
+  if (kept.length === 0) return null;
+  const primary = all.filter(({ pk }) => pk > 0).toSorted((a, b) => a.pk - b.pk);
+  const key = primary.every((one) => kept.includes(one)) ? primary.map((one) => one.name) : [];
+  const isHidden = (alias: string): boolean => all.some((one) => one.name.toLowerCase() === alias);
+  const rowid =
+    withoutRowid === 1 ? null : (['rowid', '_rowid_', 'oid'].find((alias) => !isHidden(alias)) ?? null);
+  const shape = { name, columns: kept.map((one) => one.name), key, rowid };
+  if (publication === null) return { ...shape, create };
+  // In a table that is not strict, the type ANY would convert text to numbers.
+  const typeOf = ({ type }: ColumnInfo): string =>
+    strict === 1 && type === 'ANY' ? '' : ` ${type}`.trimEnd();
+  const parts = kept.map((one) => quoteName(one.name) + typeOf(one));
+  if (key.length > 0) parts.push(`primary key (${key.map(quoteName).join(', ')})`);
+  const options = withoutRowid === 1 && key.length > 0 ? ' without rowid' : '';
+  return { ...shape, create: `create table ${quoteName(name)} (${parts.join(', ')})${options}` };
+}
+
+/** The part of the schema that is in the digest. The text of a statement is not, because ALTER TABLE rewrites it. */
+export function describeObject(object: ReplicatedTable | SchemaObject): string {
+  return 'columns' in object
+    ? `table ${JSON.stringify([object.name, ...object.columns])}`
+    : `${object.type} ${object.name}`;
+}
+
+export function* readTableRows(
+  sql: DatabaseSync,
+  { name, columns, rowid }: ReplicatedTable,
+): Generator<{ readonly rowid: ColumnValue; readonly row: Row }> {
+  const select = `select ${rowid ?? 'null'}, ${columns.map(quoteName).join()} from main.${quoteName(name)}`;
+  for (const [id, ...values] of iterateValues(sql.prepare(select)))
+    yield { rowid: columnValueOf(id!), row: rowOfValues(columns, values) };
+}
+
+type Sequences = readonly (readonly [table: string, last: ColumnValue])[];
+
+/** The highest ids that AUTOINCREMENT has given out. SQLite creates their table with the first table that needs it. */
+export function readSequences(sql: DatabaseSync): Sequences {
+  if (!hasTable(sql, 'sqlite_sequence')) return [];
+  const rows = iterateValues(sql.prepare('select name, seq from main.sqlite_sequence'));
+  return [...rows].map(([name, last]) => [name as string, columnValueOf(last!)]);
+}
+
+export function writeSequences(sql: DatabaseSync, sequences: Sequences): void {
+  if (!hasTable(sql, 'sqlite_sequence')) return;
+  sql.exec('delete from main.sqlite_sequence');
+  const add = sql.prepare('insert into main.sqlite_sequence values (?, ?)');
+  for (const [table, last] of sequences) add.run(table, bindValue(last));
+}
+
+function hasTable(sql: DatabaseSync, name: string): boolean {
+  return sql.prepare('select 1 from main.sqlite_schema where name = ?').get(name) !== undefined;
+}

@@ -1,0 +1,44 @@
+import type { SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite';
+import type { ColumnValue, Row } from '../../../replication/entry.ts';
+import { SqlRefusal } from './refusal.ts';
+
+/** Integers must arrive as bigint. As numbers they could not be told from reals, and those beyond 2^53 would throw. */
+export function columnValueOf(value: SQLOutputValue): ColumnValue {
+  if (typeof value === 'string' || value === null) return value;
+  if (typeof value === 'bigint') {
+    const integer = Number(value);
+    return Number.isSafeInteger(integer) ? integer : { integer: String(value) };
+  }
+  if (typeof value !== 'number') return { blob: Buffer.from(value).toString('base64') };
+  // -0.0 counts as 0.0, because SQLite keeps its sign in some columns and not in others.
+  return Number.isFinite(value) && !Number.isInteger(value) ? value : { real: String(value) };
+}
+
+export function bindValue(value: ColumnValue): SQLInputValue {
+  if (typeof value === 'number') return Number.isSafeInteger(value) ? BigInt(value) : value;
+  if (typeof value === 'string' || value === null) return value;
+  if ('integer' in value) return BigInt(value.integer);
+  return 'real' in value ? Number(value.real) : Buffer.from(value.blob, 'base64');
+}
+
+/** Node.js reads bytes that are not UTF-8 as U+FFFD. Other nodes would store that, and the digests would still agree. */
+export function rowOfValues(columns: readonly string[], values: readonly SQLOutputValue[]): Row {
+  if (values.some((value) => typeof value === 'string' && value.includes('\uFFFD')))
+    throw new SqlRefusal(
+      'sql-not-allowed',
+      'A text must be valid UTF-8, without U+FFFD. Use a blob for other bytes.',
+    );
+  return Object.fromEntries(columns.map((column, i) => [column, columnValueOf(values[i]!)]));
+}
+
+/** The rows of a statement as lists of values, with exact integers. */
+export function iterateValues(
+  statement: StatementSync,
+  params: readonly ColumnValue[] = [],
+): Iterable<readonly SQLOutputValue[]> {
+  statement.setReadBigInts(true);
+  statement.setReturnArrays(true);
+  return statement.iterate(...params.map(bindValue)) as Iterable<unknown> as Iterable<
+    readonly SQLOutputValue[]
+  >;
+}

@@ -1,0 +1,107 @@
+/** The limits that the text of a request and the schema show. `authorizer.ts` has those that only SQLite can see. */
+import type { ColumnValue } from '../../../replication/entry.ts';
+import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
+import {
+  changesSchema,
+  countParameters,
+  splitStatements,
+  type SqlStatement,
+} from '../../../replication/sql/statements.ts';
+import type { SqlText } from '../../../replication/sql/tables.ts';
+import type { Catalog, SchemaObject } from './catalog.ts';
+import { SqlRefusal } from './refusal.ts';
+
+export interface BoundStatement extends SqlStatement {
+  readonly params: readonly ColumnValue[];
+}
+
+export const oneTransaction =
+  'Each request is one transaction, and shares a commit with other clients. Leave out BEGIN, COMMIT and SAVEPOINT.';
+export const reservedNames = 'Names that begin with replab_ belong to replab.';
+
+/** Gives each statement its parameters. Throws if the request breaks a limit. */
+export function parseRequest({ sql, params = [] }: SqlText): readonly BoundStatement[] {
+  let taken = 0;
+  const statements = splitStatements(sql).map((statement) => {
+    const why = findBrokenLimit(statement);
+    if (why !== null) throw new SqlRefusal('sql-not-allowed', why);
+    const from = taken;
+    taken += countParameters(statement);
+    return { ...statement, params: params.slice(from, taken) };
+  });
+  if (statements.length === 0) throw new SqlRefusal('sql-error', 'the request has no statement');
+  if (taken !== params.length)
+    throw new SqlRefusal(
+      'sql-error',
+      `the number of ? is ${taken}, but the number of values is ${params.length}`,
+    );
+  return statements;
+}
+
+function findBrokenLimit(statement: SqlStatement): string | null {
+  const { tokens } = statement;
+  // The authorizer cannot see OR ROLLBACK and RAISE(ROLLBACK).
+  if (tokens.some((token) => isKeyword(token, 'rollback')))
+    return 'ROLLBACK would also undo the writes of other clients. Use ABORT, which undoes this request.';
+  if (isKeyword(tokens[0], 'vacuum')) return 'VACUUM cannot run inside a transaction.';
+  // SQLite accepts a string in place of a name.
+  const isName = ({ kind }: SqlToken): boolean => kind !== 'string' || changesSchema(statement);
+  if (tokens.some((token) => isName(token) && token.text.startsWith('replab_'))) return reservedNames;
+  if (tokens.some(({ kind, text }) => kind === 'parameter' && text !== '?'))
+    return 'A parameter has no name and no number. Write ? for each value.';
+  const isIndex = isKeyword(tokens[0], 'create') && isKeyword(tokens[1], 'index', 'unique');
+  const usesNow = tokens.some(
+    (token, i) =>
+      (token.kind === 'string' && token.text === 'now') ||
+      (token.text === '(' && tokens[i + 1]?.text === ')'),
+  );
+  return isIndex && usesNow ? 'An index cannot depend on the current time.' : null;
+}
+
+/** Throws if the node could not replicate this schema. */
+export function checkSchema({ objects, tables }: Catalog): void {
+  const refuse = (why: string): never => {
+    throw new SqlRefusal('sql-not-allowed', why);
+  };
+  if (objects.some(({ name }) => name.toLowerCase() === 'json_each'))
+    refuse('The name json_each would hide a function that replab needs.');
+  const nameless = tables.find(
+    ({ rowid, key, columns }) => rowid === null && key.length === 0 && columns.includes('oid'),
+  );
+  if (nameless !== undefined) refuse(`The columns of ${nameless.name} hide all names of its rowid.`);
+  const triggers = objects.filter(({ type }) => type === 'trigger').map(readTrigger);
+  const looping = triggers.find((trigger) => trigger.precedesChange && reachesOwnTable(trigger, triggers));
+  if (looping !== undefined)
+    refuse(
+      `The trigger ${looping.name} may write to ${looping.table} before a row of it changes, and SQLite leaves the result undefined. Use AFTER.`,
+    );
+}
+
+interface TriggerFacts {
+  readonly name: string;
+  readonly table: string;
+  /** It runs before an update or a delete. The old values that later triggers see may then be out of date. */
+  readonly precedesChange: boolean;
+  readonly writes: readonly string[];
+}
+
+function readTrigger({ name, table, create }: SchemaObject): TriggerFacts {
+  const tokens = tokenizeSql(create);
+  const event = tokens.findIndex((token) => isKeyword(token, 'insert', 'update', 'delete'));
+  const body = tokens.slice(event + 1);
+  const writes = body.flatMap((token, i) => {
+    if (isKeyword(token, 'into')) return body[i + 1]?.text ?? [];
+    if (!isKeyword(token, 'update', 'delete')) return [];
+    const offset = isKeyword(token, 'delete') ? 2 : isKeyword(body[i + 1], 'or') ? 3 : 1;
+    return body[i + offset]?.text ?? [];
+  });
+  const precedesChange = !isKeyword(tokens[event], 'insert') && !isKeyword(tokens[event - 1], 'after', 'of');
+  return { name, table: table.toLowerCase(), precedesChange, writes };
+}
+
+function reachesOwnTable(trigger: TriggerFacts, all: readonly TriggerFacts[]): boolean {
+  const reached = new Set(trigger.writes);
+  for (const table of reached)
+    for (const next of all) if (next.table === table) for (const written of next.writes) reached.add(written);
+  return reached.has(trigger.table);
+}

@@ -1,0 +1,230 @@
+import { statSync } from 'node:fs';
+import type { DatabaseSync } from 'node:sqlite';
+import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/entry.ts';
+import { changesSchema, splitStatements } from '../../../replication/sql/statements.ts';
+import type {
+  OrRefused,
+  SqlDraft,
+  SqlReadOp,
+  SqlResult,
+  SqlText,
+  SqlWriteOp,
+  TableItem,
+} from '../../../replication/sql/tables.ts';
+import type { Head } from '../../../replication/store-medium.ts';
+import type { TableStore } from '../table-store.ts';
+import type { Transaction } from '../transaction.ts';
+import { readSequences, writeSequences } from './catalog.ts';
+import { fullCode, refusalOf, SqlRefusal } from './refusal.ts';
+import { parseRequest } from './request-rules.ts';
+import { TableCapture } from './table-capture.ts';
+import { dropUserObjects, writeTableItems } from './table-items.ts';
+import { TableTransaction, type TableParts } from './table-transaction.ts';
+import { UserConnection, type SqlSetting } from './user-connection.ts';
+import { listSqlWarnings } from './warnings.ts';
+
+/** The parts of an open data.db. */
+export interface DataParts {
+  readonly file: string;
+  readonly sql: DatabaseSync;
+  readonly transaction: Transaction;
+  head(): Head;
+}
+
+interface Logged {
+  readonly result: SqlResult;
+  readonly body: EntryBody | null;
+}
+
+/** The users' tables under a logical, statement or trigger log. One transaction changes them and the log. */
+export class RowTables implements TableStore {
+  readonly #data: DataParts;
+  readonly #setting: SqlSetting;
+  #lazyParts: TableParts | null = null;
+
+  constructor(data: DataParts, setting: SqlSetting) {
+    this.#data = data;
+    this.#setting = setting;
+  }
+
+  execute(op: SqlWriteOp): OrRefused<Logged> {
+    const { draft } = op;
+    if (draft !== undefined) return this.#commitDraft(op, draft);
+    const { kind, replacesValues, publication } = this.#setting.format;
+    return this.#transact(kind !== 'statement', (transaction): Logged => {
+      const sequences = replacesValues ? readSequences(this.#data.sql) : [];
+      const { result, values } = this.#runRequest(transaction, op);
+      if (kind === 'statement')
+        return { result, body: describeStatement(op, replacesValues ? { ...values, sequences } : undefined) };
+      // A write to a table that is not published needs an entry too, so that a repetition is recognised.
+      const isEmpty = transaction.steps.length === 0 && publication === null;
+      return { result, body: isEmpty ? null : this.#describeSteps(transaction.steps) };
+    });
+  }
+
+  draft(text: SqlText): OrRefused<{ readonly draft: SqlDraft }> {
+    const { sql, head } = this.#data;
+    const { digest } = head();
+    const drafted = this.#transact(true, (transaction) => {
+      if (splitStatements(text.sql).some(changesSchema))
+        throw new SqlRefusal(
+          'sql-not-allowed',
+          'A transaction that overlaps others cannot change the schema.',
+        );
+      const { result } = this.#runRequest(transaction, text, { overlaps: true });
+      // As in other databases, an id that was given out is not given out again, even after a rollback.
+      const sequences = readSequences(sql);
+      this.#rollBack();
+      writeSequences(sql, sequences);
+      return { draft: { changes: transaction.steps as readonly RowChange[], result } };
+    });
+    head().digest = digest;
+    return drafted;
+  }
+
+  read(op: SqlReadOp): ReturnType<TableStore['read']> {
+    this.#data.transaction.read();
+    return this.#parts.connection.read(op);
+  }
+
+  apply(body: EntryBody): string | null {
+    const work = (transaction: TableTransaction): object => {
+      if (body.kind === 'rows' || body.kind === 'changes') transaction.writeRows(body.changes);
+      else if (body.kind === 'schema') this.#repeatSteps(transaction, body.steps);
+      else if (body.kind === 'statement') {
+        if (body.values !== undefined) writeSequences(this.#data.sql, body.values.sequences);
+        this.#runRequest(transaction, body, { values: body.values });
+      } else throw new SqlRefusal('sql-error', `this node cannot apply ${body.kind}`);
+      return {};
+    };
+    const applied = this.#transact(false, work, 'retry');
+    return applied.ok ? null : applied.detail!;
+  }
+
+  takePages(): null {
+    return null;
+  }
+
+  install(items: Iterable<TableItem>, swapKeys: () => void): void {
+    const { connection, capture } = this.#parts;
+    capture.dropTriggers();
+    dropUserObjects(connection);
+    swapKeys();
+    writeTableItems(connection, items);
+  }
+
+  checkpoint(): ReturnType<TableStore['checkpoint']> {
+    const { sql, file } = this.#data;
+    // It waits for no reader. A snapshot or an audit that still reads keeps a part of the WAL in place.
+    sql.exec('pragma wal_checkpoint(passive)');
+    const pageSize = sql.prepare('pragma page_size').get()!['page_size'] as number;
+    return { file, bytes: statSync(file).size, pageSize, sha256: null };
+  }
+
+  forget(): void {
+    this.#lazyParts?.connection.forgetCatalog();
+  }
+
+  close(): void {}
+
+  /** A node that only has keys pays nothing for SQL. */
+  get #parts(): TableParts {
+    const { sql } = this.#data;
+    const { format } = this.#setting;
+    this.#lazyParts ??= {
+      connection: new UserConnection(sql, this.#setting),
+      capture: new TableCapture(sql, format.kind === 'trigger'),
+      format,
+    };
+    return this.#lazyParts;
+  }
+
+  /**
+   * Runs `work` in a savepoint, so that a mistake undoes nothing of other clients. `retry` fails the turn if the disk is
+   * full, because an entry must not count as a misfit for that.
+   */
+  #transact<T>(
+    keepsSteps: boolean,
+    work: (transaction: TableTransaction) => T,
+    onFull: 'refuse' | 'retry' = 'refuse',
+  ): OrRefused<T> {
+    const { sql, head } = this.#data;
+    this.#data.transaction.write();
+    const transaction = new TableTransaction(this.#parts, head().digest, keepsSteps);
+    sql.exec('savepoint request');
+    try {
+      const done = work(transaction);
+      sql.exec('release request');
+      head().digest = transaction.digest;
+      return { ok: true, ...done };
+    } catch (error) {
+      const isFull = (error as { readonly errcode?: number }).errcode === fullCode;
+      if (!sql.isTransaction || (isFull && onFull === 'retry')) throw error;
+      const refused = refusalOf(error);
+      this.#rollBack();
+      sql.exec('release request');
+      return refused;
+    }
+  }
+
+  #rollBack(): void {
+    this.#data.sql.exec('rollback to request');
+    this.forget();
+  }
+
+  #runRequest(
+    transaction: TableTransaction,
+    text: SqlText,
+    given: { readonly values?: ReplacedValues | undefined; readonly overlaps?: true } = {},
+  ) {
+    const { connection, format } = this.#parts;
+    const parsed = parseRequest(text);
+    const values = connection.beginRequest(parsed, given.values);
+    const statements = parsed.map((statement) => transaction.run(statement));
+    const warnings = listSqlWarnings(connection, parsed, format, given.overlaps);
+    return { values, result: { kind: 'sql', statements, warnings } satisfies SqlResult };
+  }
+
+  #repeatSteps(transaction: TableTransaction, steps: readonly (string | RowChange)[]): void {
+    let rows: RowChange[] = [];
+    for (const step of steps) {
+      if (typeof step !== 'string') {
+        rows.push(step);
+        continue;
+      }
+      if (rows.length > 0) transaction.writeRows(rows);
+      rows = [];
+      this.#runRequest(transaction, { sql: step });
+    }
+    if (rows.length > 0) transaction.writeRows(rows);
+  }
+
+  /** No values make a statement safe that has overlapped others. So it is logged as rows then, as in MySQL's mixed log. */
+  #commitDraft(op: SqlText, { changes, result }: SqlDraft): OrRefused<Logged> {
+    const { kind, replacesValues } = this.#setting.format;
+    const committed = this.#transact(true, (transaction): Logged => {
+      transaction.writeRows(changes);
+      if (kind === 'statement' && !replacesValues) return { result, body: describeStatement(op, undefined) };
+      return { result, body: changes.length === 0 ? null : this.#describeSteps(transaction.steps) };
+    });
+    if (committed.ok) return committed;
+    return {
+      ...committed,
+      detail: `another transaction has committed a conflicting write (${committed.detail})`,
+    };
+  }
+
+  #describeSteps(steps: readonly (string | RowChange)[]): EntryBody {
+    if (!steps.every((step) => typeof step !== 'string')) return { kind: 'schema', steps };
+    return { kind: this.#setting.format.kind === 'trigger' ? 'changes' : 'rows', changes: steps };
+  }
+}
+
+function describeStatement({ sql, params }: SqlText, values: ReplacedValues | undefined): EntryBody {
+  return {
+    kind: 'statement',
+    sql,
+    ...(params !== undefined && { params }),
+    ...(values !== undefined && { values }),
+  };
+}

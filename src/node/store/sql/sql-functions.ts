@@ -1,0 +1,89 @@
+import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+import { createRng, type Rng } from '../../../lib/rng.ts';
+import type { ReplacedValues } from '../../../replication/entry.ts';
+import { maxValueBytes } from '../../../replication/limits.ts';
+import { SqlRefusal } from './refusal.ts';
+
+export type RequestValues = Pick<ReplacedValues, 'wall' | 'seed'>;
+
+/** For each function of SQLite that can read the clock, the index of its first time argument. */
+const timeArguments = { date: 0, time: 0, datetime: 0, julianday: 0, unixepoch: 0, strftime: 1, timediff: 0 };
+const clockNames = {
+  current_timestamp: 'datetime',
+  current_date: 'date',
+  current_time: 'time',
+  now: 'datetime',
+};
+
+/**
+ * Replaces SQLite's functions for time and chance by ones that depend only on the values of the request. This also
+ * covers triggers and the defaults of columns, which a rewrite of the statement's text would miss.
+ */
+export class SqlFunctions {
+  /** The functions whose result has depended on the values of the request, or on the node. */
+  readonly used = new Set<string>();
+  #values: RequestValues = { wall: 0, seed: '' };
+  #rng: Rng | null = null;
+
+  constructor(sql: DatabaseSync, node: string) {
+    const options = { useBigIntArguments: true };
+    for (const name of ['random', 'rand'])
+      sql.function(name, options, () => this.#drawBytes(name, 8).readBigInt64BE());
+    sql.function('randomblob', options, (size) =>
+      this.#drawBytes('randomblob', Math.trunc(Number(size)) || 1),
+    );
+    for (const [name, first] of Object.entries(timeArguments)) {
+      // Without `deterministic`, an index or a generated column could not call it for a stored time.
+      sql.function(name, { ...options, varargs: true, deterministic: true }, (...given) => {
+        const values = given.length === first ? [...given, 'now'] : given;
+        return callBuiltin(
+          name,
+          values.flatMap((value, i) => this.#replaceNow(name, value, i - first)),
+        );
+      });
+    }
+    for (const [name, builtin] of Object.entries(clockNames))
+      sql.function(name, () => callBuiltin(builtin, this.#replaceNow(name, 'now', 0)));
+    sql.function('node_name', () => {
+      this.used.add('node_name');
+      return node;
+    });
+  }
+
+  begin(values: RequestValues): void {
+    this.#values = values;
+    this.#rng = null;
+    this.used.clear();
+  }
+
+  #drawBytes(name: string, size: number): Buffer {
+    if (size > maxValueBytes) throw new SqlRefusal('sql-error', 'string or blob too big');
+    this.used.add(name);
+    this.#rng ??= createRng(this.#values.seed);
+    const bytes = Buffer.alloc(Math.max(size, 1));
+    for (let i = 0; i < bytes.length; i += 1) bytes[i] = this.#rng.below(256);
+    return bytes;
+  }
+
+  /** `place` is 0 for the time argument. There, the modifier `subsec` also stands for now. */
+  #replaceNow(name: string, value: SQLInputValue, place: number): readonly SQLInputValue[] {
+    const isTime = place === 0 || (place === 1 && name === 'timediff');
+    if (!isTime || typeof value !== 'string' || !/^(now|subsec|subsecond)$/i.test(value)) return [value];
+    this.used.add(name);
+    const now = new Date(this.#values.wall).toISOString();
+    return value.length === 'now'.length || name === 'timediff' ? [now] : [now, value];
+  }
+}
+
+/** A connection on which SQLite's own functions are not replaced. */
+let calculator: DatabaseSync | null = null;
+const builtins = new Map<string, StatementSync>();
+
+function callBuiltin(name: string, values: readonly SQLInputValue[]): SQLInputValue {
+  const text = `select ${name}(${values.map(() => '?').join()})`;
+  calculator ??= new DatabaseSync(':memory:');
+  if (!builtins.has(text)) builtins.set(text, calculator.prepare(text));
+  const statement = builtins.get(text)!;
+  statement.setReadBigInts(true);
+  return Object.values(statement.get(...values)!)[0]!;
+}

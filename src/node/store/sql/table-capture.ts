@@ -1,0 +1,94 @@
+import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
+import type { Row, RowChange } from '../../../replication/entry.ts';
+import { quoteName } from '../../../replication/sql/statements.ts';
+import type { ReplicatedTable } from './catalog.ts';
+import { iterateValues, rowOfValues } from './column-values.ts';
+
+export const changeTableSchema =
+  'create table replab_change (id integer primary key, source integer not null, old text, new text)';
+
+export type ChangeListener = (change: RowChange, table: ReplicatedTable) => void;
+
+/**
+ * Finds the rows that statements change in the users' tables, with TEMP triggers. SQLite runs these before the users'
+ * own triggers, so the changes are in order.
+ *
+ * For a trigger log they insert each change into a table, as the triggers of Slony and Bucardo do. Otherwise they call
+ * a function, in place of a hook in the storage engine that node:sqlite does not have.
+ */
+export class TableCapture {
+  readonly #sql: DatabaseSync;
+  readonly #hasChangeTable: boolean;
+  /** The tables that have triggers; null if that is not known. */
+  #tables: readonly ReplicatedTable[] | null = null;
+  #listener: ChangeListener | null = null;
+
+  constructor(sql: DatabaseSync, hasChangeTable: boolean) {
+    this.#sql = sql;
+    this.#hasChangeTable = hasChangeTable;
+    const options = { varargs: true, useBigIntArguments: true };
+    const rowOf = (source: SQLOutputValue, values: readonly SQLOutputValue[]): Row =>
+      rowOfValues(this.#tables![Number(source)]!.columns, values);
+    let old: Row | null = null;
+    sql.function('replab_json', options, (source, ...values) => JSON.stringify(rowOf(source!, values)));
+    sql.function('replab_old', options, (source, ...values) => {
+      old = values.length === 0 ? null : rowOf(source!, values);
+      return null;
+    });
+    sql.function('replab_new', options, (source, ...values) => {
+      this.#report(source!, old, values.length === 0 ? null : rowOf(source!, values));
+      return null;
+    });
+  }
+
+  /** Tells the listener each row that `work` changes in these tables. */
+  during<T>(tables: readonly ReplicatedTable[], listener: ChangeListener, work: () => T): T {
+    if (tables !== this.#tables) {
+      this.dropTriggers();
+      for (const [source, table] of tables.entries()) this.#createTriggers(source, table);
+      this.#tables = tables;
+    }
+    this.#listener = listener;
+    const done = work();
+    if (this.#hasChangeTable) this.#emptyChangeTable();
+    return done;
+  }
+
+  /** Call it before the schema changes, because SQLite drops no column that a trigger names. */
+  dropTriggers(): void {
+    this.#tables = null;
+    const triggers = this.#sql
+      .prepare(`select name from temp.sqlite_schema where name glob 'replab_row_*'`)
+      .all();
+    for (const { name } of triggers) this.#sql.exec(`drop trigger temp.${name as string}`);
+  }
+
+  #createTriggers(source: number, { name, columns }: ReplicatedTable): void {
+    for (const event of ['insert', 'update', 'delete'] as const) {
+      const has = { old: event !== 'insert', new: event !== 'delete' };
+      const call = (method: string, side: 'old' | 'new'): string =>
+        `${method}(${[source, ...(has[side] ? columns.map((column) => `${side}.${quoteName(column)}`) : [])].join()})`;
+      const [old, now] = (['old', 'new'] as const).map((side) =>
+        has[side] ? call('replab_json', side) : 'null',
+      );
+      const body = this.#hasChangeTable
+        ? `insert into replab_change (source, old, new) select ${source}, ${old}, ${now} where ${old} is not ${now}`
+        : `select ${call('replab_old', 'old')}; select ${call('replab_new', 'new')}`;
+      this.#sql.exec(
+        `create temp trigger replab_row_${source}_${event} after ${event} on main.${quoteName(name)} begin ${body}; end`,
+      );
+    }
+  }
+
+  #emptyChangeTable(): void {
+    const parse = (text: SQLOutputValue): Row | null => JSON.parse(String(text)) as Row | null;
+    const rows = iterateValues(this.#sql.prepare('select source, old, new from replab_change order by id'));
+    for (const [source, old, now] of rows) this.#report(source!, parse(old!), parse(now!));
+    this.#sql.exec('delete from replab_change');
+  }
+
+  #report(source: SQLOutputValue, old: Row | null, now: Row | null): void {
+    const table = this.#tables![Number(source)]!;
+    this.#listener!({ table: table.name, old, new: now }, table);
+  }
+}

@@ -1,0 +1,179 @@
+import { randomBytes } from 'node:crypto';
+import { constants, type DatabaseSync } from 'node:sqlite';
+import type { ColumnValue } from '../../../replication/entry.ts';
+import { maxResult, maxValueBytes } from '../../../replication/limits.ts';
+import type { LogFormat } from '../../../replication/log-kinds.ts';
+import { tokenizeSql } from '../../../replication/sql/sql-tokens.ts';
+import { changesSchema, replacesRows, writesRows } from '../../../replication/sql/statements.ts';
+import type { SqlReadOp, SqlTables, StatementResult } from '../../../replication/sql/tables.ts';
+import { findDenial, type SqlRights } from './authorizer.ts';
+import { describeObject, readCatalog, type Catalog } from './catalog.ts';
+import { columnValueOf, iterateValues } from './column-values.ts';
+import { refusalOf, SqlRefusal } from './refusal.ts';
+import { checkSchema, parseRequest, type BoundStatement } from './request-rules.ts';
+import { SqlFunctions, type RequestValues } from './sql-functions.ts';
+
+/** The facts about its node that a store needs for SQL. */
+export interface SqlSetting {
+  readonly format: LogFormat;
+  readonly node: string;
+  /** The node's wall clock, which a fault may have changed. */
+  wall(): number;
+}
+
+interface Limits {
+  length: number;
+}
+
+/** Runs the statements of users on a connection that replab also uses for its own. The caller has the transaction. */
+export class UserConnection {
+  readonly sql: DatabaseSync;
+  readonly functions: SqlFunctions;
+  readonly #setting: SqlSetting;
+  readonly #pragmas = new Map<string, boolean>();
+  #catalog: (Catalog & { readonly replaces: boolean }) | null = null;
+  /** Null while replab's own statements run. */
+  #rights: SqlRights | null = null;
+  #denial: string | null = null;
+  #alteredTable: string | null = null;
+  #room = { ...maxResult };
+
+  constructor(sql: DatabaseSync, setting: SqlSetting) {
+    this.sql = sql;
+    this.#setting = setting;
+    this.functions = new SqlFunctions(sql, setting.node);
+    // It stays set, because SQLite compiles all statements again after each change of the authorizer.
+    sql.setAuthorizer((code, first, second, database, source) => {
+      if (this.#rights === null) return constants.SQLITE_OK;
+      if (code === constants.SQLITE_DROP_TABLE) this.#alteredTable = first;
+      if (code === constants.SQLITE_ALTER_TABLE) this.#alteredTable = second;
+      const action = {
+        code,
+        first: first ?? '',
+        second: second ?? '',
+        database: database ?? '',
+        source: source ?? '',
+      };
+      const denial = findDenial(action, this.#rights);
+      this.#denial ??= denial;
+      return denial === null ? constants.SQLITE_OK : constants.SQLITE_DENY;
+    });
+  }
+
+  get catalog(): Catalog & { readonly replaces: boolean } {
+    if (this.#catalog === null) {
+      const catalog = readCatalog(this.sql, this.#setting.format.publication);
+      const replaces = catalog.objects.some(({ create }) => replacesRows(tokenizeSql(create)));
+      this.#catalog = { ...catalog, replaces };
+    }
+    return this.#catalog;
+  }
+
+  /** Call it after a rollback, and after a change of the schema that `run` has not made. */
+  forgetCatalog(): void {
+    this.#catalog = null;
+  }
+
+  /** Each change makes SQLite compile all statements again, so an equal value is not set. */
+  setPragma(name: 'recursive_triggers' | 'ignore_check_constraints', value: boolean): void {
+    if (this.#pragmas.get(name) !== value) this.sql.exec(`pragma ${name} = ${value}`);
+    this.#pragmas.set(name, value);
+  }
+
+  /** Returns the values with which the statements of the request run: the given ones, or those of this node. */
+  beginRequest(statements: readonly BoundStatement[], given?: RequestValues): RequestValues {
+    const values = given ?? { wall: Math.floor(this.#setting.wall()), seed: randomBytes(8).toString('hex') };
+    this.functions.begin(values);
+    this.#room = { ...maxResult };
+    const asksForEarlierWrites = statements.some(({ tokens }) =>
+      tokens.some(({ text }) => text === 'last_insert_rowid' || text === 'changes'),
+    );
+    // Otherwise these two functions would describe a write of replab, or of another client.
+    if (asksForEarlierWrites)
+      this.sql.exec(`
+        create temp table if not exists replab_blank (nothing_);
+        replace into replab_blank (rowid) values (0);
+        delete from replab_blank where false`);
+    return values;
+  }
+
+  /** `onAlter` is called before the statement alters or drops a table. */
+  run(statement: BoundStatement, onAlter?: (table: string) => void): StatementResult {
+    const isSchema = changesSchema(statement);
+    // No trigger sees the delete that REPLACE implies unless triggers are recursive. But then the usual trigger that
+    // updates its own row would never end, so they are recursive only where they must be.
+    this.setPragma('recursive_triggers', replacesRows(statement.tokens) || this.catalog.replaces);
+    this.setPragma('ignore_check_constraints', false);
+    const result = this.#run(statement, isSchema ? 'schema' : 'write', onAlter);
+    if (isSchema) {
+      this.forgetCatalog();
+      checkSchema(this.catalog);
+    }
+    if (!writesRows(statement)) return result;
+    return { ...result, changed: this.sql.prepare('select changes() as count').get()!['count'] as number };
+  }
+
+  read(op: SqlReadOp): ReturnType<SqlTables['read']> {
+    if (op.kind === 'tables') {
+      const tables = this.catalog.tables.map(({ name, columns, key }) => ({ name, columns, key }));
+      return {
+        ok: true,
+        result: { kind: 'tables', tables, objects: this.catalog.others.map(describeObject) },
+      };
+    }
+    try {
+      const parsed = parseRequest(op);
+      this.beginRequest(parsed);
+      const statements = parsed.map((statement) => this.#run(statement, 'read'));
+      return { ok: true, result: { kind: 'sql', statements, warnings: [] } };
+    } catch (error) {
+      return refusalOf(error);
+    }
+  }
+
+  #run(
+    { text, params }: BoundStatement,
+    rights: SqlRights,
+    onAlter?: (table: string) => void,
+  ): StatementResult {
+    this.#alteredTable = null;
+    const prepared = this.#asUser(rights, () => this.sql.prepare(text));
+    // SQLite ignores the rest after the first statement.
+    if (prepared.sourceSQL.length < text.length)
+      throw new SqlRefusal(
+        'sql-error',
+        `incomplete or misplaced statement after: ${prepared.sourceSQL.slice(-40)}`,
+      );
+    if (this.#alteredTable !== null) onAlter?.(this.#alteredTable);
+    const columns = prepared.columns().map(({ name }) => name);
+    const rows: (readonly ColumnValue[])[] = [];
+    const more = this.#asUser(rights, () => {
+      // A statement with RETURNING has made all its changes before its first row.
+      for (const values of iterateValues(prepared, params)) {
+        if (this.#room.rows <= 0 || this.#room.chars <= 0) return true;
+        const row = values.map(columnValueOf);
+        rows.push(row);
+        this.#room.rows -= 1;
+        this.#room.chars -= JSON.stringify(row).length;
+      }
+      return false;
+    });
+    return { columns, rows, more, changed: 0 };
+  }
+
+  #asUser<T>(rights: SqlRights, work: () => T): T {
+    const { limits } = this.sql as unknown as { readonly limits?: Limits };
+    const length = limits?.length ?? 0;
+    if (limits !== undefined) limits.length = 2 * maxValueBytes;
+    this.#rights = rights;
+    this.#denial = null;
+    try {
+      return work();
+    } catch (error) {
+      throw this.#denial === null ? error : new SqlRefusal('sql-not-allowed', this.#denial);
+    } finally {
+      this.#rights = null;
+      if (limits !== undefined) limits.length = length;
+    }
+  }
+}

@@ -1,0 +1,21 @@
+import type { DatabaseSync } from 'node:sqlite';
+import type { LogFormat } from '../../replication/log-kinds.ts';
+import type { SqlTables, TableItem } from '../../replication/sql/tables.ts';
+import type { Checkpoint } from '../../replication/store.ts';
+import { readPageItems } from './pages/page-rows.ts';
+import { readTableItems } from './sql/table-items.ts';
+
+/** The users' tables of a store: in data.db (`sql/`), or in a file of their own for a wal log (`pages/`). */
+export interface TableStore extends SqlTables {
+  /** Replaces the tables with those of a snapshot. `swapKeys` must run while no view names the table of the keys. */
+  install(items: Iterable<TableItem>, swapKeys: () => void): void;
+  checkpoint(): Omit<Checkpoint, 'at'>;
+  /** Called after a rollback. */
+  forget(): void;
+  close(): void;
+}
+
+/** Everything in a data.db that belongs to its digest, apart from the table `kv`. */
+export function readItems(sql: DatabaseSync, { kind, publication }: LogFormat): Generator<TableItem> {
+  return kind === 'wal' ? readPageItems(sql) : readTableItems(sql, publication);
+}

@@ -1,0 +1,235 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { describe, expect, test } from 'vitest';
+import { onlyReads } from '../../../../src/replication/sql/statements.ts';
+import type { SqlDraft } from '../../../../src/replication/sql/tables.ts';
+import { put, turn } from '../kit.ts';
+import { createPair, SqlNode } from './sql-node.ts';
+
+const users = 'create table users (id integer primary key autoincrement, name text unique)';
+
+describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log) => {
+  test('a refused request leaves nothing, and the other writes of its turn stay', () => {
+    const node = new SqlNode('n1', { log });
+    node.run(users);
+    const notAllowed = [
+      "insert or rollback into users values (1, 'a')",
+      'create table t (a unique on conflict rollback)',
+      "create trigger g after insert on users begin select raise(rollback, 'no'); end",
+      ...['commit', 'savepoint s', 'release request', 'vacuum', 'analyze', "attach ':memory:' as other"],
+      ...['pragma writable_schema = 1', 'create temp table t (a)', 'create table temp.t (a)'],
+      'create trigger temp.g after insert on users begin select 1; end',
+      'create virtual table t using fts5(a)',
+      'with recursive n(i) as (select 1 union all select i from n) select count(*) from n',
+      ...['delete from replab_log', "create table 'REPLAB_x' (a)", 'select "replab_new"(0)'],
+      ...[
+        "insert into kv values ('a', 'b')",
+        'drop table KV',
+        'alter table kv add x',
+        'create index i on kv (value)',
+      ],
+      ...['delete from sqlite_sequence', 'create table json_each (a)', 'select :name'],
+      "create index i on users (date('now'))",
+      "create trigger g update on users begin update users set name = 'x'; end",
+      ...(log === 'wal'
+        ? []
+        : ["select * from 'replab_log'", "insert into users values (9, cast(x'ff' as text))"]),
+    ];
+    const errors = {
+      "insert into users values (1, 'again')": 'UNIQUE constraint failed: users.id',
+      'selec 1': 'near "selec": syntax error',
+      'select ?': 'the number of ? is 1, but the number of values is 0',
+      'select length(zeroblob(100000000))': 'string or blob too big',
+    };
+    turn(node.store, () => {
+      node.execute("insert into users values (1, 'kept')");
+      const refuse = (sql: string) => node.execute(`insert into users (name) values ('lost'); ${sql}`);
+      for (const sql of notAllowed) expect(refuse(sql), sql).toMatchObject({ code: 'sql-not-allowed' });
+      for (const [sql, detail] of Object.entries(errors))
+        expect(refuse(sql)).toEqual({ ok: false, code: 'sql-error', detail });
+    });
+    expect(node.select('select * from users')).toEqual([[1, 'kept']]);
+    expect(() => node.select('delete from users')).toThrow('may only read');
+    expect([node.entries.length, node.audit()]).toEqual([2, null]);
+  });
+
+  test('a request has a result for each statement, and a trigger can update its own row', () => {
+    const node = new SqlNode('n1', { log });
+    const { statements } = node.run({
+      kind: 'sql',
+      sql: `begin; create table t (a, edits default 0);
+        create trigger g after update on t begin update t set edits = case when true then edits + 1 end; end; -- ;
+        select last_insert_rowid(); insert into t (a) values (?); update t set a = ? returning a;
+        select typeof(a), edits, now() from t; commit`,
+      params: [1, { real: '2' }],
+    });
+    expect(statements.map(({ rows, changed }) => [rows, changed]).slice(2)).toEqual([
+      [[[0]], 0],
+      [[], 1],
+      [[[{ real: '2' }]], 1],
+      [[['real', 1, '2030-01-01 00:00:00']], 0],
+    ]);
+  });
+});
+
+test.each(['logical', 'wal', 'trigger'])(
+  'a transaction that no entry of a %s log can hold is refused',
+  (log) => {
+    const node = new SqlNode('n1', { log });
+    node.run('create table t (a); insert into t values (1)');
+    const sql = "insert into t select zeroblob(7000000) from json_each('[1,2,3,4]')";
+    expect(node.try(sql)).toMatchObject({ code: 'too-large' });
+    expect([node.select('select * from t'), node.audit()]).toEqual([[[1]], null]);
+  },
+);
+
+test('a result that is too long says so', () => {
+  const list = `json_each('${JSON.stringify(Array.from({ length: 101 }, () => 0))}')`;
+  const [result] = new SqlNode('n1', {}).run(`select 1 from ${list}, ${list}`).statements;
+  expect([result!.rows.length, result!.more]).toEqual([10_000, true]);
+});
+
+test.each([
+  ['select 1; /* delete */ values (2)', true],
+  ["with a as (select 'update') select * from a", true],
+  ['with a as (select 1) insert into t select * from a', false],
+  ['select 1; drop table t', false],
+])('%s only reads: %s', (sql, reads) => {
+  expect(onlyReads(sql)).toBe(reads);
+});
+
+describe('a statement log', () => {
+  test.each([
+    ['insert into t values (random())', 'random()'],
+    ["insert into t values (unixepoch('subsec'))", 'unixepoch()'],
+    ['insert into stamped default values', 'current_timestamp'],
+    ['insert into watched values (1)', 'rand()'],
+  ])('%s diverges with a warning, unless the values are replaced', (sql, name) => {
+    const runWith = (replace: string) => {
+      const [first, second] = createPair({ log: 'statement', 'replace-values': replace });
+      second.wall += 1000;
+      first.run(`create table t (a); create table stamped (a default current_timestamp); create table watched (a);
+        create trigger g after insert on watched begin insert into t values (rand()); end`);
+      const { warnings } = first.run(sql);
+      second.follow(first);
+      return [warnings, first.store.state.digest().value === second.store.state.digest().value];
+    };
+    expect(runWith('off')).toEqual([[expect.stringContaining(name)], false]);
+    expect(runWith('on')).toEqual([[], true]);
+  });
+
+  test('a node halts at a statement that fails on it, and can skip that entry', () => {
+    const [first, second] = createPair({ log: 'statement' });
+    first.run("create table t (a unique); insert into t values ('n2')");
+    first.run("insert into t values ('half'); insert into t values (node_name())");
+    first.run("insert into t values ('later')");
+    expect(second.follow(first)).toBe('UNIQUE constraint failed: t.a');
+    turn(second.store, () => second.store.state.skip(second.entries[1]!));
+    expect([second.follow(first), second.audit()]).toEqual([null, null]);
+    expect(second.select('select a from t order by rowid')).toEqual([['n2'], ['later']]);
+  });
+});
+
+describe('transactions that overlap', () => {
+  function overlap(node: SqlNode, held: string, other: string) {
+    let draft: SqlDraft | undefined;
+    turn(node.store, () => ({ draft } = node.store.state.draft({ sql: held }) as { draft: SqlDraft }));
+    node.run(other);
+    return node.try({ kind: 'sql', sql: held, draft: draft! });
+  }
+
+  test.each([
+    [{ log: 'statement' }, ['bob', 'alice']],
+    [{ log: 'statement', 'replace-values': 'on' }, ['alice', 'bob']],
+    [{ log: 'logical' }, ['alice', 'bob']],
+  ])('take their ids when they run; with %o another node has the order %o', (options, names) => {
+    const [first, second] = createPair({ ...options, 'log-order': 'commit' });
+    first.run(users);
+    overlap(first, "insert into users (name) values ('alice')", "insert into users (name) values ('bob')");
+    second.follow(first);
+    const select = 'select name from users order by id';
+    expect([first.select(select).flat(), second.select(select).flat()]).toEqual([['alice', 'bob'], names]);
+    expect([first.audit(), second.audit()]).toEqual([null, null]);
+  });
+
+  test('the second one to commit a change of a row is refused', () => {
+    const node = new SqlNode('n1', { 'log-order': 'commit' });
+    node.run('create table t (id primary key, n); insert into t values (1, 0)');
+    const refused = overlap(node, 'update t set n = n + 1', 'update t set n = n + 10');
+    expect(refused).toMatchObject({ ok: false, detail: expect.stringContaining('conflicting write') });
+    expect(node.select('select n from t')).toEqual([[10]]);
+  });
+});
+
+test('a logical log has all old values; a trigger log has only the key, if there is one', () => {
+  const oldRows = (log: string) => {
+    const node = new SqlNode('n1', { log });
+    node.run(
+      'create table k (id primary key, v); create table n (id, v); insert into k values (1, 2); insert into n values (1, 2)',
+    );
+    node.run('delete from k; delete from n');
+    const { body } = node.entries.at(-1)!;
+    return 'changes' in body ? body.changes.map(({ old }) => old) : null;
+  };
+  expect(oldRows('logical')).toEqual([
+    { id: 1, v: 2 },
+    { id: 1, v: 2 },
+  ]);
+  expect(oldRows('trigger')).toEqual([{ id: 1 }, { id: 1, v: 2 }]);
+});
+
+test('data that are not published are in no entry and in no snapshot', () => {
+  const options = { log: 'trigger', publish: 'users.id,users.name,users.mail' };
+  const [first, second] = createPair(options);
+  const { warnings } = first.run(
+    'create table users (id primary key, name, secret); create table secrets (a)',
+  );
+  first.run("insert into users values (1, 'a', 'secret'); insert into secrets values ('secret')");
+  first.run("update users set secret = 'secret 2'");
+  const third = new SqlNode('n3', options);
+  third.copy(first);
+  second.follow(first);
+  expect(warnings).toEqual([expect.stringContaining('users.mail')]);
+  expect(JSON.stringify(first.entries)).not.toContain('secret');
+  expect(first.entries.at(-1)!.body).toEqual({ kind: 'changes', changes: [] });
+  for (const node of [second, third]) {
+    expect(node.select('select * from users')).toEqual([[1, 'a']]);
+    expect(() => node.select('select * from secrets')).toThrow('no such table');
+  }
+});
+
+test('the audit finds a row that another program has changed', () => {
+  const node = new SqlNode('n1', {});
+  node.run('create table t (a); insert into t values (1)');
+  const other = new DatabaseSync(join(node.dir, 'data.db'));
+  other.exec('update t set a = 1.0');
+  other.close();
+  expect(node.audit()).toContain('a table');
+});
+
+describe('a wal log', () => {
+  test('keeps the files equal over checkpoints of its own, and after another program has changed one', () => {
+    const [first, second] = createPair({ log: 'wal' });
+    first.run('create table t (a)');
+    for (let i = 0; i < 3; i += 1) first.run('insert into t values (randomblob(2500000))');
+    // Its pages spill into the WAL, and stay there without a commit.
+    first.try('insert into t values (randomblob(3000000)); select nonsense');
+    first.run(put('a', '1'));
+    second.follow(first);
+    writeFileSync(join(second.dir, 'pages.db'), 'damaged');
+    const [own, copy] = [first, second].map(({ store }) => store.checkpoint());
+    expect(copy).toEqual({ ...own, file: join(second.dir, 'pages.db') });
+    expect(readFileSync(copy!.file).equals(readFileSync(own!.file))).toBe(true);
+    expect([second.select('select count(*) from t'), second.select('select * from kv')]).toEqual([
+      [[3]],
+      [['a', '1']],
+    ]);
+  });
+
+  test('cannot be applied to pages of another size', () => {
+    const [first, second] = createPair({ log: 'wal', 'page-size': 'n2=8192' });
+    first.run(put('a', '1'));
+    expect(second.follow(first)).toContain('pages of 8192 bytes');
+  });
+});
