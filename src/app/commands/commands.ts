@@ -42,6 +42,7 @@ export const commands = {
   del: { group: 'data', load: async () => (await import('./del.ts')).delCommand },
   incr: { group: 'data', load: async () => (await import('./incr.ts')).incrCommand },
   cas: { group: 'data', load: async () => (await import('./cas.ts')).casCommand },
+  sql: { group: 'data', load: async () => (await import('./sql.ts')).sqlCommand },
   edit: { group: 'data', load: async () => (await import('./multi-leader/edit.ts')).editCommand },
   hints: { group: 'data', load: async () => (await import('./leaderless/hints.ts')).hintsCommand },
   repair: { group: 'data', load: async () => (await import('./leaderless/repair.ts')).repairCommand },

@@ -2,14 +2,7 @@ import { historyValue, historyValues } from '../../cluster/client/manual-history
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { modeRules } from '../../cluster/client/mode-rules.ts';
 import { selectNodes } from '../../cluster/client/selectors.ts';
-import {
-  asksWriter,
-  needsUser,
-  parseReadPolicy,
-  policyWords,
-  refusePolicy,
-  type ReadPolicy,
-} from '../../cluster/client/session/read-policy.ts';
+import { asksWriter, policyWords, refusePolicy } from '../../cluster/client/session/read-policy.ts';
 import type { Session, SessionRead, SessionReadOptions } from '../../cluster/client/session/contract.ts';
 import { siblingsIn, valueIn } from '../../cluster/client/speech.ts';
 import { count } from '../../lib/text.ts';
@@ -20,10 +13,11 @@ import { ReplabError } from '../../cluster/control/errors.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
 import { showVersions } from './get-versions.ts';
 import { describeHolders, holderFields } from './holders.ts';
-import { lostNote, regionOption, withUser } from './key-value.ts';
+import { regionOption, withUser } from './key-value.ts';
 import { checkWord } from './values.ts';
 import { completesRead, nodeWords } from './completes.ts';
 import { completing, required, text } from './params.ts';
+import { listReadNotes, policyIn } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from './replica-options.ts';
 import { guaranteeNotes, sessionOptions } from './session-options.ts';
 
@@ -69,13 +63,12 @@ export const getCommand = defineCommand({
     },
   ],
   async run(context, { args, options }) {
-    const policy = policyIn(options);
+    const policy = policyIn('get', options);
     if (options.all && options.r !== null)
       throw new ReplabError('usage', {
         command: 'get',
         message: '--all asks every replica, so leave out --r.',
       });
-    if (policy !== null) checkUser(policy, options.as);
     return withUser(context, options, async ({ session, history, cluster }) => {
       refuseReplicaOptions({ r: options.r, replicas: options.replicas, all: options.all }, cluster);
       if (policy !== null) refusePolicy(policy, cluster);
@@ -153,7 +146,8 @@ function oneValue(
     kind: 'document',
     json: jsonOf(key, read, { session, cluster }, { found: value !== null, value }),
     text: () => value ?? '',
-    note: () => [...(value === null ? [`${key} does not exist`] : []), ...where, ...notes(read)].join('; '),
+    note: () =>
+      [...(value === null ? [`${key} does not exist`] : []), ...where, ...listReadNotes(read)].join('; '),
   };
 }
 
@@ -204,7 +198,7 @@ function allValues(
         ...howMany,
         ...(siblings.length === 0 && from === node ? [] : [source]),
         ...warning,
-        ...notes(read),
+        ...listReadNotes(read),
       ].join('; '),
   };
 }
@@ -239,37 +233,4 @@ function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, sh
     lost,
     indeterminate,
   };
-}
-
-/** Null: the default nodes. */
-function policyIn({
-  at,
-  read,
-}: {
-  readonly at: string | null;
-  readonly read: string | null;
-}): ReadPolicy | null {
-  if (at !== null && read !== null)
-    throw new ReplabError('usage', { command: 'get', message: 'Use either --at or --read.' });
-  if (at !== null) return { kind: 'node', selector: at, keepsLevel: true };
-  return read === null ? null : parseReadPolicy(read);
-}
-
-function checkUser(policy: ReadPolicy, as: string | null): void {
-  if (as !== null || !needsUser(policy)) return;
-  throw new ReplabError('usage', {
-    command: 'get',
-    message: `--read ${policy.kind} needs the name of the user: add \`--as NAME\`.`,
-  });
-}
-
-function notes(read: SessionRead): readonly string[] {
-  const { node, lost, waited, moved, home, indeterminate } = read;
-  return [
-    ...waited.map((one) => `waited ${one.ms} ms at ${one.node}`),
-    ...moved.map((one) => `${one.node} could not answer: ${one.why}`),
-    ...(home === null || home === node ? [] : [`${node} answered instead of ${home}`]),
-    ...(lost.length === 0 ? [] : [lostNote(lost)]),
-    ...(indeterminate ? ['the outcome of an earlier write to this key by the same user is unknown'] : []),
-  ];
 }

@@ -15,6 +15,7 @@ export interface InputLimit {
 
 export const inputLimits = {
   value: { what: 'A value', bytes: maxValueBytes },
+  sql: { what: 'A text of SQL', bytes: maxValueBytes },
   /** A longer text does not fit in one string. */
   history: { what: 'A history', bytes: bufferLimits.MAX_STRING_LENGTH },
   document: { what: 'A document', bytes: 256 * 1024 * 1024 },

@@ -264,7 +264,7 @@ export function lostNote(lost: readonly Lost[]): string {
  * For a role such as `@leader`, this asks the nodes, and the role in the shard of the key counts. For the name of a
  * node, any snapshot is enough.
  */
-async function nodeNamed(
+export async function nodeNamed(
   selector: string,
   cluster: ClusterConnection,
   shard: number,

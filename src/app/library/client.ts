@@ -3,7 +3,9 @@ import type { Guarantee } from '../../cluster/client/session/guarantees.ts';
 import type { Moved, ReadWait } from '../../cluster/client/session/read-in-order.ts';
 import type { SessionCounts } from '../../cluster/client/session/state.ts';
 import type { SessionToken } from '../../cluster/client/session/token.ts';
+import type { SqlAnswer } from '../../cluster/client/sql.ts';
 import type { ValueEdit } from '../../replication/edit.ts';
+import type { ColumnValue } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { PositionView } from '../../replication/position-view.ts';
 import type { StandIn } from '../../replication/request.ts';
@@ -92,6 +94,22 @@ export interface PutOptions {
   readonly w?: Level;
 }
 
+export interface SqlOptions {
+  /** The values for each `?` in the statements. */
+  readonly params?: readonly ColumnValue[];
+  /** For statements that only read: the node, if it differs from that for the client's other reads. */
+  readonly read?: string;
+  /** For statements that write: only this node may take them. */
+  readonly at?: string;
+  /** For statements that write: the transaction stays open for this time before it commits. */
+  readonly holdMs?: number;
+}
+
+export interface SqlDone extends Done, SqlAnswer {
+  /** As for other writes; null if the statements only read. */
+  readonly copies: number | null;
+}
+
 /**
  * Reads and writes keys as an application does. The connections go through the proxy, so that network faults affect
  * them. A failed operation throws ReplabError; its `definite` says whether the operation certainly did not happen. A
@@ -120,6 +138,8 @@ export interface Client {
   ): Promise<WriteDone & { readonly value: string | null }>;
   /** As `expected` and as `value`, null stands for "no such key". The result has the value after the operation. */
   cas(key: string, expected: string | null, value: string | null): Promise<Swapped>;
+  /** With a single leader: runs the statements as one transaction. If they only read, any node can answer. */
+  sql(statements: string, options?: SqlOptions): Promise<SqlDone>;
   /** The data that this client has seen, for another client of the same user, for example on another device. */
   token(): SessionToken;
   /** Adds the data that another client has seen. Throws ReplabError `bad-token` if that was in another cluster. */

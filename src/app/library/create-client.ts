@@ -4,15 +4,18 @@ import type { SessionRead, SessionWrite, Session } from '../../cluster/client/se
 import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
+import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';
 import { editVerbs } from '../../replication/edit.ts';
+import { maxHoldMs } from '../../replication/limits.ts';
 import { positionView } from '../../replication/position-view.ts';
 import type { WriteOp } from '../../replication/request.ts';
+import { onlyReads } from '../../replication/sql/statements.ts';
 import { refuseReplicaOptions } from '../commands/replica-options.ts';
 import { checkWord } from '../commands/values.ts';
-import type { Client, ClientOptions, Done, PutOptions, WriteDone } from './client.ts';
+import type { Client, ClientOptions, Done, PutOptions, SqlDone, SqlOptions, WriteDone } from './client.ts';
 
 export function createClient(connection: Connection, options: ClientOptions): Client {
   const withinMs = waitable(options.timeoutMs ?? 10_000);
@@ -74,6 +77,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       const { swapped, value: held } = resultAs('cas', answered);
       return { ...writeDoneOf(answered), swapped, value: held };
     },
+    sql: (statements, how = {}) => inTurn(() => runSql({ session, connection, withinMs }, statements, how)),
     token: () => session.token(),
     learn: (token) => session.learn(token),
     get counts() {
@@ -81,6 +85,25 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
     },
     close: () => session.close(),
   };
+}
+
+async function runSql(
+  { session, connection, withinMs }: { session: Session; connection: Connection; withinMs: number },
+  statements: string,
+  { params, read, at, holdMs = 0 }: SqlOptions,
+): Promise<SqlDone> {
+  requireTables(connection);
+  const text = parseSqlText(statements, params);
+  if (!Number.isInteger(holdMs) || holdMs < 0 || holdMs > maxHoldMs)
+    throw new ReplabError('usage', { message: `holdMs is a whole number from 0 to ${maxHoldMs}.` });
+  const reads = onlyReads(statements);
+  const policy = read === undefined ? {} : { policy: policyFor(read, connection) };
+  const op = { kind: 'sql', ...text, ...(holdMs > 0 && { holdMs }) } as const;
+  const answered = reads
+    ? await session.read({ kind: 'query', ...text }, { withinMs, ...policy })
+    : await session.write(op, { at: at ?? null, withinMs: withinMs + holdMs });
+  const copies = reads ? null : answered.copies;
+  return { ...doneOf(answered), ...summarizeSql(resultAs('sql', answered)), copies };
 }
 
 function policyFor(text: string, connection: Connection): ReadPolicy {

@@ -6,6 +6,8 @@ export type {
   PutDone,
   PutOptions,
   ReadDone,
+  SqlDone,
+  SqlOptions,
   Swapped,
   WriteDone,
 } from './client.ts';

@@ -18,6 +18,16 @@ export interface UpOptions extends Settings {
   /** The regions: `eu,us,ap`, or `eu:n1,n2/us:n3`. `latency`: a preset, `150ms`, `eu:us=80ms,…`, or a file. */
   readonly regions?: string;
   readonly latency?: string;
+  /** The kind of the replication log: the leader sends rows, statements, pages of its file, or a change table. */
+  readonly log?: 'logical' | 'statement' | 'wal' | 'trigger';
+  /** With a statement log: followers use the times, random numbers and ids of the leader. */
+  readonly replaceValues?: 'off' | 'on';
+  /** With `commit`, other writes go on while a transaction is held, and each is logged when it commits. */
+  readonly logOrder?: 'execution' | 'commit';
+  /** The bytes of a page of the database file: `8192`, or `n3=8192` for one node. */
+  readonly pageSize?: string | number;
+  /** With a trigger log: the tables and columns that followers get, such as `users.id,users.name,orders`. */
+  readonly publish?: string;
 }
 
 /** A duration as on the command line: `250ms`, `10s`, `1m`. */

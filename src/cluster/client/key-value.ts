@@ -120,7 +120,7 @@ class LinkedClient implements KeyValueClient {
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
       const facts = { ...this.#factsOf(shard), node: target.node, key: keysOf(op)[0] ?? null };
-      const error = errorOfExchange(exchange, facts, withinMs);
+      const error = errorOfExchange(exchange, op.kind === 'sql' ? { ...facts, sql: true } : facts, withinMs);
       const mayMove: boolean = at === null && target.node !== refusal?.facts['node'];
       const next: ClientTarget | 'another' | null = mayMove ? this.#nextWriter(exchange) : null;
       if (next === null) throw error;

@@ -21,6 +21,8 @@ const { notFound, refused, unknown } = exitCodes;
 export function lookFirst(facts: Facts): string {
   const end = remedy(facts);
   const first = end === null ? '' : `${end}, then `;
+  if (facts.sql === true)
+    return `A second transaction could change the rows again. Before you repeat it, read them with a SELECT or look for its entry: ${first}\`replab log${c(facts)}\`.`;
   if (typeof facts.key !== 'string')
     return `Check before you repeat it: ${first}\`replab status${c(facts)}\`.`;
   const read = `\`replab get${c(facts)} ${wordOf(facts.key)}\``;

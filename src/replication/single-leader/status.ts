@@ -48,6 +48,8 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly hasSubset: boolean;
   /** The entry at which it has halted, if `skip` can go past it. */
   readonly skippable: Position | null;
+  /** The transactions of `sql --hold` whose time is not over. */
+  readonly openTransactions: number;
   /** The live settings in force, as text. */
   readonly settings: Readonly<Record<string, string>>;
   /**

@@ -68,3 +68,9 @@ export function replacesRows(tokens: readonly SqlToken[]): boolean {
 export function quoteName(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
 }
+
+/** The beginning of the text on one line, for events. */
+export function abridgeSql(sql: string): string {
+  const line = sql.replaceAll(/[\s\p{C}]+/gu, ' ').trim();
+  return line.length <= 80 ? line : `${line.slice(0, 79).toWellFormed()}…`;
+}

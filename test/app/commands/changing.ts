@@ -34,7 +34,7 @@ export const changing = [
 ] as const;
 
 /** Those that write keys answer with a place in the log: that is where what they changed is told. */
-export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas'];
+export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas', 'sql'];
 
 /** Those that change no cluster, or only by the command lines that they run. */
 export const others: readonly CommandName[] = [

@@ -149,6 +149,7 @@ const idleStatus: SingleLeaderStatus = {
   keptOut: false,
   hasSubset: false,
   skippable: null,
+  openTransactions: 0,
   settings: {},
   settingsAt: 0,
   pending: 0,

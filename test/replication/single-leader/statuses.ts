@@ -44,6 +44,7 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     keptOut: false,
     hasSubset: false,
     skippable: null,
+    openTransactions: 0,
     settings: { sync: '1' },
     settingsAt: index === 0 ? 0 : 2,
     pending: 0,

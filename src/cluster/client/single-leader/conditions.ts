@@ -1,4 +1,4 @@
-import { someOf } from '../../../lib/text.ts';
+import { count, someOf } from '../../../lib/text.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
@@ -41,6 +41,17 @@ export const leaderConditions = {
     summary: 'none of the nodes that answer is a leader',
     create: () => noLeader,
     remedy: ({ cluster }) => `replab kill -c ${cluster} @leader`,
+  },
+  transactions: {
+    summary: 'every transaction of `sql --hold` has committed or failed',
+    create: (nodes) =>
+      ofLeaders((snapshot) =>
+        firstMissing(chosen(snapshot.nodes, nodes), ({ openTransactions: open }) => {
+          if (open === null) return 'does not answer';
+          return open === 0 ? null : `has ${count(open, 'open transaction')}`;
+        }),
+      ),
+    describe: () => 'no transaction is open',
   },
 } as const satisfies Record<string, ConditionRow>;
 

@@ -96,6 +96,9 @@ export const singleLeaderFields: ModeFields = {
     field('lease', flag),
     field('rival', text),
     field('keptOut', flag),
+    field('hasSubset', flag),
+    field('skippable', position),
+    field('openTransactions', number),
     field('member', scalar('string', memberStates)),
     field(
       'copy',

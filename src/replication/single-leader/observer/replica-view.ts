@@ -25,6 +25,9 @@ export interface LogReplicaReport extends ReplicaReport, JoinView {
   readonly lease: boolean | null;
   readonly rival: string | null;
   readonly keptOut: boolean;
+  readonly hasSubset: boolean;
+  readonly skippable: PositionView | null;
+  readonly openTransactions: number;
   readonly rewinding: boolean;
   readonly degraded: boolean;
 }
@@ -77,6 +80,9 @@ export function replicaView(
     lease: status.lease,
     rival: status.rival === null ? null : formatEpoch(status.rival),
     keptOut: status.keptOut,
+    hasSubset: status.hasSubset,
+    skippable: status.skippable === null ? null : positionView(status.skippable),
+    openTransactions: status.openTransactions,
     rewinding: status.rewinding,
     pending: status.pending,
     degraded: status.degraded,

@@ -1,4 +1,5 @@
 import type { Request, RequestId } from '../../request.ts';
+import { abridgeSql } from '../../sql/statements.ts';
 import type { SqlWriteOp } from '../../sql/tables.ts';
 import type { Core } from './core.ts';
 
@@ -21,6 +22,10 @@ export class OpenTransactions {
     this.#core = core;
   }
 
+  get count(): number {
+    return this.#open.length;
+  }
+
   /** A log in the order of execution can have only one open transaction. */
   get locksWrites(): boolean {
     return this.#open.length > 0 && this.#core.format.order === 'execution';
@@ -34,7 +39,7 @@ export class OpenTransactions {
     if (drafted?.ok === false) return this.#core.refuse(id, drafted);
     const commit = { ...request, op: drafted === null ? op : { ...op, draft: drafted.draft } };
     this.#keep([...this.#open, { id, request: commit, commitAtMs: now + holdMs }]);
-    this.#core.trace('transaction-open', { forMs: holdMs, order: format.order });
+    this.#core.trace('transaction-open', { forMs: holdMs, order: format.order, sql: abridgeSql(op.sql) });
   }
 
   takeDue(): readonly OpenTransaction[] {

@@ -7,7 +7,7 @@ import { formatSettings } from '../settings.ts';
 export function statusOf(
   core: Core,
   role: Leader | Follower,
-  more: Pick<SingleLeaderStatus, 'holding' | 'candidate' | 'rival'>,
+  more: Pick<SingleLeaderStatus, 'holding' | 'candidate' | 'rival' | 'openTransactions'>,
 ): SingleLeaderStatus {
   const { store, promised, settings, configIndex, self, committed } = core;
   const { log, state } = store;

@@ -69,6 +69,7 @@ export class SingleLeaderReplica implements Replica {
 
   status(): SingleLeaderStatus {
     return statusOf(this.#core, this.#roles.current, {
+      openTransactions: this.#gate.openTransactions,
       holding: this.isHolding,
       candidate: this.#candidate.isStanding,
       rival: this.#fencing.rival,

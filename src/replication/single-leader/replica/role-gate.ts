@@ -24,6 +24,10 @@ export class RoleGate {
     this.#open = new OpenTransactions(core);
   }
 
+  get openTransactions(): number {
+    return this.#open.count;
+  }
+
   /**
    * Only a log that contains the request's token may serve it. A read can wait for that. A write cannot: a leader's
    * log gets no entries but its own, so it will never have the entries of an older epoch that it lacks.

@@ -1,0 +1,175 @@
+import { modeRules } from '../../cluster/client/mode-rules.ts';
+import { asksWriter, policyWords, refusePolicy } from '../../cluster/client/session/read-policy.ts';
+import { resultAs } from '../../cluster/client/speech.ts';
+import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
+import { ReplabError } from '../../cluster/control/errors.ts';
+import { exactDuration } from '../../lib/duration.ts';
+import { count } from '../../lib/text.ts';
+import { maxHoldMs } from '../../replication/limits.ts';
+import { positionView } from '../../replication/position-view.ts';
+import { onlyReads } from '../../replication/sql/statements.ts';
+import type { SqlText, SqlWriteOp } from '../../replication/sql/tables.ts';
+import { defineCommand, type Context, type DocumentResult, type InputOf } from './command.ts';
+import { completesRead, files, nodeWords } from './completes.ts';
+import { inputLimits, readInput } from './input.ts';
+import { lostNote, nodeNamed, regionOption, withUser, writtenText, type User } from './key-value.ts';
+import { completing, flag, lasting, optional, text } from './params.ts';
+import { listReadNotes, policyIn } from './read-options.ts';
+import { sessionOptions } from './session-options.ts';
+import { leaveOpen } from './sql-background.ts';
+import { escapeControls, formatResults } from './sql-text.ts';
+import type { Style } from './style.ts';
+import { checkWord, valueOfBytes } from './values.ts';
+
+const args = { statements: optional('STATEMENTS', 'SQL for SQLite, or - for standard input') };
+
+const options = {
+  file: completing(files, text('PATH', 'read the statements from a file')),
+  params: text('JSON', 'the values for each ? in the statements, as a list such as [1,"ann"]'),
+  hold: lasting('keep the transaction open for this time before it commits'),
+  background: flag('with --hold: return as soon as the transaction is open'),
+  read: completing(
+    completesRead,
+    text('WHERE', `for a query: ${policyWords.join(', ')}, or a node; without it, the leader`),
+  ),
+  at: completing(nodeWords, text('NODE', 'send the statements only to this node')),
+  region: regionOption,
+  ...sessionOptions,
+};
+
+type Options = InputOf<typeof args, typeof options>['options'];
+
+export const sqlCommand = defineCommand({
+  name: 'sql',
+  summary: 'run SQL statements on your own tables, as one transaction',
+  notes: [
+    'The cluster needs the mode single-leader. Statements that only read can run at any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL.',
+    'Exit 8: the transaction was refused, and changed nothing. Exit 9: it may have committed, or may still commit.',
+    'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, the leader commits by itself, and `replab wait transactions` waits for that. No command reports the outcome, so read the rows afterwards.',
+    '`--json` describes the last statement that returns rows: `rows` has an object for each row, `count` is their number, and `value` is the first column of the first row. `statements` has the results of all statements.',
+  ],
+  args,
+  options,
+  waitMs: (input) => input.options.hold ?? 0,
+  look: () => 'log',
+  examples: [
+    {
+      run: `replab sql "CREATE TABLE users (id INTEGER PRIMARY KEY, name); INSERT INTO users VALUES (1, 'ann')"`,
+      does: 'create a table with one row',
+    },
+    { run: 'replab sql "SELECT * FROM kv" --read follower', does: 'read the keys from a follower' },
+    { run: `replab sql "SELECT value FROM kv WHERE key = ?" --params '["x"]'`, does: 'pass a value' },
+    { run: 'replab sql "CREATE TABLE notes (line)" --hold 200ms', does: 'commit after 200 ms' },
+  ],
+  async run(context, input) {
+    const sql = await readStatements(context, input.args.statements, input.options.file);
+    const asked = parseSqlText(sql, parseParams(input.options.params));
+    const reads = onlyReads(sql);
+    checkOptions(input.options, reads);
+    return withUser(context, input.options, (user) => {
+      requireTables(user.cluster);
+      return (reads ? query : write)(context, user, asked, input.options);
+    });
+  },
+});
+
+async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
+  if (file !== null && word !== null) throw usage('Use either STATEMENTS or --file.');
+  if (word !== null && word !== '-') return checkWord(word, 'value');
+  const path = file ?? word;
+  if (path === null)
+    throw usage('The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.');
+  return valueOfBytes(await readInput(context, path, inputLimits.sql), file ?? 'Standard input');
+}
+
+function parseParams(json: string | null): unknown {
+  try {
+    return json === null ? undefined : JSON.parse(json);
+  } catch {
+    throw usage('--params is not JSON. Write a list such as \'[1, "ann"]\'.');
+  }
+}
+
+function checkOptions({ hold, background, read, as }: Options, reads: boolean): void {
+  if (reads && hold !== null) throw usage('--hold needs a statement that writes.');
+  if (!reads && read !== null)
+    throw usage('--read is for statements that only read. To choose the node for a write, use --at.');
+  if ((hold ?? 0) > maxHoldMs) throw usage(`--hold is at most ${exactDuration(maxHoldMs)}.`);
+  if (background && hold === null) throw usage('--background needs --hold DURATION.');
+  if (background && as !== null)
+    throw usage('--background does not work with --as, because the session would not learn of the commit.');
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'sql', message });
+}
+
+async function query(
+  context: Context,
+  { session, cluster }: User,
+  asked: SqlText,
+  given: Options,
+): Promise<DocumentResult> {
+  const policy = policyIn('sql', given);
+  if (policy !== null) refusePolicy(policy, cluster);
+  const snapshot = policy === null || asksWriter(policy) ? null : await cluster.freshSnapshot();
+  context.progress('waiting for the rows');
+  const read = await session.read(
+    { kind: 'query', ...asked },
+    { withinMs: context.timeoutMs, ...(policy && { policy }), ...(snapshot && { snapshot }) },
+  );
+  const answer = summarizeSql(resultAs('sql', read));
+  const { node, role, lost, waited, moved } = read;
+  const at = positionView(read.at);
+  const ahead = (snapshot && modeRules(cluster.spec).writer?.ahead(read, snapshot)) ?? [];
+  const clauses = [`${count(answer.count, 'row')} from ${node} at ${at.text}`, ahead, listReadNotes(read)];
+  const json = { cluster: cluster.name, kind: 'read', ...answer, node, role, at, as: session.as };
+  return {
+    kind: 'document',
+    json: { schema: 'replab.sql/1', ...json, ...{ waited, moved, lost } },
+    text: (style) => formatResults(answer.statements, style).join('\n\n'),
+    note: (style) => [clauses.flat().join('; '), ...formatWarnings(answer.warnings, style)].join('\n'),
+  };
+}
+
+async function write(context: Context, user: User, asked: SqlText, given: Options): Promise<DocumentResult> {
+  const { session, cluster } = user;
+  const op: SqlWriteOp = { kind: 'sql', ...asked, ...(given.hold !== null && { holdMs: given.hold }) };
+  const at = given.at === null ? null : await nodeNamed(given.at, cluster, 0, context);
+  context.progress(
+    `waiting for ${at ?? 'the leader'} to ${given.background ? 'begin' : 'commit'} the transaction`,
+  );
+  const how = { at, withinMs: context.timeoutMs };
+  const done = await (given.background ? leaveOpen(user, op, how) : session.write(op, how));
+  if ('event' in done) {
+    const json = { cluster: cluster.name, kind: 'open', ...done, holdMs: given.hold };
+    return {
+      kind: 'document',
+      json: { schema: 'replab.sql/1', ...json },
+      text: (style) =>
+        `${style.good('open')} at ${done.node}, which commits it after ${exactDuration(given.hold!)}`,
+      next: [`replab wait -c ${cluster.name} transactions`],
+    };
+  }
+  const answer = summarizeSql(resultAs('sql', done));
+  const { node, copies, lost } = done;
+  const position = positionView(done.at);
+  const of = modeRules(cluster.spec).replicas;
+  const place = `${position.text}, on ${copies} of ${count(of, 'node')}; ${count(answer.changed, 'row')} changed`;
+  const json = { cluster: cluster.name, kind: 'write', ...answer, node, at: position, copies, of };
+  return {
+    kind: 'document',
+    json: { schema: 'replab.sql/1', ...json, ...{ as: session.as, lost } },
+    text: (style) =>
+      [
+        ...formatResults(answer.statements, style).map((rows) => `${rows}\n`),
+        writtenText(place, style),
+        ...formatWarnings(answer.warnings, style),
+      ].join('\n'),
+    note: () => lostNote(lost),
+  };
+}
+
+function formatWarnings(warnings: readonly string[], style: Style): readonly string[] {
+  return warnings.map((warning) => `${style.caution('warning:')} ${escapeControls(warning)}`);
+}

@@ -1,0 +1,71 @@
+import type { ColumnValue, Row } from '../../replication/entry.ts';
+import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
+import { splitStatements } from '../../replication/sql/statements.ts';
+import { isColumnValue } from '../../replication/sql/values.ts';
+import { ReplabError } from '../control/errors.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
+import { hasOneWriter } from './modes.ts';
+
+/** The result of a transaction, in the form that scripts and expectations use. */
+export interface SqlAnswer extends Omit<SqlResult, 'kind'> {
+  /** The columns of the last statement that has any. `rows`, `count`, `value` and `more` describe that statement too. */
+  readonly columns: readonly string[];
+  readonly rows: readonly Row[];
+  readonly count: number;
+  /** The first column of the first row; null if there is no row. */
+  readonly value: ColumnValue;
+  /** The statement has more rows than a result can hold. */
+  readonly more: boolean;
+  /** The rows that all statements inserted, updated or deleted, without those of triggers. */
+  readonly changed: number;
+}
+
+export function summarizeSql({ statements, warnings }: SqlResult): SqlAnswer {
+  const {
+    columns = [],
+    rows = [],
+    more = false,
+  } = statements.findLast((one) => one.columns.length > 0) ?? {};
+  return {
+    columns,
+    rows: rows.map((values) => nameValues(columns, values)),
+    count: rows.length,
+    value: rows[0]?.[0] ?? null,
+    more,
+    changed: statements.reduce((sum, { changed }) => sum + changed, 0),
+    warnings,
+    statements,
+  };
+}
+
+export function nameValues(columns: readonly string[], values: readonly ColumnValue[]): Row {
+  return Object.fromEntries(columns.map((column, i) => [column, values[i] ?? null]));
+}
+
+/** Checks the input of a user. Throws `usage`. */
+export function parseSqlText(sql: string, params: unknown): SqlText {
+  if (splitStatements(sql).length === 0)
+    throw new ReplabError('usage', { command: 'sql', message: 'The text contains no statement.' });
+  if (params === undefined) return { sql };
+  if (Array.isArray(params) && params.every(isExactValue)) return { sql, params };
+  throw new ReplabError('usage', {
+    command: 'sql',
+    message:
+      'The parameters must be a JSON list of texts, numbers and null, such as [1, "ann"]. Write other values as {"integer": "9007199254740993"}, {"real": "1"} or {"blob": "BASE64"}.',
+  });
+}
+
+/** JavaScript has already rounded a whole number beyond 2^53. */
+function isExactValue(value: unknown): value is ColumnValue {
+  return isColumnValue(value) && Number.isInteger(value) === Number.isSafeInteger(value);
+}
+
+/** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
+export function requireTables({ name, spec }: Pick<ClusterConnection, 'name' | 'spec'>, what = 'SQL'): void {
+  if (hasOneWriter(spec.mode)) return;
+  throw new ReplabError('unsupported', {
+    cluster: name,
+    detail: `${what} needs the mode single-leader, and ${name} has the mode ${spec.mode}`,
+    neededMode: 'single-leader',
+  });
+}
