@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { coveredIndex, type AckFacts } from '../../../src/replication/single-leader/ack-rule.ts';
+import { logOptions } from '../../../src/replication/single-leader/log-options.ts';
 import {
   formatSettings,
   parseSettings,
@@ -83,7 +84,9 @@ describe('settings', () => {
   });
 });
 
-test.for(singleLeaderOptions)('a config entry keeps the setting $name', ({ name, placeholder }) => {
+const replicatedOptions = singleLeaderOptions.filter((option) => !logOptions.includes(option));
+
+test.for(replicatedOptions)('a config entry keeps the setting $name', ({ name, placeholder }) => {
   const value = { DURATION: '7s', SIZE: '7MB' }[placeholder] ?? placeholder.split('|').at(-1)!;
   expect(formatSettings(readSettings({ [name]: value }))[name]).toBe(value);
 });

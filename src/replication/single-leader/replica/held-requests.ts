@@ -55,8 +55,9 @@ export class HeldRequests {
   }
 
   /** The host limits how many requests its clients have open, and with it how many wait here. */
-  add(held: Held): void {
-    this.#held.push(held);
+  add(held: Held, isFirst: boolean): void {
+    if (isFirst) this.#held.unshift(held);
+    else this.#held.push(held);
   }
 
   /** Ends the wait, and returns the requests that waited, in order. */

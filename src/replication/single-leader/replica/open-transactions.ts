@@ -33,9 +33,7 @@ export class OpenTransactions {
 
   begin(id: RequestId, request: Request, { holdMs = 0, ...op }: SqlWriteOp): void {
     const { format, store, now } = this.#core;
-    const { client, seq } = request;
-    const isRepeat = client !== undefined && seq !== undefined && store.state.repeated(client, seq) !== null;
-    const drafted = format.order === 'commit' && !isRepeat ? store.state.draft(op) : null;
+    const drafted = format.order === 'commit' ? store.state.draft(op) : null;
     if (drafted?.ok === false) return this.#core.refuse(id, drafted);
     const commit = { ...request, op: drafted === null ? op : { ...op, draft: drafted.draft } };
     this.#keep([...this.#open, { id, request: commit, commitAtMs: now + holdMs }]);

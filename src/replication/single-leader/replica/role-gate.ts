@@ -36,12 +36,12 @@ export class RoleGate {
     const { op, after } = request;
     const role = this.#roles.current;
     if (this.held.holds(op, role)) {
-      this.held.add({ id, request, untilMs });
+      this.held.add({ id, request, untilMs }, hasLock);
       return;
     }
     const mayWait = hasLock ? this.#isLocked : this.#isLocked || !this.#lock.isEmpty;
     if (mayWait && this.#lock.holds(request)) {
-      this.#lock.add({ id, request, untilMs });
+      this.#lock.add({ id, request, untilMs }, hasLock);
       return;
     }
     const check = after === undefined || !this.#serves(request) ? null : this.#tokens.check(after);
@@ -57,7 +57,8 @@ export class RoleGate {
 
   /** A commit passes the gate again, because the role may have changed. It goes before the writes that waited for it. */
   commitDue(): void {
-    for (const { id, request } of this.#open.takeDue()) this.serve(id, request, this.#core.now, true);
+    const hasLock = this.#open.locksWrites;
+    for (const { id, request } of this.#open.takeDue()) this.serve(id, request, this.#core.now, hasLock);
   }
 
   serveHeld(): void {
@@ -86,9 +87,19 @@ export class RoleGate {
 
   #pass(id: RequestId, request: Request): void {
     const { op } = request;
-    if (op.kind === 'sql' && op.holdMs !== undefined && this.#roles.leader !== null)
+    if (
+      op.kind === 'sql' &&
+      op.holdMs !== undefined &&
+      this.#roles.leader !== null &&
+      !this.#isRepeat(request)
+    )
       this.#open.begin(id, request, op);
     else this.#roles.current.onRequest(id, request);
+  }
+
+  /** The log has this write already, so there is nothing to keep open. */
+  #isRepeat({ client, seq }: Request): boolean {
+    return client !== undefined && seq !== undefined && this.#core.store.state.repeated(client, seq) !== null;
   }
 
   #serves(request: Request): boolean {

@@ -22,8 +22,9 @@ export class WriteLock {
     return namedKeys(op)?.some((key) => this.#keys.has(key)) ?? !this.isEmpty;
   }
 
-  add(locked: Locked): void {
-    this.#waiting.push(locked);
+  add(locked: Locked, isFirst: boolean): void {
+    if (isFirst) this.#waiting.unshift(locked);
+    else this.#waiting.push(locked);
     for (const key of namedKeys(locked.request.op) ?? []) this.#keys.add(key);
   }
 
