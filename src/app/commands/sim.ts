@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
+import { ReplabError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { replicationModes } from '../../replication/modes.ts';
+import { simulatedLogKinds, type SimulatedLogKind } from '../../verify/sim/memory-data.ts';
 import { describeOptions, type SimOptions } from '../../verify/sim/options.ts';
 import { runSeeds } from '../../verify/sim/pool.ts';
 import { addReports, type SimReport } from '../../verify/sim/report.ts';
@@ -10,7 +12,8 @@ import { trialOf } from '../../verify/sim/trials.ts';
 import { maxNodes } from '../../model/spec.ts';
 import { count } from '../../lib/text.ts';
 import { defineCommand, type StreamItem } from './command.ts';
-import { integer, integerOr, oneOf } from './params.ts';
+import { fixed } from './completes.ts';
+import { integer, integerOr, oneOf, parseWordOf, UsageError } from './params.ts';
 import type { Style } from './style.ts';
 
 export const simCommand = defineCommand({
@@ -33,24 +36,37 @@ export const simCommand = defineCommand({
     seeds: integerOr('the number of seeds to run, counting up', 1, 1_000_000, 1),
     jobs: integer('N', 'how many seeds to run at the same time; the default is the number of cores', 1, 256),
     nodes: integer('N', 'the number of nodes; by default, the seed decides', 1, maxNodes),
+    log: {
+      placeholder: 'KIND',
+      summary: `the kind of log: ${simulatedLogKinds.join(', ')}; by default, the seed decides`,
+      fallback: null,
+      completes: fixed(...simulatedLogKinds),
+      parse: (given) => (given === undefined ? null : parseLogKind(given)),
+    },
     steps: integer('N', 'end the faults after this many steps', 1, Number.MAX_SAFE_INTEGER),
   },
   examples: [
     { run: 'replab sim --mode single-leader --seed 1', does: 'run one seed' },
     { run: 'replab sim --seeds 2 --json', does: 'run two seeds, and print JSON lines' },
     { run: 'replab sim --seeds 4 --jobs 2', does: 'run four seeds, two at a time' },
+    { run: 'replab sim --log statement', does: 'run one seed with a statement log' },
   ],
   endless: () => true,
   run(context, { options }) {
-    const { mode, seed, seeds, nodes, steps } = options;
+    const { mode, seed, seeds, nodes, log, steps } = options;
     const request: SimRequest = {
       mode,
       seed,
       seeds,
       ...(nodes === null ? {} : { nodes }),
+      ...(log === null ? {} : { log }),
       ...(steps === null ? {} : { steps }),
     };
     const trial = trialOf(mode);
+    if (log !== null && !trial.mode.options.some(({ name }) => name === 'log')) {
+      const message = `The mode ${mode} has no kinds of log. Leave out --log.`;
+      throw new ReplabError('usage', { command: 'sim', message });
+    }
     let sum: SimReport | null = null;
     const items = async function* (): AsyncGenerator<StreamItem> {
       for await (const progress of runSeeds(request, options.jobs ?? availableParallelism())) {
@@ -68,6 +84,13 @@ export const simCommand = defineCommand({
     return Promise.resolve({ kind: 'stream', items: items(), exit });
   },
 });
+
+function parseLogKind(given: string): SimulatedLogKind {
+  if (given !== 'wal') return parseWordOf(...simulatedLogKinds)(given);
+  throw new UsageError(
+    `one of ${simulatedLogKinds.join(', ')}. A wal log consists of the pages of SQLite, and a simulated disk has none. Try it on real processes: \`replab up --log wal\``,
+  );
+}
 
 function beginItem(trial: Trial, seed: number, options: SimOptions): StreamItem {
   return {

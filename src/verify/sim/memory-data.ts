@@ -1,6 +1,8 @@
+import { assert } from '../../lib/assert.ts';
 import { logOf, type TurnLog } from '../../replication/log-core.ts';
-import type { LogKindName } from '../../replication/log-kinds.ts';
+import { readLogFormat } from '../../replication/log-kinds.ts';
 import type { Epoch } from '../../replication/position.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
 import { snapshotsOf } from '../../replication/snapshots-core.ts';
 import type { Snapshots } from '../../replication/snapshots.ts';
 import type { SqlTables } from '../../replication/sql/tables.ts';
@@ -33,7 +35,14 @@ export interface MemoryData extends Copied<DataCopy> {
 }
 
 /** A wal log consists of the pages of SQLite, so only real processes can have one. */
-export type SimulatedLogKind = Exclude<LogKindName, 'wal'>;
+export const simulatedLogKinds = ['logical', 'statement', 'trigger'] as const;
+export type SimulatedLogKind = (typeof simulatedLogKinds)[number];
+
+export function simulatedLogKindOf(options: ModeOptions): SimulatedLogKind {
+  const { kind } = readLogFormat(options, 'n1');
+  assert(kind !== 'wal', 'only real processes have a wal log');
+  return kind;
+}
 
 const noSql = { ok: false, code: 'unsupported', detail: 'a simulated disk has no tables' } as const;
 

@@ -4,6 +4,7 @@ import type { Outcome } from '../../replication/request.ts';
 import { Chaos } from './chaos.ts';
 import { Clients } from './clients.ts';
 import { HostRules } from './host-rules.ts';
+import type { SimulatedLogKind } from './memory-data.ts';
 import { createMemoryStore } from './memory-store.ts';
 import { drawOptions, type SimOptions } from './options.ts';
 import { Recorder } from './recorder.ts';
@@ -21,6 +22,8 @@ export interface SimRequest {
   readonly seeds?: number;
   /** Replaces the number of nodes that a seed draws. */
   readonly nodes?: number;
+  /** Replaces the kind of log that a seed draws, in a mode that has the option `log`. */
+  readonly log?: SimulatedLogKind;
   /** Ends the faults after this number of turns, if they have not ended before. */
   readonly steps?: number;
   /** Replaces options that a seed draws. Tests use it to create the conditions in which a bug would show. */
@@ -45,8 +48,9 @@ export function runSim(request: SimRequest): SimReport {
 }
 
 /** The options of a seed. Those that the request names are not drawn. Throws `RangeError` if there is no such mode. */
-export function optionsOf({ mode, nodes, options }: SimRequest, seed: number): SimOptions {
-  return { ...drawOptions(trialOf(mode), seed, nodes ?? null), ...options };
+export function optionsOf({ mode, nodes, log, options }: SimRequest, seed: number): SimOptions {
+  const drawn = { ...drawOptions(trialOf(mode), seed, nodes ?? null), ...options };
+  return log === undefined ? drawn : { ...drawn, modeOptions: { ...drawn.modeOptions, log } };
 }
 
 /** Runs one seed. `parts` replaces parts of the world, so that tests can plant bugs. */
@@ -58,6 +62,7 @@ export function runSeed(request: SimRequest, seed: number, parts: Partial<WorldP
   const run = new Run(trial, world, options);
   const failure = run.toTheEnd(request.steps ?? Number.POSITIVE_INFINITY);
   const count = request.nodes === undefined ? '' : ` --nodes ${request.nodes}`;
+  const log = request.log === undefined ? '' : ` --log ${request.log}`;
   const limit = request.steps === undefined ? '' : ` --steps ${request.steps}`;
   return {
     mode: mode.name,
@@ -69,12 +74,12 @@ export function runSeed(request: SimRequest, seed: number, parts: Partial<WorldP
     messages: run.recorder.frames,
     operations: run.clients.tally,
     faults: run.chaos.hits,
-    marks: run.recorder.marks,
+    marks: { ...run.recorder.marks, ...run.own.judge.marks },
     anomalies: Object.fromEntries([...(run.own.judge.anomalies ?? [])].map((name) => [name, 1])),
     hash: formatHash(run.recorder.hash),
     verdict: failure === null ? 'held' : 'violated',
     failure,
-    replay: `replab sim --mode ${mode.name} --seed ${seed}${count}${limit}`,
+    replay: `replab sim --mode ${mode.name} --seed ${seed}${count}${log}${limit}`,
   };
 }
 

@@ -57,6 +57,8 @@ export interface TrialJudge<S extends ReplicaStatus = ReplicaStatus> extends Wat
   conclude(): void;
   /** Harm that the run has shown and that its settings allow, such as `lost writes`. */
   readonly anomalies?: ReadonlySet<string>;
+  /** Coverage marks for situations that no single trace shows, with their counts. */
+  readonly marks?: Readonly<Record<string, number>>;
 }
 
 export interface TrialClient {

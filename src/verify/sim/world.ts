@@ -5,6 +5,7 @@ import { addFault, conditionsOf, formatFault, judgeFlow, type Judgement } from '
 import { receiverOf, senderOf } from '../../faults/flow.ts';
 import { distanceShape } from '../../faults/shape.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
+import { simulatedLogKindOf, type SimulatedLogKind } from './memory-data.ts';
 import type { Mode } from '../../replication/mode.ts';
 import type { Effect, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
@@ -21,7 +22,7 @@ import type { WorldOptions } from './world-options.ts';
 /** The parts of a world that tests can replace. */
 export interface WorldParts<S extends ReplicaStatus = ReplicaStatus> {
   readonly mode: Mode<S>;
-  disk(disk: DiskId): MemoryStore;
+  disk(disk: DiskId, logKind: SimulatedLogKind): MemoryStore;
 }
 
 const good: Judgement = { state: 'pass', by: [], shape: [] };
@@ -261,7 +262,7 @@ export class World<S extends ReplicaStatus = ReplicaStatus> {
         reply: (from, request, outcome) => this.#reply(from, request, outcome),
         shutDown: (order) => this.clock.after(order.afterMs, () => this.#shutDown(this.node(order.node))),
         turned: (turn) => this.#each((watcher) => watcher.turned?.(turn)),
-        disk,
+        disk: (diskId) => disk(diskId, simulatedLogKindOf(this.options.modeOptions)),
       },
       this.clock,
       this.rng.fork(`node ${id}`),

@@ -1,12 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { sourcesIn } from '../../house/sources.ts';
-import type { SimOptions } from '../../../src/verify/sim/options.ts';
 import type { SimFailure } from '../../../src/verify/sim/report.ts';
-import { runSeed } from '../../../src/verify/sim/run.ts';
+import { runSeed, type SimRequest } from '../../../src/verify/sim/run.ts';
 import { tempDir } from '../../support/until.ts';
 import { hunt } from './planted/hunt.ts';
-import { planted, rulesIn } from './planted/planted.ts';
+import { planted, requestOf, rulesIn } from './planted/planted.ts';
 
 /** Within so many seeds every bug must be found. */
 const seeds = Array.from({ length: 400 }, (_, i) => i + 1);
@@ -28,9 +27,9 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
   /** The failure of each seed without any bug, or null. Bugs share seeds, and each seed runs once. */
   const clean = new Map<string, SimFailure | null>();
 
-  function failureWithoutBug(seed: number, options: Partial<SimOptions>): SimFailure | null {
-    const key = JSON.stringify([seed, options]);
-    if (!clean.has(key)) clean.set(key, runSeed({ mode, seed, options }, seed).failure);
+  function failureWithoutBug(request: SimRequest): SimFailure | null {
+    const key = JSON.stringify(request);
+    if (!clean.has(key)) clean.set(key, runSeed(request, request.seed).failure);
     return clean.get(key)!;
   }
 
@@ -44,7 +43,10 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
     if (update) writeSeeds();
     // It was the bug: the same seeds hold without it.
     for (const seed of foundBy) {
-      expect({ seed, failure: failureWithoutBug(seed, one.options ?? {}) }).toEqual({ seed, failure: null });
+      expect({ seed, failure: failureWithoutBug(requestOf(mode, one, seed)) }).toEqual({
+        seed,
+        failure: null,
+      });
     }
   });
 

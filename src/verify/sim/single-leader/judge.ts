@@ -1,5 +1,6 @@
 import { formatPosition, samePosition } from '../../../replication/position.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
+import { simulatedLogKindOf } from '../memory-data.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import type { TrialJudge } from '../trial.ts';
@@ -10,6 +11,7 @@ import { BackingRules } from './backing-rules.ts';
 import { DiskConfigs } from './disk-configs.ts';
 import { ElectionRules } from './election-rules.ts';
 import { TurnReader } from './judged-turn.ts';
+import { LogKindRules } from './log-kind-rules.ts';
 import { checkMemberChanges } from './member-rules.ts';
 import { PromiseRules } from './promise-rules.ts';
 import { DegradedRule } from './degraded-rule.ts';
@@ -38,11 +40,13 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
   readonly #elections = new ElectionRules();
   readonly #backing = new BackingRules(this.#assumptions);
   readonly #promises: PromiseRules;
+  readonly #logKind: LogKindRules;
 
   constructor(world: World<SingleLeaderStatus>) {
     this.#world = world;
     this.ghost = new Ghost(world.nodes.values());
     this.#reader = new TurnReader(this.ghost, new DiskConfigs(world.options));
+    this.#logKind = new LogKindRules(this.ghost, simulatedLogKindOf(world.options.modeOptions));
     this.#promises = new PromiseRules(this.ghost, this.#assumptions);
     this.#status = new StatusRules(this.ghost);
     this.#survival = new SurvivalRule(this.ghost);
@@ -52,6 +56,10 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
 
   get anomalies(): ReadonlySet<string> {
     return this.#promises.anomalies;
+  }
+
+  get marks(): Readonly<Record<string, number>> {
+    return this.#logKind.marks;
   }
 
   turned(turn: Turn<SingleLeaderStatus>): void {
@@ -67,6 +75,7 @@ export class SingleLeaderJudge implements TrialJudge<SingleLeaderStatus> {
     this.#promises.check(judged);
     this.#backing.check(judged);
     this.#rejoin.check(judged);
+    this.#logKind.check(judged);
     this.#streams.check(turn);
     if (this.#steps % fullCheckSteps === 0)
       for (const mirror of this.ghost.present()) this.#status.checkFully(mirror);

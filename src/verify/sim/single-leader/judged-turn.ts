@@ -1,4 +1,4 @@
-import type { Entry } from '../../../replication/entry.ts';
+import { isWriteEntry, type Entry } from '../../../replication/entry.ts';
 import { formatEpoch, type Epoch } from '../../../replication/position.ts';
 import { isWrite, type Request, type RequestId } from '../../../replication/request.ts';
 import type { SingleLeaderSettings } from '../../../replication/single-leader/settings.ts';
@@ -62,7 +62,7 @@ export class TurnReader {
     this.#ghost = ghost;
     this.#configs = configs;
     ghost.onEntry.push((entry) => {
-      if (entry.body.kind !== 'rows') this.#added.push(entry);
+      if (!isWriteEntry(entry)) this.#added.push(entry);
     });
     ghost.onCut.push((entry) => this.#cut.push(entry));
   }

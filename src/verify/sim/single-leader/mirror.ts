@@ -1,4 +1,3 @@
-import { assert } from '../../../lib/assert.ts';
 import { zeroChain, type Entry } from '../../../replication/entry.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import {
@@ -10,9 +9,10 @@ import {
   type Epoch,
   type Position,
 } from '../../../replication/position.ts';
-import { asKeyChange } from '../../../replication/rows.ts';
+import type { KeyChange } from '../../../replication/rows.ts';
 import type { MemoryStore } from '../memory-store.ts';
 import { must } from '../must.ts';
+import { interpretEntry } from './entry-changes.ts';
 
 /** The entry that was written at a position, and the disks that have had it. All mirrors of a world share it. */
 export interface KnownEntry {
@@ -43,6 +43,8 @@ export class Mirror {
   readonly values = new Map<string, string>();
   /** The index of each write that has an identity, by `client#seq`. */
   readonly identities = new Map<string, number>();
+  /** The changes of each entry, with the old values, which only the entries of a logical log contain. */
+  readonly #changes: (readonly KeyChange[])[] = [];
 
   constructor(node: NodeId, disk: DiskId, store: MemoryStore) {
     this.node = node;
@@ -64,19 +66,25 @@ export class Mirror {
     return entry !== undefined && samePosition(entry.at, position) ? entry : null;
   }
 
-  /** The value of `key` at a position of this log. The old values in later entries undo the later changes. */
+  /** The entry must be in this log. */
+  changesOf({ at }: Entry): readonly KeyChange[] {
+    return this.#changes[at.index - 1]!;
+  }
+
+  /** The value of `key` at a position of this log. The old values of later changes undo them. */
   valueAt(key: string, position: Position): string | null {
     let value = this.values.get(key) ?? null;
     for (let i = this.entries.length - 1; i >= position.index; i -= 1) {
-      for (const change of mirroredChanges(this.entries[i]!).toReversed())
-        if (change.key === key) value = change.old;
+      for (const change of this.#changes[i]!.toReversed()) if (change.key === key) value = change.old;
     }
     return value;
   }
 
   append(entry: Entry): void {
+    const changes = interpretEntry(entry, this.values);
     this.entries.push(entry);
-    for (const change of mirroredChanges(entry)) this.#set(change.key, change.new);
+    this.#changes.push(changes);
+    for (const change of changes) this.#set(change.key, change.new);
     for (const identity of identitiesOf(entry)) {
       must(!this.identities.has(identity), 'a write with an identity is executed once in a log', {
         node: this.node,
@@ -90,7 +98,7 @@ export class Mirror {
 
   removeLast(): Entry {
     const entry = this.entries.pop()!;
-    for (const change of mirroredChanges(entry).toReversed()) this.#set(change.key, change.old);
+    for (const change of this.#changes.pop()!.toReversed()) this.#set(change.key, change.old);
     for (const identity of identitiesOf(entry)) this.identities.delete(identity);
     return entry;
   }
@@ -112,19 +120,4 @@ export class Mirror {
 
 function identitiesOf({ writes = [] }: Entry): readonly string[] {
   return writes.map(({ client, seq }) => `${client}#${seq}`);
-}
-
-interface Change {
-  readonly key: string;
-  readonly old: string | null;
-  readonly new: string | null;
-}
-
-export function mirroredChanges({ body }: Entry): readonly Change[] {
-  if (body.kind !== 'rows') return [];
-  return body.changes.map((row) => {
-    const change = asKeyChange(row);
-    assert(change !== null, 'the workload writes keys and values', { row });
-    return change;
-  });
 }

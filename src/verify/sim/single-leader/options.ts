@@ -35,6 +35,7 @@ export function drawSingleLeaderOptions(rng: Rng, nodes: readonly NodeId[]): Sin
     modeOptions: {
       ...drawSettings(rng.fork('settings'), nodes),
       ...failover,
+      log: rng.fork('log').pick(['logical', 'logical', 'statement', 'trigger']),
     },
     ...conditions,
     // Faults that end just while the nodes react to them cause the closest races.

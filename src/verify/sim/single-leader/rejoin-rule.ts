@@ -1,3 +1,4 @@
+import { isWriteEntry } from '../../../replication/entry.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatEpoch, formatPosition, type Epoch } from '../../../replication/position.ts';
 import type { SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
@@ -12,7 +13,7 @@ export class RejoinRule {
   check(turn: JudgedTurn): void {
     this.#noteAnswers(turn);
     const { cut, inputs, mirror } = turn;
-    const write = cut.find(({ body }) => body.kind === 'rows');
+    const write = cut.find(isWriteEntry);
     if (write === undefined) return;
     const listed = mirror.store.local.discarded().findLast(({ chain }) => chain === write.chain);
     // A trimmed entry is not listed, so it fits both values.

@@ -11,6 +11,7 @@ import {
   type RequestId,
   type WriteOp,
 } from '../../../replication/request.ts';
+import type { KeyChange } from '../../../replication/rows.ts';
 import { formatSync } from '../../../replication/single-leader/settings.ts';
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
@@ -19,7 +20,7 @@ import { tagIn } from '../values.ts';
 import { isCovered } from './covered.ts';
 import type { Ghost } from './ghost.ts';
 import type { JudgedTurn } from './judged-turn.ts';
-import { mirroredChanges, type Mirror } from './mirror.ts';
+import type { Mirror } from './mirror.ts';
 import { ReadRules } from './read-rules.ts';
 import { sessionRules } from './session-rules.ts';
 
@@ -63,7 +64,7 @@ export class ReplyRules {
   constructor(ghost: Ghost) {
     this.#ghost = ghost;
     this.#reads = new ReadRules(ghost);
-    ghost.onEntry.push((entry) => this.#logged(entry));
+    ghost.onEntry.push((entry, mirror) => this.#logged(entry, mirror));
   }
 
   /** Must be called before the ghost reads the changes of the turn. */
@@ -144,8 +145,8 @@ export class ReplyRules {
     }
   }
 
-  #logged(entry: Entry): void {
-    for (const change of mirroredChanges(entry)) {
+  #logged(entry: Entry, mirror: Mirror): void {
+    for (const change of mirror.changesOf(entry)) {
       const tries = change.new === null ? undefined : this.#tries.get(tagIn(change.new));
       if (tries === undefined) continue;
       tries.logged = true;
@@ -177,7 +178,7 @@ export class ReplyRules {
     const entry = mirror.at(outcome.at);
     must(entry !== null, "an acknowledged write is on its leader's disk", facts);
     must(
-      saysIt(entry, request.op as WriteOp, outcome),
+      saysIt(mirror.changesOf(entry), request.op as WriteOp, outcome),
       'an acknowledged write is the entry it is said to be',
       facts,
     );
@@ -254,16 +255,16 @@ function writeTags(op: WriteOp): readonly string[] {
 }
 
 /**
- * Whether the entry has the changes that the write asked for, with the result of the answer. The answer to a write that
+ * Whether an entry's changes are those that the write asked for, with the result of the answer. The answer to a write that
  * changed nothing can name any entry.
  */
-function saysIt(entry: Entry, op: WriteOp, { result }: Ok): boolean {
-  const changes = mirroredChanges(entry);
+function saysIt(changes: readonly KeyChange[], op: WriteOp, { result }: Ok): boolean {
   const left = (key: string, value: string | null): boolean =>
     changes.some((change) => change.key === key && change.new === value);
   if (op.kind === 'put') return left(op.key, op.value);
   if (op.kind === 'incr') return result.kind !== 'integer' || left(op.key, result.value);
   if (op.kind === 'cas')
     return result.kind !== 'cas' || !result.swapped || op.value === op.expected || left(op.key, op.value);
-  return result.kind !== 'count' || result.count === 0 || namedKeys(op)!.some((key) => left(key, null));
+  if (result.kind !== 'count' || result.count === 0) return true;
+  return [...new Set(namedKeys(op))].filter((key) => left(key, null)).length === result.count;
 }

@@ -1,10 +1,10 @@
-import type { Entry } from '../../../replication/entry.ts';
+import type { Entry, Row, RowChange } from '../../../replication/entry.ts';
 import { formatEpoch, formatPosition, zeroPosition, type Position } from '../../../replication/position.ts';
 import type { Message, OperatorCommand, TraceEvent } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
+import { changesOf, type KeyValue } from '../../../replication/rows.ts';
 import type { Append, Reject, SingleLeaderMessage } from '../../../replication/single-leader/message.ts';
-import { excerpt, SimWords } from '../words.ts';
-import { mirroredChanges } from './mirror.ts';
+import { excerpt, operationWords, SimWords } from '../words.ts';
 
 const nowhere = formatPosition(zeroPosition);
 const theBeginning = 'the beginning';
@@ -94,9 +94,13 @@ function entryWords(entry: Entry): string {
   if (entry.body.kind === 'epochStart') return 'epoch start';
   if (entry.body.kind === 'config')
     return `config sync=${(entry.body.config as { readonly sync: string }).sync}`;
-  return mirroredChanges(entry)
-    .map((change) => `${change.key}${change.new === null ? ' deleted' : `=${excerpt(change.new)}`}`)
-    .join(' ');
+  if (entry.body.kind === 'operation') return operationWords(entry.body.op);
+  return changesOf(entry.body).map(changeWords).join(' ');
+}
+
+function changeWords({ old, new: now }: RowChange): string {
+  const { key, value } = (now ?? old) as Row & KeyValue;
+  return now === null ? `${key} deleted` : `${key}=${excerpt(value)}`;
 }
 
 function at(position: Position): string {

@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 import { build, type Plugin } from 'esbuild';
 import type { FromSimWorker, ToSimWorker } from '../../../../src/verify/sim/worker.ts';
 import { root } from '../../../support/root.ts';
-import type { Edit, Planted } from './planted.ts';
+import { requestOf, type Edit, type Planted } from './planted.ts';
 
 /** A seed, and how many turns it took to break a rule. */
 export interface Find {
@@ -29,10 +29,7 @@ export async function hunt(
   try {
     for (const seed of seeds) {
       if (one.caughtBy.every((rule) => broken.has(rule))) break;
-      const message: ToSimWorker = {
-        request: { mode, seed, options: one.options ?? {} },
-        seed,
-      };
+      const message: ToSimWorker = { request: requestOf(mode, one, seed), seed };
       worker.postMessage(message);
       const [{ report }] = (await once(worker, 'message')) as [FromSimWorker];
       if (report.failure === null) continue;

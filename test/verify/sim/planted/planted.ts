@@ -1,5 +1,7 @@
 import type { ModeName } from '../../../../src/replication/modes.ts';
+import type { SimulatedLogKind } from '../../../../src/verify/sim/memory-data.ts';
 import type { SimOptions } from '../../../../src/verify/sim/options.ts';
+import type { SimRequest } from '../../../../src/verify/sim/run.ts';
 import { leaderlessBugs } from '../leaderless/planted/bugs.ts';
 import { multiLeaderBugs } from '../multi-leader/planted/bugs.ts';
 import { singleLeaderBugs } from '../single-leader/planted/bugs.ts';
@@ -13,7 +15,13 @@ export interface Planted {
   readonly edits: readonly Edit[];
   /** Where it shows sooner than anywhere. */
   readonly options?: Partial<SimOptions>;
+  /** Replaces the kind of log that a seed draws. */
+  readonly log?: SimulatedLogKind;
   readonly caughtBy: readonly string[];
+}
+
+export function requestOf(mode: string, { options = {}, log }: Planted, seed: number): SimRequest {
+  return { mode, seed, options, ...(log !== undefined && { log }) };
 }
 
 /** One row for each mode, whose seeds find these bugs. */

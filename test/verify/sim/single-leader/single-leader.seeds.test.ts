@@ -37,11 +37,19 @@ const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
 /** None of the first 300 seeds gets there, but one of the next 1,700 does: CI runs those too. */
 const rareMarks: readonly TraceName[] = seeds >= 1700 ? ['writes-resumed'] : [];
 
+const logMarks = [
+  'logical log: write',
+  'statement log: write',
+  'trigger log: write',
+  'statement log: snapshot instead of undo',
+  'trigger log: snapshot instead of undo',
+];
+
 /** No log diverges. */
 const never: readonly TraceName[] = ['halted'];
 
-testSeeds('single-leader', { marks: [...marks, ...rareMarks], never, actions: operatorActions });
+testSeeds('single-leader', { marks: [...marks, ...rareMarks, ...logMarks], never, actions: operatorActions });
 
 test.for([7696, 8055])('seed %i: two distant followers do not replace each other for ever', (seed) => {
-  expect(runSeed({ mode: 'single-leader', seed }, seed).failure).toBeNull();
+  expect(runSeed({ mode: 'single-leader', seed, log: 'logical' }, seed).failure).toBeNull();
 });

@@ -121,13 +121,7 @@ export const disk: readonly Planted[] = [
   },
   {
     bug: 'dedupe is forgotten with the leader: followers do not remember what they apply',
-    edits: [
-      [
-        state,
-        '      head().applied = entry.at.index;\n      dedupe.add(entry);',
-        '      head().applied = entry.at.index;',
-      ],
-    ],
+    edits: [[state, '    dedupe.add(entry);\n', '']],
     caughtBy: ['a write with an identity is executed once in a log'],
   },
   {
@@ -135,8 +129,8 @@ export const disk: readonly Planted[] = [
     edits: [
       [
         state,
-        "digest: () => ({ kind: 'rows', at: applied(), value",
-        "digest: () => ({ kind: 'rows', at: log.base(), value",
+        'digest: () => ({ kind: digestKind, at: applied(), value',
+        'digest: () => ({ kind: digestKind, at: log.base(), value',
       ],
     ],
     caughtBy: ['a digest is of what was applied'],

@@ -1,0 +1,55 @@
+import { isWriteEntry, type BodyKind, type Entry } from '../../../replication/entry.ts';
+import { formatPosition } from '../../../replication/position.ts';
+import type { SimulatedLogKind } from '../memory-data.ts';
+import { must } from '../must.ts';
+import type { Ghost } from './ghost.ts';
+import type { JudgedTurn } from './judged-turn.ts';
+
+/** Defined here again, so that a wrong entry of a store is found. */
+const bodyKinds: Readonly<Record<SimulatedLogKind, BodyKind>> = {
+  logical: 'rows',
+  statement: 'operation',
+  trigger: 'changes',
+};
+
+/** Checks that a cluster writes its kind of log, and that a node chooses correctly between a rewind and a snapshot. */
+export class LogKindRules {
+  readonly marks: Record<string, number> = {};
+  readonly #kind: SimulatedLogKind;
+
+  constructor(ghost: Ghost, kind: SimulatedLogKind) {
+    this.#kind = kind;
+    ghost.onEntry.push((entry) => this.#checkEntry(entry));
+  }
+
+  /** A failed undo leads to a snapshot. Without this rule, that would hide a mistake in the undo of rows. */
+  check({ cut, before, effects, mirror }: JudgedTurn): void {
+    const oldest = cut.at(-1);
+    if (oldest === undefined || before === null || oldest.at.index <= before.base.index) return;
+    if (!effects.some((effect) => effect.type === 'trace' && effect.event.name === 'snapshot-installed'))
+      return;
+    const hasAppliedWrite = cut.some(
+      (entry) => isWriteEntry(entry) && entry.at.index <= before.applied.index,
+    );
+    must(hasAppliedWrite && this.#kind !== 'logical', 'a node that can rewind takes no snapshot instead', {
+      node: mirror.node,
+      from: formatPosition(oldest.at),
+    });
+    this.#mark('snapshot instead of undo');
+  }
+
+  #checkEntry(entry: Entry): void {
+    if (!isWriteEntry(entry)) return;
+    must(entry.body.kind === bodyKinds[this.#kind], 'a write is logged as the kind of log says', () => ({
+      at: formatPosition(entry.at),
+      log: this.#kind,
+      entry: entry.body.kind,
+    }));
+    this.#mark('write');
+  }
+
+  #mark(what: string): void {
+    const name = `${this.#kind} log: ${what}`;
+    this.marks[name] = (this.marks[name] ?? 0) + 1;
+  }
+}
