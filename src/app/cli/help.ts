@@ -92,6 +92,7 @@ const exitWords: Readonly<Record<keyof typeof exitCodes, string>> = {
   notFound: 'no such cluster or node',
   timeout: 'took too long',
   leftovers: 'processes still run',
+  notInstalled: 'a program is not installed',
   refused: 'refused: it did not happen',
   unknown: 'outcome unknown: it may have happened',
   internal: 'a bug in replab',

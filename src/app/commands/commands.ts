@@ -47,6 +47,7 @@ export const commands = {
   hints: { group: 'data', load: async () => (await import('./leaderless/hints.ts')).hintsCommand },
   repair: { group: 'data', load: async () => (await import('./leaderless/repair.ts')).repairCommand },
   ring: { group: 'data', load: async () => (await import('./leaderless/ring.ts')).ringCommand },
+  sink: { group: 'data', load: async () => (await import('./single-leader/sink.ts')).sinkCommand },
   token: { group: 'data', load: async () => (await import('./token.ts')).tokenCommand },
   node: { group: 'node', load: async () => (await import('./single-leader/node.ts')).nodeCommand },
   kill: { group: 'node', load: async () => (await import('./kill.ts')).killCommand },

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { openCluster } from '../../cluster/client/cluster-connection.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
 import { compileExpectation, type Beside } from '../../cluster/client/expectation/expectation.ts';
@@ -190,8 +190,7 @@ export class LabRun {
     const { invoke, seed } = this.#settings;
     const { cluster, root } = this.place;
     // The last `-c` counts, so a line can name another cluster in the state directory of this run.
-    const located =
-      words[0] === 'up' ? words.map((word) => resolveOptionPath(word, dirname(this.lab.file))) : words;
+    const located = locateFiles(words, dirname(this.lab.file));
     const own = renameCluster(located, findFirstCluster(this.lab), cluster);
     const named = ['-c', cluster, '--seed', String(seed), ...own];
     return invoke(named, { root, last: this.#last, bound: true });
@@ -282,4 +281,12 @@ function isThin(document: object | null): boolean {
 function eventOf(document: object | null): number | null {
   const { event, changed, schema } = (document ?? {}) as Readonly<Record<string, unknown>>;
   return typeof event === 'number' && (changed === true || schema === 'replab.up/1') ? event : null;
+}
+
+/** A lab names its handlers and rules by paths that begin in its own folder. */
+function locateFiles(words: readonly string[], folder: string): readonly string[] {
+  if (words[0] === 'up') return words.map((word) => resolveOptionPath(word, folder));
+  return words.map((word, i) =>
+    words[i - 1] === '--rule' && words.includes('sink') ? resolve(folder, word) : word,
+  );
 }

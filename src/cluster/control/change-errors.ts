@@ -26,9 +26,11 @@ export const changeErrors = {
         ? `A failover has discarded the entries after ${f.common}. A program that has read them has changes that the cluster has lost.`
         : 'A failover or a reset has discarded this entry, or the position belongs to another log.',
     (f) =>
-      f.common
-        ? `Undo those changes in your copy; \`replab lost${c(f)}\` lists the acknowledged ones. Then continue: ${readAfter(f, f.common)}.`
-        : `Empty your copy, and read the log from its beginning: ${readAfter(f, 0)}.`,
+      typeof f.fix === 'string'
+        ? f.fix
+        : f.common
+          ? `Undo those changes in your copy; \`replab lost${c(f)}\` lists the acknowledged ones. Then continue: ${readAfter(f, f.common)}.`
+          : `Empty your copy, and read the log from its beginning: ${readAfter(f, 0)}.`,
   ),
   'position-ahead': row(
     refused,
@@ -42,6 +44,8 @@ export const changeErrors = {
     (f) => `The log of ${f.node} no longer has the changes up to ${f.base}.`,
     'The node has trimmed these entries, or has got a snapshot instead of them. A larger value of the setting log-keep keeps entries for longer.',
     (f) =>
-      `Copy the present data in another way, or continue without these changes: ${readAfter(f, f.base)}.`,
+      typeof f.fix === 'string'
+        ? f.fix
+        : `Copy the present data in another way, or continue without these changes: ${readAfter(f, f.base)}.`,
   ),
 } as const satisfies Record<string, ErrorRow>;

@@ -11,6 +11,7 @@ import { conflictErrors } from './multi-leader/errors.ts';
 import { nodeErrors } from './node-errors.ts';
 import { sessionErrors } from './session-errors.ts';
 import { leaderErrors } from './single-leader/errors.ts';
+import { sinkErrors } from './single-leader/sink-errors.ts';
 
 /** All errors of the command line, the client and the supervisor. */
 export const errorTable = {
@@ -24,6 +25,7 @@ export const errorTable = {
   ...changeErrors,
   ...nodeErrors,
   ...sessionErrors,
+  ...sinkErrors,
   ...versionErrors,
 } as const satisfies Record<string, ErrorRow>;
 

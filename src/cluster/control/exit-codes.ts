@@ -13,6 +13,8 @@ export const exitCodes = {
   /** A wait or a control request took too long. */
   timeout: 5,
   leftovers: 6,
+  /** The command needs another program, which is missing. */
+  notInstalled: 7,
   /** The operation certainly did not happen. */
   refused: 8,
   /** The operation may have happened, or may still happen. */
@@ -35,6 +37,7 @@ const outcomes = {
   notFound: 'not-found',
   timeout: 'timeout',
   leftovers: 'leftovers',
+  notInstalled: 'not-installed',
   refused: 'refused',
   unknown: 'unknown',
   internal: 'internal',

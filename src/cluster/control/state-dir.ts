@@ -57,6 +57,8 @@ export const paths = {
   manualProcesses: (dir: string): string => join(dir, 'history', 'processes'),
   /** The sessions of users between commands, one file each. */
   sessions: (dir: string): string => join(dir, 'sessions'),
+  /** The stores `json:NAME` of `sink`. Each life of the cluster's data has its own. */
+  sinks: (dir: string, life: string): string => join(dir, 'sinks', life),
   nodeLog: (dir: string, node: NodeId): string => join(dir, 'logs', `${node}.log`),
   /** A node's disk. Each new empty disk gets a new directory. */
   nodeData: (dir: string, node: NodeId, disk: DiskId): string =>

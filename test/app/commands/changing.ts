@@ -52,4 +52,5 @@ export const changingApart: readonly CommandName[] = [
   'topology',
   'home',
   'edit',
+  'sink',
 ];

@@ -4,7 +4,7 @@ import { clusterAdvice } from './cluster-advice.ts';
 import { conflictAdvice } from './conflict-advice.ts';
 import { memberAdvice } from './member-advice.ts';
 import { nodeAdvice } from './node-advice.ts';
-import { labAdvice, loadAdvice, sessionAdvice, versionAdvice } from './other-advice.ts';
+import { labAdvice, loadAdvice, sessionAdvice, sinkAdvice, versionAdvice } from './other-advice.ts';
 import type { Advice } from './recipe.ts';
 
 /** Compiles only with an entry for every error there is. */
@@ -17,5 +17,6 @@ export const advice: Readonly<Record<ErrorCode, Advice>> = {
   ...changeAdvice,
   ...nodeAdvice,
   ...sessionAdvice,
+  ...sinkAdvice,
   ...versionAdvice,
 };

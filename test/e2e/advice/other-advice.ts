@@ -6,6 +6,7 @@ import type { loadErrors } from '../../../src/cluster/control/load-errors.ts';
 import { openResp } from '../../../src/cluster/client/resp-connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { sessionErrors } from '../../../src/cluster/control/session-errors.ts';
+import type { sinkErrors } from '../../../src/cluster/control/single-leader/sink-errors.ts';
 import { paths } from '../../../src/cluster/control/state-dir.ts';
 import type { versionErrors } from '../../../src/cluster/control/leaderless/errors.ts';
 import { clusterDirIn } from '../remains.ts';
@@ -20,6 +21,15 @@ export const labAdvice: Readonly<Record<keyof typeof labErrors, Advice>> = {
   'no-such-lab': [{ line: 'lab show leader-folower', then: ['lab show leader-follower'] }],
   'no-labs': { forPeople: 'where the labs are' },
   'lab-exists': { forPeople: 'what the new lab is to be called' },
+};
+
+export const sinkAdvice: Readonly<Record<keyof typeof sinkErrors, Advice>> = {
+  'sink-failed': { forPeople: 'the address and the state of another server' },
+  'sink-foreign': { forPeople: 'whether the documents are still needed' },
+  'sink-misfit': { forPeople: 'what the documents should contain' },
+  'no-such-document': { forPeople: 'which document is meant' },
+  'bad-rule': { forPeople: 'what the rule is to do' },
+  'not-installed': { forPeople: 'installing a program' },
 };
 
 async function killLoad(user: User): Promise<void> {

@@ -166,7 +166,7 @@ class Place {
     const repeats = this.#seen === null && this.#source.repeatsFirst === true && start.index > 0;
     const entries = await reader.log(start.index - (repeats ? 1 : 0), readBytes).catch(catchTrimmed);
     // The history is read last: if it has the start and the last entry, the node has not rewound in between.
-    const log = await readHistory(reader);
+    const log = await readLogHistory(reader);
     const found = findPosition(log, start);
     const position = formatPosition(start);
     const isReset = this.#seen !== null && found !== 'yes' && this.#cluster.life() !== this.#life;
@@ -194,7 +194,7 @@ class Place {
 
 const awayErrors: readonly string[] = ['node-down', 'node-silent', 'selector-empty'];
 
-async function readHistory(reader: NodeReader): Promise<LogHistory> {
+export async function readLogHistory(reader: NodeReader): Promise<LogHistory> {
   const log = await reader.contents();
   if (log === null) throw new ReplabError('node-silent', { node: reader.node });
   const starts = log.starts.map((text) => parsePosition(text)!);
@@ -205,7 +205,7 @@ async function readHistory(reader: NodeReader): Promise<LogHistory> {
 }
 
 async function locate(reader: NodeReader, after: number | 'end'): Promise<Position> {
-  const { epochs, last } = await readHistory(reader);
+  const { epochs, last } = await readLogHistory(reader);
   return after === 'end' ? last : { epoch: epochAt(epochs, after), index: after };
 }
 

@@ -1,0 +1,101 @@
+import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { defineCommand } from '../command.ts';
+import { files, fixed, nodeWords } from '../completes.ts';
+import { completing, flag, oneOf, required, several, text } from '../params.ts';
+import { shardOption } from '../shards.ts';
+import { showTarget } from '../../../cluster/client/single-leader/sink/store.ts';
+import { editDocument, showDocuments } from './sink/by-hand.ts';
+import { copyChanges } from './sink/copy-changes.ts';
+
+/** A long log takes long. Each single answer of the store still has the time of `--timeout`. */
+const longestRunMs = 3_600_000;
+
+export const sinkCommand = defineCommand({
+  name: 'sink',
+  summary: 'apply the changes of the log to another kind of store: JSON files, Redis or PostgreSQL',
+  notes: [
+    'Each row becomes a JSON document. Its collection is the table, and its id is the primary key. Keys are rows of the table kv. A row without a primary key gets a hash of its values as its id. The cluster needs `--log trigger` or `--log logical`.',
+    ...sinkStores.map(({ form, summary }) => `${form} is ${summary}.`),
+    'The store keeps its position together with the documents, so the next run goes on from there, also after a crash. A new store needs the log from its beginning.',
+    'A conflict is a change of a row whose document another application has changed. Without a rule, the row wins. A rule is an ES module that exports one or both of these functions; null means no document:\n  map({ table, id, row })\n    returns { collection, id, document }, or a part of it\n  resolve({ collection, id, stored, previous, incoming })\n    returns the document to keep',
+    'The epoch of a change is its fencing token. With `--fencing check`, the store refuses a change whose epoch is lower than one that it has seen, and the exit code is 8.',
+    '`show` and `edit` use the store as another application would. A VALUE is JSON, or else text.',
+  ],
+  args: {
+    target: completing(files, required('TARGET', 'the store')),
+    action: completing(
+      fixed('show', 'edit'),
+      several('ACTION', '`show [COLLECTION[/ID]]`, or `edit COLLECTION/ID FIELD=VALUE …`', false),
+    ),
+  },
+  options: {
+    rule: completing(files, text('FILE', "the application's code that maps rows and resolves conflicts")),
+    from: completing(nodeWords, text('NODE', 'the node whose log to read; the default is the leader')),
+    fencing: oneOf(
+      'check|ignore',
+      'whether the store checks the fencing token',
+      ['check', 'ignore'],
+      'check',
+    ),
+    follow: flag('continue, and apply new changes as they arrive'),
+    shard: shardOption('the shard whose log to read (default 0, which has the tables)'),
+  },
+  examples: [
+    { run: 'replab sink json:copy', does: 'apply all new changes to a store of JSON files' },
+    { run: 'replab sink json:copy edit kv/x note=checked', does: 'change a document as another application' },
+    { run: 'replab sink json:copy show kv', does: 'print the documents of a collection' },
+    {
+      run: 'replab sink json:copy --from n1 --fencing ignore',
+      does: 'accept changes of n1, whatever their epoch',
+    },
+  ],
+  endless: ({ options }) => options.follow,
+  waitMs: () => longestRunMs,
+  look: ({ args }) => `sink ${quoteWord(showTarget(args.target))} show`,
+  run(
+    context,
+    {
+      args: {
+        target,
+        action: [action, name, ...fields],
+      },
+      options,
+    },
+  ) {
+    if (action === undefined) return copyChanges(context, target, options);
+    if (action !== 'show' && action !== 'edit')
+      throw usage(`${action} is not an action: expected show or edit.`);
+    const { rule, from, shard, follow, fencing } = options;
+    if (rule !== null || from !== null || shard !== null || follow || fencing !== 'check')
+      throw usage(`\`${action}\` applies no changes, so it takes none of the options of \`sink\`.`);
+    const [, collection = null, id = null] = /^([^/]+)(?:\/(.+))?$/s.exec(name ?? '') ?? [];
+    if (action === 'show') {
+      if (fields.length === 0 && (name === undefined || collection !== null))
+        return showDocuments(context, target, collection, id);
+      throw usage('`show` takes one collection or document, such as users or users/1.');
+    }
+    if (
+      collection === null ||
+      id === null ||
+      fields.length === 0 ||
+      !fields.every((field) => /^[^=]+=/.test(field))
+    )
+      throw usage('`edit` needs a document and its new fields, such as users/1 note=checked.');
+    return editDocument(context, target, { collection, id }, Object.fromEntries(fields.map(parseField)));
+  },
+});
+
+function parseField(word: string): readonly [string, unknown] {
+  const [field, value] = [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)];
+  try {
+    return [field, JSON.parse(value)];
+  } catch {
+    return [field, value];
+  }
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'sink', message });
+}

@@ -1,0 +1,120 @@
+import { openCluster } from '../../../../cluster/client/cluster-connection.ts';
+import { openNodeReader } from '../../../../cluster/client/node-reader.ts';
+import { selectNode } from '../../../../cluster/client/selectors.ts';
+import {
+  readLogHistory,
+  requireRows,
+  streamChanges,
+} from '../../../../cluster/client/single-leader/change-stream.ts';
+import { chooseLog } from '../../../../cluster/client/single-leader/choose-log.ts';
+import { applyTransactions, type SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
+import { StoreDraft } from '../../../../cluster/client/single-leader/sink/draft.ts';
+import {
+  findAbandoned,
+  findResumption,
+  readSinkProgress,
+} from '../../../../cluster/client/single-leader/sink/progress.ts';
+import { loadSinkRule } from '../../../../cluster/client/single-leader/sink/rule.ts';
+import { showTarget, type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
+import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
+import { ReplabError } from '../../../../cluster/control/errors.ts';
+import { ofShard } from '../../../../model/shard-view.ts';
+import { positionView } from '../../../../replication/position-view.ts';
+import type { CommandResult, Context, StreamItem } from '../../command.ts';
+import { opening } from '../../opening.ts';
+import { checkedShard } from '../../shards.ts';
+import { listDocuments, openTarget } from './by-hand.ts';
+import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
+
+interface Asked {
+  readonly rule: string | null;
+  readonly from: string | null;
+  readonly fencing: 'check' | 'ignore';
+  readonly follow: boolean;
+  readonly shard: number | null;
+}
+
+export async function copyChanges(context: Context, target: string, asked: Asked): Promise<CommandResult> {
+  const { fencing, follow } = asked;
+  const rule = await loadSinkRule(asked.rule);
+  const cluster = await openCluster(opening(context));
+  let store: SinkStore | undefined;
+  const close = (): void => {
+    store?.close();
+    cluster.close();
+  };
+  let isStreaming = false;
+  try {
+    const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
+    requireRows(cluster);
+    const shard = checkedShard(asked.shard ?? 0, snapshot);
+    const seen = ofShard(snapshot, shard);
+    const named = asked.from === null ? null : selectNode(asked.from, seen, { chance: context.chance });
+    const view = chooseLog(seen, named);
+    store = await openTarget(context, target);
+    const source = { life: cluster.life(), shard };
+    const progress = await readSinkProgress(new StoreDraft(store), source);
+    const reader = openNodeReader(view, { cluster: cluster.name, shard });
+    const history = await readLogHistory(reader).finally(() => reader.close());
+    const after = findResumption(progress, history);
+    const abandoned = findAbandoned(progress, history).map(positionView);
+
+    const log = streamChanges(cluster, { node: named, shard, after, follow, signal: context.signal });
+    const steps = applyTransactions(withOwnAdvice(log), {
+      store,
+      source,
+      rule,
+      checksToken: fencing === 'check',
+    });
+    if (follow) {
+      if (abandoned.length > 0) context.announce(describeAbandoned(abandoned, view.id));
+      isStreaming = true;
+      return { kind: 'stream', items: describeSteps(steps, close) };
+    }
+    const tally = new SinkTally();
+    for await (const step of steps) {
+      tally.add(step);
+      context.progress(
+        `applying the log of ${view.id} at index ${step.transaction.at.index} of ${history.last.index}`,
+      );
+    }
+    const positions = (await readSinkProgress(new StoreDraft(store), source)).positions.map(positionView);
+    const run = {
+      cluster: cluster.name,
+      target: showTarget(target),
+      node: view.id,
+      shard,
+      fencing,
+      positions,
+      abandoned,
+    };
+    return summarizeSink(run, tally, await listDocuments(store, null));
+  } finally {
+    if (!isStreaming) close();
+  }
+}
+
+async function* describeSteps(steps: AsyncIterable<SinkStep>, close: () => void): AsyncGenerator<StreamItem> {
+  try {
+    for await (const step of steps) yield describeSinkStep(step);
+  } finally {
+    close();
+  }
+}
+
+const ownAdvice: Readonly<Record<string, string>> = {
+  'position-discarded':
+    'Repeat the command to go on with the new log. The discarded changes stay in the store; a new store does not get them.',
+  'changes-trimmed':
+    'A store needs every change. Use `--from` with a node that still has them, or begin again with a larger log-keep.',
+};
+
+/** The usual advice for these errors is about `log --cdc`, and does not help a store. */
+async function* withOwnAdvice<T>(log: AsyncIterable<T>): AsyncGenerator<T> {
+  try {
+    yield* log;
+  } catch (error) {
+    if (!(error instanceof ReplabError) || !(error.code in ownAdvice)) throw error;
+    throw new ReplabError(error.code, { ...error.facts, fix: ownAdvice[error.code]! });
+  }
+}

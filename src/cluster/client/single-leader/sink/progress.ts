@@ -1,0 +1,77 @@
+import {
+  compareEpochs,
+  containsAt,
+  formatPosition,
+  parsePosition,
+  sameEpoch,
+  zeroEpoch,
+  zeroPosition,
+  type Epoch,
+  type Position,
+} from '../../../../replication/position.ts';
+import type { LogHistory } from '../../../../replication/survival.ts';
+import { ReplabError } from '../../../control/errors.ts';
+import { ownPrefix, type StoreDraft } from './draft.ts';
+
+export interface SinkSource {
+  /** Identifies the cluster's data. With other data, the same position means another transaction. */
+  readonly life: string;
+  readonly shard: number;
+}
+
+/**
+ * The store keeps the last applied position of each epoch. So two leaders each have their own position, and the part
+ * that their logs have in common is applied only once.
+ */
+export interface SinkProgress {
+  /** The oldest epoch first. */
+  readonly positions: readonly Position[];
+  readonly highestEpoch: Epoch;
+  has(at: Position): boolean;
+  advance(at: Position): Promise<void>;
+}
+
+interface Kept {
+  readonly life: string;
+  readonly shards: Readonly<Record<number, readonly string[]>>;
+}
+
+const progressKey = { collection: `${ownPrefix}sink`, id: 'progress' };
+
+export async function readSinkProgress(
+  draft: StoreDraft,
+  { life, shard }: SinkSource,
+): Promise<SinkProgress> {
+  const kept = (await draft.get<Kept>(progressKey)) ?? { life, shards: {} };
+  if (kept.life !== life) throw new ReplabError('sink-foreign');
+  const positions = (kept.shards[shard] ?? []).map((text) => parsePosition(text)!);
+  return {
+    positions,
+    highestEpoch: positions.at(-1)?.epoch ?? zeroEpoch,
+    has: (at) => positions.some(({ epoch, index }) => sameEpoch(epoch, at.epoch) && index >= at.index),
+    advance(at) {
+      const others = positions.filter(({ epoch }) => !sameEpoch(epoch, at.epoch));
+      const texts = [...others, at].toSorted((a, b) => compareEpochs(a.epoch, b.epoch)).map(formatPosition);
+      return draft.set(progressKey, { life, shards: { ...kept.shards, [shard]: texts } } satisfies Kept);
+    },
+  };
+}
+
+/** The position of this log after which the store has applied nothing. */
+export function findResumption({ positions }: SinkProgress, { epochs }: LogHistory): Position {
+  for (const { epoch, index } of positions.toReversed()) {
+    const i = epochs.findIndex((start) => sameEpoch(start.epoch, epoch));
+    if (i >= 0) return { epoch, index: Math.min(index, (epochs[i + 1]?.firstIndex ?? Infinity) - 1) };
+  }
+  return zeroPosition;
+}
+
+/** The applied positions that this log has gone on without. The store cannot take their changes back. */
+export function findAbandoned(
+  { positions }: SinkProgress,
+  { epochs, last }: LogHistory,
+): readonly Position[] {
+  return positions.filter(
+    (at) => compareEpochs(at.epoch, last.epoch) < 0 && containsAt(epochs, last, at) === 'forked',
+  );
+}

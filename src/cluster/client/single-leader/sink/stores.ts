@@ -1,0 +1,50 @@
+import { join } from 'node:path';
+import { ReplabError } from '../../../control/errors.ts';
+import { openFolderStore } from './folder-store.ts';
+import { openPostgresStore } from './postgres-store.ts';
+import { openRedisStore } from './redis-store.ts';
+import { showTarget, type SinkStore, type StoreOpening } from './store.ts';
+
+interface StoreRow {
+  readonly form: string;
+  readonly pattern: RegExp;
+  readonly summary: string;
+  open(target: string, opening: StoreOpening): SinkStore | Promise<SinkStore>;
+}
+
+/** The kinds of stores. Help and errors list them from here. */
+export const sinkStores: readonly StoreRow[] = [
+  {
+    form: './FOLDER',
+    pattern: /^(?![a-z]+:)/,
+    summary: 'a folder with one file COLLECTION/ID.json for each row',
+    open: openFolderStore,
+  },
+  {
+    form: 'json:NAME',
+    pattern: /^json:\w[\w-]*$/,
+    summary: 'such a folder inside the cluster; `reset` starts an empty one, and `down` removes it',
+    open: async (target, opening) =>
+      openFolderStore(join(await opening.ownFolder(), target.slice('json:'.length)), opening),
+  },
+  {
+    form: 'redis://HOST:PORT/DB',
+    pattern: /^redis:\/\//,
+    summary: 'Redis, with JSON text in the keys replab:COLLECTION:ID',
+    open: openRedisStore,
+  },
+  {
+    form: 'postgres://USER@HOST/DB',
+    pattern: /^postgres(ql)?:\/\//,
+    summary: 'PostgreSQL, with the table replab_documents; needs psql',
+    open: openPostgresStore,
+  },
+];
+
+export async function openSinkStore(target: string, opening: StoreOpening): Promise<SinkStore> {
+  const row = sinkStores.find(({ pattern }) => pattern.test(target));
+  if (row !== undefined) return await row.open(target, opening);
+  const forms = sinkStores.map(({ form }) => form).join(', ');
+  const message = `${showTarget(target)} is not a store: expected one of ${forms}.`;
+  throw new ReplabError('usage', { command: 'sink', message });
+}

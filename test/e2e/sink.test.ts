@@ -1,0 +1,177 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { openResp } from '../../src/cluster/client/resp-connection.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { root } from '../support/root.ts';
+import { tempDir, until } from '../support/until.ts';
+import { cluster, shell, type Shell } from './replab.ts';
+
+/** Runs each text as one transaction at n1. */
+async function write({ json }: Shell, ...transactions: readonly string[]): Promise<void> {
+  const connection = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
+  for (const sql of transactions)
+    expect(await connection.ask(['RL.SQL', sql], 10_000)).toMatchObject({ value: { kind: 'array' } });
+  connection.close();
+}
+
+async function contents(
+  { json }: Shell,
+  target: string,
+  ...only: string[]
+): Promise<Record<string, unknown>> {
+  type Shown = { documents: { collection: string; id: string; document: unknown }[] };
+  const { documents } = await json<Shown>('sink', target, 'show', ...only);
+  return Object.fromEntries(
+    documents.map(({ collection, id, document }) => [`${collection}/${id}`, document]),
+  );
+}
+
+test.for(['trigger', 'logical'])('the documents follow the rows and tables of a %s log', async (log) => {
+  const own = await cluster('--nodes', '1', '--log', log);
+  await own.ok('put', 'x', '1');
+  await own.ok('put', 'gone', '1');
+  await write(
+    own,
+    "create table users (id integer primary key, name text); insert into users values (1, 'Ann'), (2, 'Bob')",
+    "create table tags (tag); insert into tags values ('a'), ('a'), ('a'), ('b')",
+    "create table t (a primary key, b); insert into t values (1, 1), ('1', 2)",
+  );
+  expect(await own.json('sink', 'json:s')).toMatchObject({ applied: 10, documents: 10, conflicts: 0 });
+  await own.ok('del', 'gone');
+  await write(
+    own,
+    'update users set id = 3 where id = 1',
+    "delete from tags where rowid = 1; update tags set tag = 'c' where tag = 'b'",
+    'drop table t; create table t (a, b, primary key (b, a)); insert into t values (7, 8), (7, 9)',
+    'delete from t where b = 9',
+    "alter table users add column age integer default '30'",
+    'alter table users rename column name to called',
+    'alter table users rename to people',
+    'delete from people where id = 2',
+  );
+  await own.ok('sink', 'json:s');
+  expect(await own.json('sink', 'json:s')).toMatchObject({ applied: 0, conflicts: 0 });
+  const all = await contents(own, 'json:s');
+  expect(Object.fromEntries(Object.entries(all).filter(([name]) => !name.startsWith('tags/')))).toEqual({
+    'kv/x': { key: 'x', value: '1' },
+    'people/3': { id: 3, called: 'Ann', age: 30 },
+    't/8,7': { a: 7, b: 8 },
+  });
+  const tags = Object.values(await contents(own, 'json:s', 'tags')).map((tag) => JSON.stringify(tag));
+  expect(tags.toSorted()).toEqual(['{"tag":"a"}', '{"tag":"a"}', '{"tag":"c"}']);
+  // A store that gets the whole log at once ends the same, although the keys of the tables have changed since.
+  await own.ok('sink', 'json:late');
+  expect(await contents(own, 'json:late')).toEqual(all);
+});
+
+test('a rule maps a published subset and resolves conflicts; without one the row wins', async () => {
+  const own = await cluster(
+    '--nodes',
+    '1',
+    '--log',
+    'trigger',
+    '--publish',
+    'users.id,users.name,users.city,orders',
+  );
+  const rule = ['--rule', join(root, 'labs/handlers/customers.mjs')];
+  await write(
+    own,
+    'create table users (id integer primary key, name, password); create table orders (id integer primary key)',
+    "insert into users values (1, 'Ann', 'secret'), (2, 'Bob', 'secret'); insert into orders values (1)",
+  );
+  expect((await own.json('sink', 'json:plain'))['collections']).toEqual([
+    { name: 'orders', documents: 1, fields: ['id'] },
+    { name: 'users', documents: 2, fields: ['id', 'name'] },
+  ]);
+  await own.ok('sink', 'json:desk', ...rule);
+  await own.ok('sink', 'json:plain', 'edit', 'users/1', 'note=calls');
+  await own.ok('sink', 'json:desk', 'edit', 'customers/1', 'note=calls');
+  // The note has to survive the second change too, and a table that is sent again.
+  await write(
+    own,
+    "update users set name = 'Anna' where id = 1",
+    "update users set name = 'Anne' where id = 1; delete from users where id = 2",
+    'alter table users add column city',
+  );
+  const broken = join(tempDir(), 'broken.mjs');
+  writeFileSync(broken, 'export function resolve() { throw new Error("no idea"); }');
+  const failed = await own.say(['sink', 'json:plain', '--rule', broken]);
+  expect(failed).toMatchObject({ exit: 3, stderr: expect.stringContaining('users/1: Error: no idea') });
+  expect(await own.json('sink', 'json:plain')).toMatchObject({ conflicts: 1 });
+  expect(await contents(own, 'json:plain', 'users')).toEqual({
+    'users/1': { id: 1, name: 'Anne', city: null },
+  });
+  expect(await own.json('sink', 'json:desk', ...rule)).toMatchObject({ conflicts: 2 });
+  expect(await contents(own, 'json:desk')).toEqual({
+    'customers/1': { number: 1, fullName: 'Anne', note: 'calls' },
+  });
+});
+
+test('sinks that are killed, or run at the same time, apply each change once', async () => {
+  const own = await cluster('--nodes', '1', '--log', 'trigger');
+  const dir = join(tempDir(), 'store');
+  // A row without a key would be there twice if its transaction were applied twice.
+  await write(
+    own,
+    'create table visits (n)',
+    ...Array.from({ length: 150 }, (_, n) => `insert into visits values (${n})`),
+  );
+  for (let round = 0; round < 2; round += 1) {
+    const sinks = [own.start(['sink', dir, '--follow']), own.start(['sink', dir, '--follow'])];
+    await write(own, 'insert into visits values (-1)');
+    await until('a sink to work', () => sinks.some(({ seen }) => seen.stdout.includes('1 change applied')));
+    for (const { child } of sinks) child.kill('SIGKILL');
+    await Promise.all(sinks.map(({ ended }) => ended));
+  }
+  await write(own, 'insert into visits values (-1)');
+  const ends = await Promise.all([own.run(['sink', dir]), own.run(['sink', dir])]);
+  expect(ends).toMatchObject([{ exit: 0 }, { exit: 0 }]);
+  expect(readdirSync(join(dir, 'visits'))).toHaveLength(153);
+
+  await own.ok('reset');
+  expect((await own.say(['sink', dir, '--json'])).document).toMatchObject({
+    error: { code: 'sink-foreign' },
+  });
+});
+
+test('only a store that checks the token refuses the old leader of a split brain', async () => {
+  const own = await cluster('--nodes', '2', '--fencing', 'off');
+  await own.ok('put', 'seat', 'free');
+  await own.ok('wait', 'caught-up');
+  await own.ok('isolate', 'n1');
+  await own.ok('promote', 'n2', '--force');
+  await own.ok('put', 'seat', 'Alice', '--at', 'n1');
+  await own.ok('put', 'seat', 'Bob', '--at', 'n2');
+  const seat = async (target: string): Promise<unknown> =>
+    (await own.json('sink', target, 'show', 'kv/seat'))['document'];
+
+  await own.ok('sink', 'json:careful', '--from', 'n2');
+  expect(await own.say(['sink', 'json:careful', '--from', 'n1', '--json'])).toMatchObject({
+    exit: 8,
+    document: { applied: 0, refused: 1, fencedBy: { node: 'n2' } },
+  });
+  expect(await seat('json:careful')).toMatchObject({ value: 'Bob' });
+
+  await own.ok('sink', 'json:careless', '--from', 'n2');
+  expect(await own.json('sink', 'json:careless', '--from', 'n1', '--fencing', 'ignore')).toMatchObject({
+    applied: 1,
+  });
+  expect(await seat('json:careless')).toMatchObject({ value: 'Alice' });
+  expect(await own.json('sink', 'json:careless', '--from', 'n2')).toMatchObject({
+    applied: 0,
+    abandoned: [{ node: 'n1' }],
+  });
+});
+
+test('a missing psql and a server that is not there are explained', async () => {
+  const { run, say } = shell();
+  const missing = await run(['sink', 'postgres://127.0.0.1/x', 'show'], { env: { PATH: tempDir() } });
+  expect(missing).toMatchObject({
+    exit: 7,
+    stderr: expect.stringContaining('apt-get install postgresql-client'),
+  });
+  const { exit, stderr } = await say(['sink', 'redis://:secret@127.0.0.1:1', 'show']);
+  expect({ exit, stderr }).toMatchObject({ exit: 9, stderr: expect.stringContaining('ECONNREFUSED') });
+  expect(stderr).not.toContain('secret');
+});
