@@ -22,7 +22,8 @@ export function tokenizeSql(sql: string): readonly SqlToken[] {
       end = findEnd(sql, '*/', start + 2);
     } else if (closer !== undefined) {
       end = findEnd(sql, closer, start + 1);
-      while (closer !== ']' && sql[end] === closer) end = findEnd(sql, closer, end + 1);
+      // A doubled quote stands for itself.
+      while (sql[end] === closer && sql[end] !== ']') end = findEnd(sql, closer, end + 1);
       const text = sql.slice(start + 1, end - 1).toLowerCase();
       tokens.push({ kind: closer === "'" ? 'string' : 'name', text, start, end });
     } else {

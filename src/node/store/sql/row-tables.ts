@@ -123,6 +123,7 @@ export class RowTables implements TableStore {
 
   forget(): void {
     this.#lazyParts?.connection.forgetCatalog();
+    this.#lazyParts?.capture.forgetChanges();
   }
 
   close(): void {}
@@ -154,6 +155,7 @@ export class RowTables implements TableStore {
     sql.exec('savepoint request');
     try {
       const done = work(transaction);
+      this.#parts.capture.emptyChangeTable();
       sql.exec('release request');
       head().digest = transaction.digest;
       return { ok: true, ...done };

@@ -22,6 +22,8 @@ export class TableCapture {
   /** The tables that have triggers; null if that is not known. */
   #tables: readonly ReplicatedTable[] | null = null;
   #listener: ChangeListener | null = null;
+  /** The id of the last row that was read from the change table. */
+  #lastChange = 0;
 
   constructor(sql: DatabaseSync, hasChangeTable: boolean) {
     this.#sql = sql;
@@ -30,13 +32,13 @@ export class TableCapture {
     const rowOf = (source: SQLOutputValue, values: readonly SQLOutputValue[]): Row =>
       rowOfValues(this.#tables![Number(source)]!.columns, values);
     let old: Row | null = null;
-    sql.function('replab_json', options, (source, ...values) => JSON.stringify(rowOf(source!, values)));
+    sql.function('replab_json', options, (source, ...values) => JSON.stringify(rowOf(source, values)));
     sql.function('replab_old', options, (source, ...values) => {
-      old = values.length === 0 ? null : rowOf(source!, values);
+      old = values.length === 0 ? null : rowOf(source, values);
       return null;
     });
     sql.function('replab_new', options, (source, ...values) => {
-      this.#report(source!, old, values.length === 0 ? null : rowOf(source!, values));
+      this.#report(source, old, values.length === 0 ? null : rowOf(source, values));
       return null;
     });
   }
@@ -50,8 +52,19 @@ export class TableCapture {
     }
     this.#listener = listener;
     const done = work();
-    if (this.#hasChangeTable) this.#emptyChangeTable();
+    if (this.#hasChangeTable) this.#readChangeTable();
     return done;
+  }
+
+  /** Call it at the end of a request, and not earlier: a later statement may ask for `changes()`. */
+  emptyChangeTable(): void {
+    if (this.#lastChange > 0) this.#sql.exec('delete from replab_change');
+    this.#lastChange = 0;
+  }
+
+  /** Call it after a rollback. */
+  forgetChanges(): void {
+    this.#lastChange = 0;
   }
 
   /** Call it before the schema changes, because SQLite drops no column that a trigger names. */
@@ -80,11 +93,15 @@ export class TableCapture {
     }
   }
 
-  #emptyChangeTable(): void {
+  #readChangeTable(): void {
     const parse = (text: SQLOutputValue): Row | null => JSON.parse(String(text)) as Row | null;
-    const rows = iterateValues(this.#sql.prepare('select source, old, new from replab_change order by id'));
-    for (const [source, old, now] of rows) this.#report(source!, parse(old!), parse(now!));
-    this.#sql.exec('delete from replab_change');
+    const select = this.#sql.prepare(
+      'select id, source, old, new from replab_change where id > ? order by id',
+    );
+    for (const [id, source, old, now] of iterateValues(select, [this.#lastChange])) {
+      this.#lastChange = Number(id);
+      this.#report(source!, parse(old!), parse(now!));
+    }
   }
 
   #report(source: SQLOutputValue, old: Row | null, now: Row | null): void {

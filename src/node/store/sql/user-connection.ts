@@ -3,7 +3,7 @@ import { constants, type DatabaseSync } from 'node:sqlite';
 import type { ColumnValue } from '../../../replication/entry.ts';
 import { maxResult, maxValueBytes } from '../../../replication/limits.ts';
 import type { LogFormat } from '../../../replication/log-kinds.ts';
-import { tokenizeSql } from '../../../replication/sql/sql-tokens.ts';
+import { tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, replacesRows, writesRows } from '../../../replication/sql/statements.ts';
 import type { SqlReadOp, SqlTables, StatementResult } from '../../../replication/sql/tables.ts';
 import { findDenial, type SqlRights } from './authorizer.ts';
@@ -21,6 +21,16 @@ export interface SqlSetting {
   wall(): number;
 }
 
+/** With the results of `replacesRows` and `asksForWrites` for the whole schema. */
+interface KnownCatalog extends Catalog {
+  readonly replaces: boolean;
+  readonly asksForWrites: boolean;
+}
+
+function asksForWrites(tokens: readonly SqlToken[]): boolean {
+  return tokens.some(({ text }) => text === 'last_insert_rowid' || text === 'changes');
+}
+
 interface Limits {
   length: number;
 }
@@ -31,7 +41,7 @@ export class UserConnection {
   readonly functions: SqlFunctions;
   readonly #setting: SqlSetting;
   readonly #pragmas = new Map<string, boolean>();
-  #catalog: (Catalog & { readonly replaces: boolean }) | null = null;
+  #catalog: KnownCatalog | null = null;
   /** Null while replab's own statements run. */
   #rights: SqlRights | null = null;
   #denial: string | null = null;
@@ -60,11 +70,11 @@ export class UserConnection {
     });
   }
 
-  get catalog(): Catalog & { readonly replaces: boolean } {
+  get catalog(): KnownCatalog {
     if (this.#catalog === null) {
       const catalog = readCatalog(this.sql, this.#setting.format.publication);
-      const replaces = catalog.objects.some(({ create }) => replacesRows(tokenizeSql(create)));
-      this.#catalog = { ...catalog, replaces };
+      const tokens = catalog.objects.flatMap(({ create }) => tokenizeSql(create));
+      this.#catalog = { ...catalog, replaces: replacesRows(tokens), asksForWrites: asksForWrites(tokens) };
     }
     return this.#catalog;
   }
@@ -85,13 +95,10 @@ export class UserConnection {
     const values = given ?? { wall: Math.floor(this.#setting.wall()), seed: randomBytes(8).toString('hex') };
     this.functions.begin(values);
     this.#room = { ...maxResult };
-    const asksForEarlierWrites = statements.some(({ tokens }) =>
-      tokens.some(({ text }) => text === 'last_insert_rowid' || text === 'changes'),
-    );
-    // Otherwise these two functions would describe a write of replab, or of another client.
-    if (asksForEarlierWrites)
+    // Otherwise these functions would describe a write of replab, or of another client.
+    if (this.catalog.asksForWrites || statements.some(({ tokens }) => asksForWrites(tokens)))
       this.sql.exec(`
-        create temp table if not exists replab_blank (nothing_);
+        create temp table if not exists replab_blank (unused);
         replace into replab_blank (rowid) values (0);
         delete from replab_blank where false`);
     return values;

@@ -61,14 +61,14 @@ describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log
       sql: `begin; create table t (a, edits default 0);
         create trigger g after update on t begin update t set edits = case when true then edits + 1 end; end; -- ;
         select last_insert_rowid(); insert into t (a) values (?); update t set a = ? returning a;
-        select typeof(a), edits, now() from t; commit`,
+        select typeof(a), edits, now(), changes() from t; commit`,
       params: [1, { real: '2' }],
     });
     expect(statements.map(({ rows, changed }) => [rows, changed]).slice(2)).toEqual([
       [[[0]], 0],
       [[], 1],
       [[[{ real: '2' }]], 1],
-      [[['real', 1, '2030-01-01 00:00:00']], 0],
+      [[['real', 1, '2030-01-01 00:00:00', 1]], 0],
     ]);
   });
 });
