@@ -1,4 +1,4 @@
-import { readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/client/resp-connection.ts';
@@ -63,6 +63,8 @@ test.for(['trigger', 'logical'])('the documents follow the rows and tables of a 
   // A store that gets the whole log at once ends the same, although the keys of the tables have changed since.
   await own.ok('sink', 'json:late');
   expect(await contents(own, 'json:late')).toEqual(all);
+  await own.ok('down');
+  expect(existsSync(join(own.env['XDG_STATE_HOME']!, 'replab/c1'))).toBe(false);
 });
 
 test('a rule maps a published subset and resolves conflicts; without one the row wins', async () => {

@@ -213,6 +213,7 @@ const ownNames: readonly string[] = [
   'observed.json.new',
   'saved',
   'sessions',
+  'sinks',
 ];
 
 export function foreignFilesIn(dir: string): readonly string[] {
