@@ -148,7 +148,7 @@ export interface Checkpoint {
   readonly file: string;
   readonly bytes: number;
   readonly pageSize: number;
-  /** Of the file that a wal log copies. Null with other logs, because their files need not be equal. */
+  /** Null unless the log is a wal log, because the files of other nodes need not be equal. */
   readonly sha256: string | null;
 }
 

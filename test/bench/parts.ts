@@ -9,6 +9,7 @@ import { hop } from './hop.ts';
 import { joinAt } from './join.ts';
 import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
 import { load } from './load.ts';
+import { logKindCost } from './log-kinds.ts';
 import { repeat, timed, type Figure } from './measure.ts';
 import { offlineCatchUp, topologyCost } from './multi-leader.ts';
 import { reset } from './reset.ts';
@@ -39,6 +40,7 @@ export const parts = {
   topologies: topologyCost,
   offline: offlineCatchUp,
   siblings: siblingGrowth,
+  'log-kinds': logKindCost,
   'join-10mb': joinAt(10),
   'join-100mb': joinAt(100),
   'join-1gb': joinAt(1000),

@@ -1,27 +1,21 @@
 import { unreachable } from '../../lib/assert.ts';
-import { parseFailure, parseHolders } from '../../node/process/resp-outcome.ts';
+import { parseFailure } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import { formatEdit } from '../../replication/edit.ts';
 import type { Entry } from '../../replication/entry.ts';
-import { formatEpoch, parsePosition } from '../../replication/position.ts';
-import {
-  isWrite,
-  type HeldHint,
-  type Outcome,
-  type Result,
-  type Version,
-} from '../../replication/request.ts';
+import { formatEpoch } from '../../replication/position.ts';
+import { isWrite } from '../../replication/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
 import type { Checkpoint } from '../../replication/store.ts';
 import { formatShards } from '../../replication/token.ts';
-import { ReplabError } from '../control/errors.ts';
+import { readJsonItems, readOkReply, textOfReply } from './node-replies.ts';
 import { openResp } from './resp-connection.ts';
 import type { ClientOp, Exchange, RequestParts, Speech } from './speech.ts';
 
 /**
- * The client port of replab's own nodes. This file alone translates operations to RESP commands, and replies to
- * results. `src/node/process/README.md` lists the commands.
+ * The client port of replab's own nodes. This file alone translates operations to RESP commands.
+ * `src/node/process/README.md` lists the commands.
  */
 export interface NodeSpeech extends Speech {
   /**
@@ -69,28 +63,28 @@ export function openNodeSpeech(address: string): NodeSpeech {
       const exchange = await connection.ask(command, withinMs, prefaces);
       if (exchange.type !== 'reply') return exchange;
       if (exchange.value.kind === 'error') return answerOfError(exchange.value.text);
-      return { type: 'answer', outcome: readOutcome(op, exchange.value), writerAddress: null };
+      return { type: 'answer', outcome: readOkReply(op, exchange.value), writerAddress: null };
     },
     who: (shard, withinMs) =>
       tell(
         ['RL.WHO', 'SHARD', shard],
         withinMs,
-        (value) => JSON.parse(textOf(value)) as Partial<SingleLeaderFacts>,
+        (value) => JSON.parse(textOfReply(value)) as Partial<SingleLeaderFacts>,
       ),
     log: (shard, index, maxBytes, withinMs) =>
       tell(
         ['RL.LOG', index, maxBytes, 'SHARD', shard],
         withinMs,
-        (value) => readRows(value) as readonly Entry[],
+        (value) => readJsonItems(value) as readonly Entry[],
       ),
     discarded: (shard, withinMs) =>
       tell(
         ['RL.DISCARDED', 'SHARD', shard],
         withinMs,
-        (value) => readRows(value) as readonly DiscardedEntry[],
+        (value) => readJsonItems(value) as readonly DiscardedEntry[],
       ),
     checkpoint: (shard, withinMs) =>
-      tell(['RL.CHECKPOINT', 'SHARD', shard], withinMs, (value) => JSON.parse(textOf(value)) as Checkpoint),
+      tell(['RL.CHECKPOINT', 'SHARD', shard], withinMs, (value) => JSON.parse(textOfReply(value)) as Checkpoint),
     close: () => connection.close(),
   };
 }
@@ -182,125 +176,4 @@ function answerOfError(text: string): Exchange {
   const { failure, writerPort } = parseFailure(text);
   const writerAddress = writerPort === null ? null : `127.0.0.1:${writerPort}`;
   return { type: 'answer', outcome: failure, writerAddress };
-}
-
-/** `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
-function readOutcome(op: ClientOp, value: RespValue): Outcome {
-  const [at, copies, result, context, holders] = itemsOf(value);
-  const position = parsePosition(textOf(at));
-  if (position === null || result === undefined) throw garbled(value);
-  return {
-    type: 'ok',
-    at: position,
-    copies: numberOf(copies),
-    result: readResult(op, result),
-    ...(context === undefined ? {} : { context: textOf(context), ...parseHolders(textOf(holders)) }),
-  };
-}
-
-function readResult(op: ClientOp, value: RespValue): Result {
-  switch (op.kind) {
-    case 'get':
-    case 'edit':
-      return siblingsOf(value) ?? { kind: 'value', value: textOrNull(value) };
-    case 'put':
-      return siblingsOf(value) ?? { kind: 'written' };
-    case 'del':
-      return { kind: 'count', count: numberOf(value) };
-    case 'incr':
-      return { kind: 'integer', value: textOf(value) };
-    case 'cas': {
-      const [swapped, held] = itemsOf(value);
-      return { kind: 'cas', swapped: numberOf(swapped) === 1, value: textOrNull(held) };
-    }
-    case 'scan': {
-      const { more, pairs } = readPage(value);
-      return { kind: 'page', pairs, more };
-    }
-    case 'scan-versions': {
-      const { more, pairs, last } = readPage(value);
-      return {
-        kind: 'version-page',
-        rows: pairs,
-        more,
-        ...(last && { floors: JSON.parse(textOf(last)) as Record<number, string> }),
-      };
-    }
-    case 'sql':
-    case 'query':
-    case 'tables':
-      return JSON.parse(textOf(value)) as Result;
-    case 'hints':
-      return { kind: 'hints', hints: JSON.parse(textOf(value)) as HeldHint[] };
-    case 'versions':
-      return { kind: 'replicas', replicas: itemsOf(value).map(readReplica) };
-    default:
-      return unreachable(op);
-  }
-}
-
-/** If the mode keeps siblings, the reply has an array in place of a value. */
-function siblingsOf(value: RespValue): Result | null {
-  return value.kind === 'array' ? { kind: 'siblings', values: value.items.map(textOf) } : null;
-}
-
-/** `[1 if there are more, key, text, key, text, …]`, and possibly a last item. */
-function readPage(value: RespValue) {
-  const [more, ...flat] = itemsOf(value);
-  return {
-    more: numberOf(more) === 1,
-    last: flat.length % 2 === 1 ? flat.at(-1) : undefined,
-    pairs: pairsIn(flat).map(([key, text]) => [textOf(key), textOf(text)] as const),
-  };
-}
-
-/** `[node, [position, value, position, value, …]]`; null in place of the versions: the replica did not answer. */
-function readReplica(value: RespValue) {
-  const [node, versions] = itemsOf(value);
-  if (versions?.kind === 'null') return { node: textOf(node), versions: null };
-  return {
-    node: textOf(node),
-    versions: pairsIn(itemsOf(versions)).map(([at, text]): Version => {
-      const position = parsePosition(textOf(at));
-      if (position === null) throw garbled(value);
-      return { at: position, value: textOrNull(text) };
-    }),
-  };
-}
-
-function pairsIn(flat: readonly RespValue[]): readonly (readonly [RespValue, RespValue | undefined])[] {
-  return Array.from({ length: flat.length / 2 }, (_, i) => [flat[2 * i]!, flat[2 * i + 1]]);
-}
-
-function readRows(value: RespValue): readonly unknown[] {
-  return itemsOf(value).map((item) => JSON.parse(textOf(item)) as unknown);
-}
-
-function itemsOf(value: RespValue | undefined): readonly RespValue[] {
-  if (value?.kind !== 'array') throw garbled(value);
-  return value.items;
-}
-
-function numberOf(value: RespValue | undefined): number {
-  if (value?.kind !== 'integer') throw garbled(value);
-  return Number(value.value);
-}
-
-function textOf(value: RespValue | undefined): string {
-  const text = textOrNull(value);
-  if (text === null) throw garbled(value);
-  return text;
-}
-
-function textOrNull(value: RespValue | undefined): string | null {
-  if (value?.kind === 'bulk' || value?.kind === 'simple') return value.text;
-  if (value?.kind === 'integer') return value.value;
-  if (value?.kind === 'null') return null;
-  throw garbled(value);
-}
-
-function garbled(value: RespValue | undefined): ReplabError {
-  return new ReplabError('internal', {
-    message: `a node answered ${JSON.stringify(value ?? null).slice(0, 200)}`,
-  });
 }

@@ -11,7 +11,7 @@ import type {
 } from '../../../replication/sql/tables.ts';
 import type { KvTable } from '../../../replication/store-medium.ts';
 import { kvStatements, type KvStatements } from '../kv-rows.ts';
-import { refusalOf } from '../sql/refusal.ts';
+import { refuseSqlError } from '../sql/refusal.ts';
 import { parseRequest } from '../sql/request-rules.ts';
 import type { DataParts } from '../sql/row-tables.ts';
 import { tooManyChanges } from '../sql/table-transaction.ts';
@@ -64,7 +64,7 @@ export class PageTables implements TableStore {
     const ran = this.#runRequest(op);
     if (!ran.ok) return ran;
     const body = this.takePages();
-    if (body === null) return refusalOf(tooManyChanges());
+    if (body === null) return refuseSqlError(tooManyChanges());
     return { ...ran, body: body.pages.length > 0 ? body : null };
   }
 
@@ -156,7 +156,7 @@ export class PageTables implements TableStore {
     } catch (error) {
       if (sql.isTransaction) sql.exec('rollback');
       connection.forgetCatalog();
-      return refusalOf(error);
+      return refuseSqlError(error);
     }
   }
 

@@ -17,7 +17,7 @@ const troubleCodes = [5, 7, 8, 10, 14];
 export const fullCode = 13;
 
 /** Turns the mistake of a statement into a refusal. Throws any other error again, so that it fails the turn. */
-export function refusalOf(error: unknown): Refused & { readonly detail: string } {
+export function refuseSqlError(error: unknown): Refused & { readonly detail: string } {
   if (error instanceof SqlRefusal) return { ok: false, code: error.code, detail: error.message };
   const { errcode, message } = error as Error & { readonly errcode?: number };
   if (errcode === undefined || troubleCodes.includes(errcode & 0xff)) throw error;

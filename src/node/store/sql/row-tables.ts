@@ -15,7 +15,7 @@ import type { Head } from '../../../replication/store-medium.ts';
 import type { TableStore } from '../table-store.ts';
 import type { Transaction } from '../transaction.ts';
 import { readSequences, writeSequences } from './catalog.ts';
-import { fullCode, refusalOf, SqlRefusal } from './refusal.ts';
+import { fullCode, refuseSqlError, SqlRefusal } from './refusal.ts';
 import { parseRequest } from './request-rules.ts';
 import { TableCapture } from './table-capture.ts';
 import { dropUserObjects, writeTableItems } from './table-items.ts';
@@ -162,7 +162,7 @@ export class RowTables implements TableStore {
     } catch (error) {
       const isFull = (error as { readonly errcode?: number }).errcode === fullCode;
       if (!sql.isTransaction || (isFull && onFull === 'retry')) throw error;
-      const refused = refusalOf(error);
+      const refused = refuseSqlError(error);
       this.#rollBack();
       sql.exec('release request');
       return refused;

@@ -9,7 +9,7 @@ import type { SqlReadOp, SqlTables, StatementResult } from '../../../replication
 import { findDenial, type SqlRights } from './authorizer.ts';
 import { describeObject, readCatalog, type Catalog } from './catalog.ts';
 import { columnValueOf, iterateValues } from './column-values.ts';
-import { refusalOf, SqlRefusal } from './refusal.ts';
+import { refuseSqlError, SqlRefusal } from './refusal.ts';
 import { checkSchema, parseRequest, type BoundStatement } from './request-rules.ts';
 import { SqlFunctions, type RequestValues } from './sql-functions.ts';
 
@@ -134,7 +134,7 @@ export class UserConnection {
       const statements = parsed.map((statement) => this.#run(statement, 'read'));
       return { ok: true, result: { kind: 'sql', statements, warnings: [] } };
     } catch (error) {
-      return refusalOf(error);
+      return refuseSqlError(error);
     }
   }
 
