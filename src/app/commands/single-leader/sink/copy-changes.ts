@@ -26,6 +26,9 @@ import { checkedShard } from '../../shards.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
 
+/** Without a terminal, each report is a line of its own. */
+const entriesPerProgress = 1000;
+
 interface Asked {
   readonly rule: string | null;
   readonly from: string | null;
@@ -74,9 +77,9 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const tally = new SinkTally();
     for await (const step of steps) {
       tally.add(step);
-      context.progress(
-        `applying the log of ${view.id} at index ${step.transaction.at.index} of ${history.last.index}`,
-      );
+      const { index } = step.transaction.at;
+      if (index % entriesPerProgress === 0)
+        context.progress(`applying the log of ${view.id} at index ${index} of ${history.last.index}`);
     }
     const positions = (await readSinkProgress(new StoreDraft(store), source)).positions.map(positionView);
     const run = {
