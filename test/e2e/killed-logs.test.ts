@@ -10,54 +10,61 @@ import { cluster } from './replab.ts';
 const insertOrder = `insert into orders values (?, randomblob(3000));
   update total set orders = orders + 1`;
 
-test('a wal log keeps every acknowledged transaction through repeated SIGKILL', { timeout: 180_000 }, async () => {
-  const { ok, json } = await cluster('--log', 'wal', '--sync', '1', '--log-keep', '500KB');
-  await ok('sql', 'create table orders (id text primary key, payload); create table total as select 0 as orders');
-  const acknowledged: string[] = [];
-  const writing = new AbortController();
-  const { nodes } = await json<Snapshot>('status');
-  let leader = 0;
-  const write = async (client: number): Promise<void> => {
-    const speeches = nodes.map(({ address }) => openNodeSpeech(address.client!));
-    for (let count = 0; !writing.signal.aborted; count += 1) {
-      const id = `${client}-${count}`;
-      if (isDone(await speeches[leader]!.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000)))
-        acknowledged.push(id);
-    }
-    for (const speech of speeches) speech.close();
-  };
-  const awaitWrites = async (): Promise<void> => {
-    const wanted = acknowledged.length + 20;
-    await until('more writes are acknowledged', () => acknowledged.length >= wanted);
-  };
-  const clients = [0, 1].map(write);
-  try {
-    for (const victim of ['n1', 'n2', 'n1', 'n3', 'n1', 'n2', 'n1', 'n3']) {
+test(
+  'a wal log keeps every acknowledged transaction through repeated SIGKILL',
+  { timeout: 180_000 },
+  async () => {
+    const { ok, json } = await cluster('--log', 'wal', '--sync', '1', '--log-keep', '500KB');
+    await ok(
+      'sql',
+      'create table orders (id text primary key, payload); create table total as select 0 as orders',
+    );
+    const acknowledged: string[] = [];
+    const writing = new AbortController();
+    const { nodes } = await json<Snapshot>('status');
+    let leader = 0;
+    const write = async (client: number): Promise<void> => {
+      const speeches = nodes.map(({ address }) => openNodeSpeech(address.client!));
+      for (let count = 0; !writing.signal.aborted; count += 1) {
+        const id = `${client}-${count}`;
+        if (isDone(await speeches[leader]!.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000)))
+          acknowledged.push(id);
+      }
+      for (const speech of speeches) speech.close();
+    };
+    const awaitWrites = async (): Promise<void> => {
+      const wanted = acknowledged.length + 20;
+      await until('more writes are acknowledged', () => acknowledged.length >= wanted);
+    };
+    const clients = [0, 1].map(write);
+    try {
+      for (const victim of ['n1', 'n2', 'n1', 'n3', 'n1', 'n2', 'n1', 'n3']) {
+        await awaitWrites();
+        await ok('kill', victim);
+        await ok('start', victim);
+      }
+      // A node that has only written received pages now leads, and the old leader must give up its last ones.
       await awaitWrites();
-      await ok('kill', victim);
-      await ok('start', victim);
+      await ok('kill', 'n1');
+      await ok('failover');
+      leader = (await json<Snapshot>('status')).nodes.findIndex(({ role }) => role === 'leader');
+      await ok('start', 'n1');
+      await awaitWrites();
+    } finally {
+      writing.abort();
+      await Promise.all(clients);
     }
-    // A node that has only written received pages now leads, and the old leader must give up its last ones.
-    await awaitWrites();
-    await ok('kill', 'n1');
-    await ok('failover');
-    leader = (await json<Snapshot>('status')).nodes.findIndex(({ role }) => role === 'leader');
-    await ok('start', 'n1');
-    await awaitWrites();
-  } finally {
-    writing.abort();
-    await Promise.all(clients);
-  }
-  await ok('wait', 'converged');
-  for (const { id } of nodes) {
-    const select = (sql: string) => json<{ value: unknown }>('sql', sql, '--read', id);
-    const { value: ids } = await select('select group_concat(id) from orders');
-    const held = new Set(String(ids).split(','));
-    expect(acknowledged.filter((one) => !held.has(one))).toEqual([]);
-    expect((await select('select orders from total')).value).toBe(held.size);
-    expect((await select('pragma quick_check')).value).toBe('ok');
-  }
-  const checkpoints = await json<{ nodes: readonly { file: string }[] }>('checkpoint');
-  const [first, ...others] = checkpoints.nodes.map(({ file }) => readFileSync(file));
-  expect(others.map((other) => other.equals(first!))).toEqual([true, true]);
-});
+    await ok('wait', 'converged');
+    for (const { id } of nodes) {
+      const select = (sql: string) => json<{ value: unknown }>('sql', sql, '--read', id);
+      const { value: ids } = await select('select group_concat(id) from orders');
+      const held = new Set(String(ids).split(','));
+      expect(acknowledged.filter((one) => !held.has(one))).toEqual([]);
+      expect((await select('select orders from total')).value).toBe(held.size);
+      expect((await select('pragma quick_check')).value).toBe('ok');
+    }
+    const checkpoints = await json<{ nodes: readonly { file: string }[] }>('checkpoint');
+    const [first, ...others] = checkpoints.nodes.map(({ file }) => readFileSync(file));
+    expect(others.map((other) => other.equals(first!))).toEqual([true, true]);
+  },
+);

@@ -17,7 +17,9 @@ export function readOkReply(op: ClientOp, value: RespValue): Outcome {
     at: position,
     copies: numberOf(copies),
     result: readResult(op, result),
-    ...(context === undefined ? {} : { context: textOfReply(context), ...parseHolders(textOfReply(holders)) }),
+    ...(context === undefined
+      ? {}
+      : { context: textOfReply(context), ...parseHolders(textOfReply(holders)) }),
   };
 }
 

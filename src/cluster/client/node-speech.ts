@@ -84,7 +84,11 @@ export function openNodeSpeech(address: string): NodeSpeech {
         (value) => readJsonItems(value) as readonly DiscardedEntry[],
       ),
     checkpoint: (shard, withinMs) =>
-      tell(['RL.CHECKPOINT', 'SHARD', shard], withinMs, (value) => JSON.parse(textOfReply(value)) as Checkpoint),
+      tell(
+        ['RL.CHECKPOINT', 'SHARD', shard],
+        withinMs,
+        (value) => JSON.parse(textOfReply(value)) as Checkpoint,
+      ),
     close: () => connection.close(),
   };
 }

@@ -6,6 +6,7 @@ import type { MessageInput } from '../../protocol.ts';
 import type { ReadOp, Request, RequestId } from '../../request.ts';
 import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
+import { buildAck, buildSubscribe } from './follower-messages.ts';
 import { findFollowerRefusal } from './follower-refusal.ts';
 import { describeOtherPages, divergedLog } from './halt-reasons.ts';
 import { LeaderWatch } from './leader-watch.ts';
@@ -243,20 +244,8 @@ export class Follower {
 
   #subscribe(): void {
     if (this.#watch.leader === null || this.#stream === null || this.stopped !== null) return;
-    const { store, undoFloor, format } = this.#core;
-    const { log } = store;
-    const last = log.last();
     this.#subscribedAt = this.#core.now;
-    this.#core.send(this.#watch.leader, {
-      class: 'subscribe',
-      epoch: this.#core.promised,
-      stream: this.#stream,
-      epochs: log.epochs(),
-      last,
-      chain: log.chainAt(last)!,
-      baseIndex: Math.max(log.base().index, undoFloor),
-      ...(format.kind === 'wal' && { pageSize: format.pageSize }),
-    });
+    this.#core.send(this.#watch.leader, buildSubscribe(this.#core, this.#stream));
   }
 
   #apply(): void {
@@ -286,18 +275,8 @@ export class Follower {
   #ack(answersHeartbeat: boolean): void {
     const { leader, echo } = this.#watch;
     if (leader === null || echo === null) return;
-    const { durable, promised, store } = this.#core;
-    const applied = store.state.applied();
-    this.#core.send(leader, {
-      class: 'ack',
-      epoch: promised,
-      stream: this.#accepted ? this.#stream : null,
-      received: durable,
-      durable,
-      applied: applied.index <= durable.index ? applied : durable,
-      echo,
-      answersHeartbeat,
-    });
+    const stream = this.#accepted ? this.#stream : null;
+    this.#core.send(leader, buildAck(this.#core, { stream, echo, answersHeartbeat }));
   }
 
   /**

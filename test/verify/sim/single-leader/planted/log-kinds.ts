@@ -3,7 +3,7 @@ import { only } from './conditions.ts';
 
 const state = 'replication/state-core.ts';
 const kinds = 'replication/log-kinds.ts';
-const following = 'replication/single-leader/replica/follower.ts';
+const messages = 'replication/single-leader/replica/follower-messages.ts';
 
 const whole = 'after the heal the cluster becomes whole and stays so';
 const sameDigest = 'equal position and chain, equal digest';
@@ -82,7 +82,7 @@ export const logKindBugs: readonly Planted[] = [
   },
   {
     bug: 'a follower does not tell its leader that it cannot undo an entry',
-    edits: [[following, 'Math.max(log.base().index, undoFloor)', 'log.base().index']],
+    edits: [[messages, 'Math.max(log.base().index, undoFloor)', 'log.base().index']],
     log: 'statement',
     options: forking,
     caughtBy: [whole],
