@@ -40,7 +40,7 @@ export const logOptions: readonly OptionSpec[] = [
   {
     name: 'publish',
     placeholder: 'all|TABLE[.COLUMN],…',
-    summary: 'with --log trigger: the tables and columns that followers get; they always get the keys',
+    summary: 'with --log trigger: the tables and columns that followers get, besides the keys of `put`',
     fallback: 'all',
     live: false,
     check: (text) =>

@@ -115,6 +115,8 @@ export class UserConnection {
     if (isSchema) {
       this.forgetCatalog();
       checkSchema(this.catalog);
+      // ALTER TABLE can have the columns of a query with which SQLite checks the table.
+      return { ...result, columns: [], rows: [] };
     }
     if (!writesRows(statement)) return result;
     return { ...result, changed: this.sql.prepare('select changes() as count').get()!['count'] as number };
