@@ -161,7 +161,7 @@ class Place {
   async #readFrom(reader: NodeReader, leads: boolean): Promise<Batch | null> {
     const { node } = reader;
     const { after, shard, follow } = this.#source;
-    const facts = { cluster: this.#cluster.name, node, ...(shard > 0 && { shard }) };
+    const facts = { cluster: this.#cluster.name, node, ...(this.#cluster.spec.shards > 1 && { shard }) };
     const start = this.#seen?.read ?? (typeof after === 'object' ? after : await locate(reader, after));
     const repeats = this.#seen === null && this.#source.repeatsFirst === true && start.index > 0;
     const entries = await reader.log(start.index - (repeats ? 1 : 0), readBytes).catch(catchTrimmed);
