@@ -53,8 +53,10 @@ export async function readDisks(
       return noteUnread(node, error);
     }
   });
-  // The cluster goes on with the log that goes furthest.
-  const [furthest] = disks.toSorted((a, b) => comparePositions(b.log.last, a.log.last));
+  // The cluster goes on with the log that goes furthest. A node that rejoined by a snapshot lacks the earlier entries.
+  const [furthest] = disks.toSorted(
+    (a, b) => comparePositions(b.log.last, a.log.last) || a.log.base.index - b.log.base.index,
+  );
   const standard = furthest?.log ?? { epochs: [], last: zeroPosition };
   if (
     furthest !== undefined &&
