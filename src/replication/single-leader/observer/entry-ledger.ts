@@ -34,7 +34,7 @@ export function enterEvent(ledger: EntryLedger, { name, fields }: SeenEvent): vo
   const at = typeof fields['at'] === 'string' ? parsePosition(fields['at']) : null;
   if (at === null) return;
   if (name === 'promoted') openEpoch(ledger, at.epoch).first ??= at.index;
-  else if (name === 'config' || name === 'members' || (name === 'discarded' && fields['key'] === null))
+  else if (name === 'config' || name === 'members' || (name === 'discarded' && fields['entry'] === 'config'))
     enterConfig(ledger, at);
   else if (name === 'write-unknown' && fields['code'] === 'not-replicated') {
     const { timedOut } = openEpoch(ledger, at.epoch);

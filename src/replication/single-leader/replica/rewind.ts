@@ -28,10 +28,13 @@ export function rewind(core: Core, fork: Position, rejoin: Rejoin): void {
 export function discardEntries(core: Core, cut: readonly Entry[], rejoin: Rejoin): void {
   rejoin.discard(cut);
   for (const entry of cut) {
+    const key = keysOf(entry);
     core.trace('discarded', {
       at: formatPosition(entry.at),
       by: writersOf(entry),
-      key: keysOf(entry),
+      key,
+      // Without a key, only the kind shows whether the entry is a write.
+      entry: key === null ? entry.body.kind : null,
       acknowledged: core.acknowledged.wasAcknowledged(entry) ?? null,
     });
   }
