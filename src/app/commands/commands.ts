@@ -33,6 +33,10 @@ export const commands = {
   log: { group: 'look', load: async () => (await import('./single-leader/log.ts')).logCommand },
   lost: { group: 'look', load: async () => (await import('./single-leader/lost.ts')).lostCommand },
   diff: { group: 'look', load: async () => (await import('./diff.ts')).diffCommand },
+  checkpoint: {
+    group: 'look',
+    load: async () => (await import('./single-leader/checkpoint.ts')).checkpointCommand,
+  },
   conflicts: {
     group: 'look',
     load: async () => (await import('./multi-leader/conflicts.ts')).conflictsCommand,
@@ -42,7 +46,7 @@ export const commands = {
   del: { group: 'data', load: async () => (await import('./del.ts')).delCommand },
   incr: { group: 'data', load: async () => (await import('./incr.ts')).incrCommand },
   cas: { group: 'data', load: async () => (await import('./cas.ts')).casCommand },
-  sql: { group: 'data', load: async () => (await import('./sql.ts')).sqlCommand },
+  sql: { group: 'data', load: async () => (await import('./single-leader/sql.ts')).sqlCommand },
   edit: { group: 'data', load: async () => (await import('./multi-leader/edit.ts')).editCommand },
   hints: { group: 'data', load: async () => (await import('./leaderless/hints.ts')).hintsCommand },
   repair: { group: 'data', load: async () => (await import('./leaderless/repair.ts')).repairCommand },
@@ -56,6 +60,7 @@ export const commands = {
   restart: { group: 'node', load: async () => (await import('./restart.ts')).restartCommand },
   pause: { group: 'node', load: async () => (await import('./pause.ts')).pauseCommand },
   resume: { group: 'node', load: async () => (await import('./resume.ts')).resumeCommand },
+  skip: { group: 'node', load: async () => (await import('./single-leader/skip.ts')).skipCommand },
   offline: { group: 'node', load: async () => (await import('./multi-leader/offline.ts')).offlineCommand },
   online: { group: 'node', load: async () => (await import('./multi-leader/online.ts')).onlineCommand },
   partition: { group: 'network', load: async () => (await import('./partition.ts')).partitionCommand },

@@ -1,7 +1,8 @@
-import type { ClusterDiff, KeyDiff, NodeResult } from '../../cluster/client/diff-cluster.ts';
+import type { ClusterDiff, KeyDiff, NodeDiff, NodeResult } from '../../cluster/client/diff-cluster.ts';
 import { positionView } from '../../replication/position-view.ts';
 import { formatPosition } from '../../replication/position.ts';
 import { count } from '../../lib/text.ts';
+import { tabulateTableDiffs } from './diff-tables-text.ts';
 import { quoted } from './quoted.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
@@ -22,6 +23,12 @@ export function diffsText(diffs: readonly ClusterDiff[], limit: number, style: S
       return diffs.length === 1 ? text : `shard ${shard}: ${text}`;
     })
     .join('\n\n');
+}
+
+/** The likely cause of a divergence under these options; empty if they suggest none. */
+export function explainDivergence(options: Readonly<Record<string, string>>): string {
+  if (options['log'] !== 'statement') return '';
+  return 'Under a statement log, each node runs the statements again and can get other results. With --log logical, the leader sends the rows.';
 }
 
 /** The state of a cluster is the worst state of its nodes. */
@@ -53,13 +60,17 @@ export function diffJson({ reference, nodes }: ClusterDiff, limit: number) {
             keys: node.size,
             differing: node.keys.length,
             differences: node.keys.slice(0, limit),
+            ...(node.tables && {
+              tables: { differing: node.tables.length, differences: node.tables.slice(0, limit) },
+            }),
+            ...(node.mayHaveDiverged && { mayHaveDiverged: true }),
           },
     ),
   };
 }
 
-function referenceJson({ node, at, keys, leads }: NonNullable<ClusterDiff['reference']>) {
-  return { node, at: at === null ? null : positionView(at), keys, leads };
+function referenceJson({ node, at, keys, leads, tables }: NonNullable<ClusterDiff['reference']>) {
+  return { node, at: at === null ? null : positionView(at), keys, leads, ...(tables && { tables }) };
 }
 
 const paints = { equal: 'good', behind: 'caution', diverged: 'bad', unknown: 'caution' } as const;
@@ -69,7 +80,7 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
   const against =
     reference === null
       ? 'no node answers'
-      : `compared with ${reference.about}, ${count(reference.keys, 'key')}`;
+      : `compared with ${reference.about}, ${describeReference(reference)}`;
   const hasPositions = reference?.at !== null;
   const rows = nodes.map((node): TableCell[] => [
     { text: node.node, paint: 'bold' },
@@ -89,6 +100,7 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
     parts.push(
       table(['NODE', 'KEY', 'WHY', referenceTitle(reference), 'NODE HAS', 'CHANGED AT'], keys, style),
     );
+  parts.push(...tabulateTableDiffs(nodes, { limit, referenceTitle: referenceTitle(reference) }, style));
   return parts.join('\n\n');
 }
 
@@ -97,13 +109,26 @@ function referenceTitle(reference: ClusterDiff['reference']): string {
   return reference?.node == null ? 'MERGED' : `${reference.node} HAS`;
 }
 
-function differenceText({ keys, forked, state }: Exclude<NodeResult, { state: 'unknown' }>): string {
-  if (forked) return `${count(keys.length, 'key')}; its log has entries that the leader lacks`;
-  return keys.length === 0
-    ? state === 'behind'
-      ? 'none, but the node lacks entries'
-      : 'none'
-    : count(keys.length, 'key');
+/** `3 keys, 12 rows in 2 tables`. */
+export function describeReference({ keys, tables }: NonNullable<ClusterDiff['reference']>): string {
+  if (tables === undefined) return count(keys, 'key');
+  const part = tables.publish === null ? '' : `; only the published part counts (${tables.publish})`;
+  return `${count(keys, 'key')}, ${count(tables.rows, 'row')} in ${count(tables.count, 'table')}${part}`;
+}
+
+/** `2 keys, 1 difference in tables`; empty if nothing differs. */
+export function countDifferences({ keys, tables = [] }: NodeDiff): string {
+  const inTables = tables.length === 0 ? [] : [`${count(tables.length, 'difference')} in tables`];
+  return [...(keys.length === 0 ? [] : [count(keys.length, 'key')]), ...inTables].join(', ');
+}
+
+function differenceText(node: NodeDiff): string {
+  const found = countDifferences(node);
+  if (node.forked) return `${found || '0 keys'}; its log has entries that the leader lacks`;
+  if (found === '') return node.state === 'behind' ? 'none, but the node lacks entries' : 'none';
+  return node.mayHaveDiverged && node.state === 'behind'
+    ? `${found}; compare again when it has caught up`
+    : found;
 }
 
 function keyRows({ node, keys }: Exclude<NodeResult, { state: 'unknown' }>, limit: number): TableCell[][] {

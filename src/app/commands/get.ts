@@ -17,7 +17,7 @@ import { regionOption, withUser } from './key-value.ts';
 import { checkWord } from './values.ts';
 import { completesRead, nodeWords } from './completes.ts';
 import { completing, required, text } from './params.ts';
-import { listReadNotes, policyIn } from './read-options.ts';
+import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from './replica-options.ts';
 import { guaranteeNotes, sessionOptions } from './session-options.ts';
 
@@ -63,7 +63,7 @@ export const getCommand = defineCommand({
     },
   ],
   async run(context, { args, options }) {
-    const policy = policyIn('get', options);
+    const policy = chooseReadPolicy('get', options);
     if (options.all && options.r !== null)
       throw new ReplabError('usage', {
         command: 'get',

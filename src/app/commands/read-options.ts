@@ -10,7 +10,7 @@ interface ReadWords {
 }
 
 /** The nodes that `--at` or `--read` choose; null: the default nodes. */
-export function policyIn(command: string, { at, read, as }: ReadWords): ReadPolicy | null {
+export function chooseReadPolicy(command: string, { at, read, as }: ReadWords): ReadPolicy | null {
   if (at !== null && read !== null)
     throw new ReplabError('usage', { command, message: 'Use either --at or --read.' });
   if (at !== null) return { kind: 'node', selector: at, keepsLevel: true };

@@ -1,5 +1,6 @@
 import type { ColumnValue } from '../../replication/entry.ts';
 import type { StatementResult } from '../../replication/sql/tables.ts';
+import { escapeControls } from './quoted.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
 
@@ -37,14 +38,4 @@ export function formatLiteral(value: ColumnValue): string {
   if ('blob' in value) return `x'${Buffer.from(value.blob, 'base64').toString('hex')}'`;
   if ('integer' in value) return value.integer;
   return /^-?\d+$/.test(value.real) ? `${value.real}.0` : value.real;
-}
-
-const escapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
-
-/** Text from a table must not break a line, move the cursor, or change the direction of writing. */
-export function escapeControls(text: string): string {
-  return text.replaceAll(
-    /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu,
-    (char) => escapes[char] ?? `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
 }

@@ -122,7 +122,7 @@ function stateCell(node: NodeView, shard: Snapshot): TableCell {
   if (state !== 'running')
     return { text: state, paint: state === 'killed' || state === 'stopped' ? 'bad' : 'caution' };
   if (role === null) return { text: `silent ${formatDuration(busyMs)}`, paint: 'caution' };
-  if (stopped !== null) return { text: 'stopped', paint: 'bad' };
+  if (stopped !== null) return { text: 'halted', paint: 'bad' };
   if (leads(node, shard)) return { text: role, paint: 'good' };
   if (isReplaced(node, shard)) return { text: role, paint: 'bad' };
   const [trouble] = troubles ?? [];

@@ -2,6 +2,7 @@ import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { defineCommand } from './command.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
 import { listRemedies, needsSetting } from '../../cluster/client/trouble.ts';
+import { explainDivergence } from './diff-text.ts';
 import { opening } from './opening.ts';
 import { statusText } from './status-text.ts';
 
@@ -31,11 +32,13 @@ export const statusCommand = defineCommand({
         snapshot,
         (one) => one.level === 'bad' || one.node !== null || needsSetting(one),
       );
+      const cause = snapshot.divergence.state === 'diverged' ? explainDivergence(cluster.spec.options) : '';
       return {
         kind: 'document',
         json: snapshot,
         text: (style, columns) => statusText(snapshot, style, columns),
-        next: [...remedies, ...listing],
+        note: () => cause,
+        next: [...remedies, ...listing, ...(cause === '' ? [] : [`replab diff -c ${cluster.name}`])],
       };
     }),
 });

@@ -121,7 +121,7 @@ function stateWord({ state, role, behind, stopped, troubles }: NodeView): string
   if (state !== 'running') return state;
   return [
     role ?? 'silent',
-    ...(stopped === null ? [] : ['stopped']),
+    ...(stopped === null ? [] : ['halted']),
     ...(troubles ?? []),
     ...((behind ?? 0) > 0 ? ['behind'] : []),
   ].join(',');

@@ -73,15 +73,9 @@ function withLanes(all: readonly ClusterEvent[]): readonly Laned[] {
 }
 
 /** `frozen`: the state of the node before it was paused. The event `resumed` restores it. */
-function laneAfter(
-  { name, fields }: ClusterEvent,
-  was?: LaneState,
-  frozen?: LaneState,
-): LaneState | undefined {
+function laneAfter({ name }: ClusterEvent, was?: LaneState, frozen?: LaneState): LaneState | undefined {
   if (name === 'resumed') return frozen ?? 'up';
-  // The replica has stopped applying entries, but its process still runs.
-  const isReplica = name === 'stopped' && 'at' in fields;
-  if (isReplica || told.has(name)) return was ?? 'up';
+  if (told.has(name)) return was ?? 'up';
   return lanes[name] ?? was;
 }
 
@@ -97,7 +91,15 @@ const lanes: Readonly<Record<string, LaneState>> = {
 };
 
 /** The events that only a running node reports. */
-const told: ReadonlySet<string> = new Set(['subscribed', 'suspected', 'rewound', 'discarded', 'recovered']);
+const told: ReadonlySet<string> = new Set([
+  'subscribed',
+  'suspected',
+  'rewound',
+  'discarded',
+  'recovered',
+  'halted',
+  'skipped',
+]);
 
 /** The fields as in the event log, but the field `text` without its name. */
 function fieldsOf(event: ClusterEvent, ascii: boolean): string {

@@ -1,5 +1,6 @@
 import { eachShard, ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
 import type { ListedConflict } from './listed-conflict.ts';
@@ -40,6 +41,8 @@ interface Reference {
   readonly node: NodeId | null;
   readonly at: Position | null;
   readonly keys: number;
+  /** Absent if it has no tables. `publish`: the part of them that is compared; null for all. */
+  readonly tables?: { readonly count: number; readonly rows: number; readonly publish: string | null };
   /** The node leads. */
   readonly leads: boolean;
 }
@@ -57,11 +60,28 @@ export interface KeyDiff {
   readonly changedAt: string | null;
 }
 
+/** `missing`: only the reference has it. `extra`: only the node has it. */
+export interface TableDiff {
+  /** The name of the table, or a text such as `index by_name` for another object. */
+  readonly table: string;
+  readonly kind: 'values' | 'primary-key' | `${'missing' | 'extra'}-${'row' | 'column' | 'table' | 'object'}`;
+  /** The primary key of the row; null if there is none. */
+  readonly key: Row | null;
+  /** The columns that differ. `reference` and `node` have their values, or are null without such a row. */
+  readonly columns: readonly string[];
+  readonly reference: Row | null;
+  readonly node: Row | null;
+}
+
 export interface NodeDiff {
   readonly state: 'equal' | 'behind' | 'diverged';
   /** The node's log holds entries the reference does not, so no log explains the differences. */
   readonly forked: boolean;
   readonly keys: readonly KeyDiff[];
+  /** Absent if neither side has tables. */
+  readonly tables?: readonly TableDiff[];
+  /** The node lacks entries, and replab cannot tell from them whether they explain all differences. */
+  readonly mayHaveDiverged?: true;
 }
 
 export type NodeResult =

@@ -9,7 +9,7 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import { isDown } from './cluster-view.ts';
 import { clientRules } from './modes.ts';
 import { findElectionTrouble, findVoterTrouble, offerFailover } from './single-leader/election-trouble.ts';
-import { diskTrouble, troubleOf, type Trouble } from './trouble.ts';
+import { diskTrouble, findingTrouble, troubleOf, type Trouble } from './trouble.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
 const ofWriter: readonly ErrorCode[] = [...errorsWithoutWriter, 'selector-empty', 'still-joining'];
@@ -106,6 +106,8 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
         : silentReplicaFacts(withoutDown(snapshot));
   }
   if (typeof node !== 'string') return null;
+  if (code === 'stopped' || code === 'not-skippable')
+    return (snapshot) => ({ ...findingTrouble(node, snapshot) });
   if (code === 'store-unusable') return (snapshot) => ({ ...diskTrouble(node, snapshot) });
   if (!ofNode.includes(code)) return null;
   return (snapshot, from) => {

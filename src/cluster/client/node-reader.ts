@@ -6,6 +6,8 @@ import type { Entry } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position } from '../../replication/position.ts';
 import type { HeldHint, Result } from '../../replication/request.ts';
+import type { StatementResult, TablesResult } from '../../replication/sql/tables.ts';
+import type { Checkpoint } from '../../replication/store.ts';
 import { openNodeSpeech, type Told } from './node-speech.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from './speech.ts';
 
@@ -24,6 +26,10 @@ export interface NodeReader {
   versions(after: string | null, limit: number): Promise<VersionPage>;
   /** Entries after `index`, at least one if there is one, up to `maxBytes`. Throws `log-trimmed` if they are gone. */
   log(index: number, maxBytes: number): Promise<readonly Entry[]>;
+  tables(): Promise<TablesResult & { readonly at: Position }>;
+  /** Runs one statement that reads. Null: SQLite refuses it, for example because the table is gone. */
+  query(sql: string): Promise<(StatementResult & { readonly at: Position }) | null>;
+  checkpoint(): Promise<Checkpoint>;
   /** The oldest hints that the node holds. */
   hints(): Promise<readonly HeldHint[]>;
   discarded(): Promise<readonly DiscardedEntry[]>;
@@ -78,6 +84,20 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
       if (!isDone(exchange)) throw errorOf(exchange);
       return resultAs('version-page', exchange.outcome);
     },
+    async tables() {
+      const exchange = await speech.ask({ kind: 'tables' }, { shard, local: true }, answerMs);
+      if (!isDone(exchange)) throw errorOf(exchange);
+      return { ...resultAs('tables', exchange.outcome), at: exchange.outcome.at };
+    },
+    async query(sql) {
+      const exchange = await speech.ask({ kind: 'query', sql }, { shard, local: true }, answerMs);
+      if (isDone(exchange))
+        return { ...resultAs('sql', exchange.outcome).statements[0]!, at: exchange.outcome.at };
+      const error = errorOf(exchange);
+      if (error.code === 'sql-error') return null;
+      throw error;
+    },
+    checkpoint: () => told(speech.checkpoint(shard, answerMs)),
     async hints() {
       const exchange = await speech.ask({ kind: 'hints' }, { shard }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
@@ -128,6 +148,8 @@ export async function tryReading<T extends object>(
     const reader = openNodeReader(view, { cluster, shard: 0 });
     return await read(reader).finally(() => reader.close());
   } catch (error) {
+    if (error instanceof ReplabError && error.code === 'turn-failed')
+      return `its store failed: ${error.facts['detail']}`;
     if (error instanceof ReplabError && error.code !== 'internal') return 'it does not answer';
     throw error;
   }

@@ -1,7 +1,8 @@
 import type { ColumnValue, Row } from '../../replication/entry.ts';
+import { replicationModes } from '../../replication/modes.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
-import { isColumnValue } from '../../replication/sql/values.ts';
+import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { hasOneWriter } from './modes.ts';
@@ -38,10 +39,6 @@ export function summarizeSql({ statements, warnings }: SqlResult): SqlAnswer {
   };
 }
 
-export function nameValues(columns: readonly string[], values: readonly ColumnValue[]): Row {
-  return Object.fromEntries(columns.map((column, i) => [column, values[i] ?? null]));
-}
-
 /** Checks the input of a user. Throws `usage`. */
 export function parseSqlText(sql: string, params: unknown): SqlText {
   if (splitStatements(sql).length === 0)
@@ -63,9 +60,10 @@ function isExactValue(value: unknown): value is ColumnValue {
 /** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
 export function requireTables({ name, spec }: Pick<ClusterConnection, 'name' | 'spec'>, what = 'SQL'): void {
   if (hasOneWriter(spec.mode)) return;
+  const neededMode = replicationModes.find((mode) => hasOneWriter(mode.name))!.name;
   throw new ReplabError('unsupported', {
     cluster: name,
-    detail: `${what} needs the mode single-leader, and ${name} has the mode ${spec.mode}`,
-    neededMode: 'single-leader',
+    detail: `${what} needs the mode ${neededMode}, and ${name} has the mode ${spec.mode}`,
+    neededMode,
   });
 }

@@ -106,6 +106,11 @@ function between(id: NodeId, other: NodeId, snapshot: Snapshot): readonly string
 function replicaTrouble({ id, role }: NodeView, snapshot: Snapshot): Trouble | null {
   if (role === null)
     return { because: `${id} does not answer`, remedy: waitUntilRunning(id, snapshot.cluster) };
+  return findingTrouble(id, snapshot);
+}
+
+/** The worst finding of the supervisor about the node, if a command ends it. */
+export function findingTrouble(id: NodeId, snapshot: Snapshot): Trouble | null {
   const finding = snapshot.health.shards[0]?.findings.find(({ node }) => node === id);
   return finding === undefined ? null : troubleIn(finding, snapshot);
 }

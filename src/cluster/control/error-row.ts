@@ -71,6 +71,7 @@ const verbs: Readonly<Record<string, string>> = {
   kill: 'Kill the leader',
   online: 'Bring it back',
   topology: 'Look at the edges',
+  skip: 'Leave that entry out, although the data then differ',
   diff: 'Look at the keys',
   repair: 'Copy what the replicas lack',
 };
@@ -82,6 +83,10 @@ export function endCause(facts: Facts, otherwise: string): string {
   if (String(facts.remedy).endsWith(' leader')) return `Wait for the failover: ${line}.`;
   if (String(facts.remedy).endsWith(' --force'))
     return `Go on with the disks that are left, which may lose writes: ${line}.`;
+  if (String(facts.remedy).endsWith(' --wipe'))
+    return `Give it an empty disk, which it fills from the leader: ${line}, then ${line.replace('kill', 'start').replace(' --wipe', '')}.`;
+  if (/^replab node (-c \S+ )?rm /.test(String(facts.remedy)))
+    return `Remove the node: ${line}. An empty disk does not help: only another kind of log allows different page sizes.`;
   const verb = verbs[line.split(' ')[1]!] ?? 'Do this';
   return `${line.endsWith(' all`') || line.includes(',') ? verb.replace(' it', ' them') : verb}: ${line}.`;
 }

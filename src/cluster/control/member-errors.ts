@@ -37,6 +37,7 @@ export const memberErrors = {
     (f) => `${f.node} was added, but has not caught up.`,
     (f) => because(f, detail(f, 'It receives nothing.')),
     (f) => {
+      if (String(f.remedy).includes(' rm ')) return endCause(f, '');
       const steps = [remedy(f), `\`replab wait${c(f)} caught-up ${f.node}\``].filter((step) => step !== null);
       return `Let it go on: ${steps.join(', then ')}. Or remove it: \`replab node${c(f)} rm ${f.node}\`.`;
     },

@@ -147,6 +147,12 @@ export interface Methods {
     };
     item: { readonly progress: string };
   };
+  skip: {
+    params: { readonly node: NodeId };
+    /** `halted`: why the node has halted again. All three are null if it had not halted. */
+    result: Changed & Readonly<Record<'skipped' | 'reason' | 'halted', string | null>>;
+    item: never;
+  };
   'node-rm': {
     params: { readonly node: NodeId; readonly force?: boolean };
     result: NodesChanged & {

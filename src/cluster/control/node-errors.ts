@@ -1,3 +1,4 @@
+import { describeHalt } from '../../replication/observer.ts';
 import {
   because,
   c,
@@ -60,9 +61,13 @@ export const nodeErrors = {
   stopped: row(
     refused,
     (f) => `${f.node ?? 'This node'} does not serve clients any more.`,
-    (f) => detail(f, 'It cannot apply the next entry of its log.'),
     (f) =>
-      `Give it an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
+      f.detail ? `It ${describeHalt(String(f.detail))}.` : 'It cannot apply the next entry of its log.',
+    (f) =>
+      endCause(
+        f,
+        `Give it an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
+      ),
   ),
   'turn-failed': row(
     refused,

@@ -37,6 +37,7 @@ const shapes: { readonly [M in Method]: { readonly [F in keyof Methods[M]['param
   'node-add': { region: isTextOrNull, bandwidth: isTextOrNull },
   'node-keys': { node: isText },
   repair: { nodes: (value) => Array.isArray(value) && value.every(isText) },
+  skip: { node: isText },
   'node-rm': { node: isText, force: isFlagIfAny },
   disk: {
     action: isOneOf(diskActions),

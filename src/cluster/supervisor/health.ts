@@ -3,7 +3,13 @@ import { fewFindings } from '../../model/findings.ts';
 import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts';
 import { count, someOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Agreement, HealthFinding, ClusterReport, ShardReport } from '../../replication/observer.ts';
+import {
+  describeHalt,
+  type Agreement,
+  type HealthFinding,
+  type ClusterReport,
+  type ShardReport,
+} from '../../replication/observer.ts';
 
 /** The state of the processes and of the network, which every mode has. */
 export interface Surroundings {
@@ -73,7 +79,9 @@ function judgeShard(
   const ofNodes = nodes.flatMap((node): readonly HealthFinding[] => {
     const own = report.findings.filter((one) => one.node === node.id);
     const trouble = processTrouble(node, shard);
-    const found = trouble === null ? own : [{ level: 'caution', text: trouble, next: null } as const];
+    // The mode may know the command that helps a halted replica.
+    const next = own.find(({ text }) => text === trouble)?.next ?? null;
+    const found = trouble === null ? own : [{ level: 'caution', text: trouble, next } as const];
     return found.map((one) => ({ ...one, node: node.id, text: `${node.id} ${one.text}` }));
   });
   const findings = [
@@ -106,7 +114,7 @@ function processTrouble({ state, endedBy, replicas }: NodeView, shard: number): 
   if (endedBy !== null) return `was shut down (${endedBy})`;
   if (state !== 'running') return `is ${state}`;
   if (role === null) return 'does not answer';
-  return stopped === null ? null : `stopped: ${stopped}`;
+  return stopped === null ? null : describeHalt(stopped);
 }
 
 /**

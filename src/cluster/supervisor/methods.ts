@@ -79,6 +79,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
       await whileUp();
       return await cluster.operator.promote(params, call);
     },
+    skip: ({ node }) => whileUp().then(() => skipAt(cluster, node)),
     async set({ settings, expected }) {
       await whileUp();
       return await cluster.operator.set(settings, expected);
@@ -147,6 +148,11 @@ async function follow(
     unsubscribe();
   }
   return { last: events.last };
+}
+
+function skipAt({ operator }: RunningCluster, node: NodeId): Promise<Methods['skip']['result']> {
+  if (operator.skip === undefined) throw new ReplabError('unsupported', {});
+  return operator.skip(node);
 }
 
 type ActionParams = Methods['node']['params'];

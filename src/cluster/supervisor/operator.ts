@@ -26,6 +26,8 @@ export interface ClusterOperator {
   set(settings: SettingTexts, expected?: SettingTexts): Promise<Methods['set']['result']>;
   /** For modes whose replicas do not catch up by themselves. */
   repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
+  /** For modes whose followers halt at an entry that they cannot apply. */
+  skip?(node: NodeId): Promise<Methods['skip']['result']>;
   readonly members: MemberOperator;
 }
 

@@ -1,4 +1,4 @@
-import type { ColumnValue } from '../entry.ts';
+import type { ColumnValue, Row } from '../entry.ts';
 
 /** Whether a value from a client has one of the forms of `ColumnValue`. */
 export function isColumnValue(value: unknown): value is ColumnValue {
@@ -11,4 +11,8 @@ export function isColumnValue(value: unknown): value is ColumnValue {
     return /^-?\d{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
   if (type === 'real') return text.trim() !== '' && !Number.isNaN(Number(text));
   return type === 'blob' && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
+}
+
+export function nameValues(columns: readonly string[], values: readonly ColumnValue[]): Row {
+  return Object.fromEntries(columns.map((column, i) => [column, values[i] ?? null]));
 }

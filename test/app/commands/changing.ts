@@ -40,7 +40,7 @@ export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas', 'sq
 export const others: readonly CommandName[] = [
   ...(['ls', 'status', 'watch', 'events', 'logs', 'log', 'diff', 'get', 'ring', 'token', 'faults'] as const),
   ...(['expect', 'wait', 'check', 'sim', 'modes', 'errors', 'doctor', 'completion', 'version'] as const),
-  ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs', 'conflicts'] as const),
+  ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs', 'conflicts', 'checkpoint'] as const),
 ];
 
 /** These change a cluster too, but need another mode or much time, so they have tests of their own. */
@@ -53,4 +53,5 @@ export const changingApart: readonly CommandName[] = [
   'home',
   'edit',
   'sink',
+  'skip',
 ];

@@ -27,7 +27,7 @@ describe('lanes', () => {
     ['up', [['promoted'], ['following']]],
     ['up', [['resumed']]],
     ['down', [['promoted'], ['stopped', { code: 0 }]]],
-    ['up', [['started'], ['stopped', { reason: 'a gap', at: '1@n1/3' }]]],
+    ['up', [['started'], ['halted', { reason: 'a gap', at: '1@n1/3' }]]],
   ] as const)('%s after %j', ([lane, events]) => {
     expect(laneAfter(...events)).toBe(lane);
   });

@@ -77,7 +77,7 @@ test.for<
   ['caution', 'n1 leads epoch 1@n1; n3 is 1 entry behind', withN3(upTo(8))],
   [
     'caution',
-    'n1 leads epoch 1@n1; n3 stopped: needs snapshot',
+    'n1 leads epoch 1@n1; n3 halted: needs snapshot',
     withN3(followerWith({ stopped: 'needs snapshot' })),
   ],
   [
@@ -162,7 +162,7 @@ describe('several shards', () => {
     ['caution', 'shard 1: n2 leads epoch 1@n1; n3 is 2 entries behind', upTo(7)],
     [
       'caution',
-      'shard 1: n2 leads epoch 1@n1; n3 stopped: needs snapshot',
+      'shard 1: n2 leads epoch 1@n1; n3 halted: needs snapshot',
       followerWith({ stopped: 'needs snapshot' }),
     ],
     ['bad', 'shard 1: diverged', followerWith({ digest: { ...follower.digest, value: 43 } })],

@@ -25,6 +25,8 @@ async function depose(user: User): Promise<void> {
   n1.close();
 }
 
+const otherPages = ['down', 'up --log wal --page-size n3=8192'];
+
 const quorum = ['set failover=quorum', 'wait caught-up'];
 
 export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof leaderErrors, Advice>> = {
@@ -63,6 +65,15 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
       line: 'switchover n3',
     },
   ],
+  'has-subset': [
+    {
+      restarts: true,
+      before: ['down', 'up --log trigger --publish t', 'kill n1'],
+      line: 'promote n2',
+      then: ['put x 1'],
+    },
+  ],
+  'not-skippable': [{ restarts: true, before: otherPages, line: 'skip n3', then: ['put x 1'] }],
   'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
@@ -107,7 +118,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
       then: [undefined, 'wait caught-up'],
     },
   ],
-  stopped: { notMade: 'a replica stops at an entry that it cannot apply, which no replica writes' },
+  stopped: [{ restarts: true, before: otherPages, line: 'get x --read n3', then: ['get x'] }],
   'turn-failed': [{ before: ['disk n1 full'], line: 'put x 1' }],
   'not-an-integer': [{ before: ['put x hello'], line: 'incr x' }],
   overflow: [{ before: ['put x 9223372036854775807'], line: 'incr x' }],

@@ -2,6 +2,7 @@ import type { KeyDiff, NodeResult } from '../../../cluster/client/diff-cluster.t
 import { compareText, count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
+import { countDifferences, describeReference } from '../../commands/diff-text.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
@@ -24,6 +25,8 @@ const leastCell = 8;
 const mostStates = 4;
 const mostConflicts = 200;
 
+const tablesDiffer: Line = [['caution', 'tables differ: the command diff shows the rows']];
+
 /** The keys that differ between nodes, and whether the difference will disappear by itself. */
 const differencesView: View = (scene, { columns, rows }) => {
   const { diff, glyphs, state } = scene;
@@ -32,8 +35,11 @@ const differencesView: View = (scene, { columns, rows }) => {
   const { reference, nodes, placed } = diff.diff;
   if (reference === null) return body([[['bad', 'no node answers, so there is nothing to compare']]]);
   const head: Line[] = [
-    [['dim', `compared with ${reference.about}: ${count(reference.keys, 'key')}`]],
+    [['dim', `compared with ${reference.about}: ${describeReference(reference)}`]],
     ...statesOf(nodes.filter(({ node }) => node !== reference.node)),
+    ...(nodes.some((node) => node.state !== 'unknown' && (node.tables?.length ?? 0) > 0)
+      ? [tablesDiffer]
+      : []),
     [],
   ];
   const all = rowsOf(nodes).filter(({ key }) => passes(state.filter, key));
@@ -178,7 +184,7 @@ function stateOf(node: NodeResult): Exclude<Span, string> {
     : state === 'diverged'
       ? 'DIVERGED'
       : state;
-  const differing = node.keys.length === 0 ? '' : ` (${count(node.keys.length, 'key')})`;
+  const differing = countDifferences(node) === '' ? '' : ` (${countDifferences(node)})`;
   return [
     state === 'diverged' ? 'bad' : 'caution',
     `${what}${node.at === null ? '' : ` at ${formatPosition(node.at)}`}${differing}`,

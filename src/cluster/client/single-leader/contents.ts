@@ -2,7 +2,7 @@ import { ReplabError } from '../../control/errors.ts';
 import { compareText } from '../../../lib/text.ts';
 import { comparePositions, samePosition } from '../../../replication/position.ts';
 import type { LogContents } from './diff-contents.ts';
-import { keyChanges } from './key-changes.ts';
+import { hidesKeyChanges, keyChanges } from './key-changes.ts';
 import { catchTrimmed, readEntries, type NodeReader, type KeyPage } from '../node-reader.ts';
 
 /** The number of keys in one request. The node also limits the size of a page. */
@@ -26,7 +26,7 @@ export async function readContents(reader: Source): Promise<LogContents> {
     const contents = await (tries < maxTries ? reading.catch(catchTrimmed) : reading);
     if (contents !== null && 'pairs' in contents) return contents;
   }
-  throw new ReplabError('rewinding', { node: reader.node });
+  throw new ReplabError('rewinding', { node: reader.node, keptChanging: true });
 }
 
 interface Range {
@@ -49,8 +49,8 @@ async function readPages(reader: Source): Promise<readonly Range[]> {
 }
 
 /**
- * Brings all pages to the position of the last one. Null: the log was rewound meanwhile, so the pages do not fit
- * together.
+ * Brings all pages to the position of the last one. Null: the pages do not fit together, because the log was rewound
+ * meanwhile or does not say which keys changed.
  */
 async function together(reader: Source, ranges: readonly Range[]): Promise<LogContents | null> {
   const { at } = ranges.at(-1)!.page;
@@ -58,6 +58,7 @@ async function together(reader: Source, ranges: readonly Range[]): Promise<LogCo
   if (comparePositions(first, at) > 0) return null;
   const entries = await readEntries(reader, first.index, at.index);
   if (!samePosition(entries.at(-1)?.at ?? first, at)) return null;
+  if (entries.some(hidesKeyChanges)) return null;
   const pairs = new Map(ranges.flatMap(({ page }) => page.pairs));
   for (const entry of entries) {
     for (const change of keyChanges(entry)) {

@@ -2,7 +2,7 @@ import { compareText } from '../../../lib/text.ts';
 import type { Entry } from '../../../replication/entry.ts';
 import { formatPosition, type Position } from '../../../replication/position.ts';
 import type { KeyDiff, NodeDiff } from '../diff-cluster.ts';
-import { keyChanges } from './key-changes.ts';
+import { hidesKeyChanges, keyChanges } from './key-changes.ts';
 
 /** All keys of one node at one position of its log. */
 export interface LogContents {
@@ -29,6 +29,10 @@ export function diffContents(
     compareText,
   );
   const found = keys.flatMap((key) => diffKey(key, reference, node, entries === null ? null : then));
+  if (entries?.some(hidesKeyChanges) === true) {
+    const behind = found.map((key): KeyDiff => ({ ...key, state: 'behind' }));
+    return { state: 'behind', forked: false, keys: behind, mayHaveDiverged: true };
+  }
   const diverged = entries === null || found.some(({ state }) => state === 'diverged');
   const behind = found.length > 0 || then.size > 0;
   return {

@@ -12,12 +12,17 @@ import {
 import { readContents } from './contents.ts';
 import type { ClusterDiff, NodeResult } from '../diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
+import { diffTables } from './diff-tables.ts';
+import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
+import { describeHalt } from '../../../replication/observer.ts';
 import { catchTrimmed, openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
 
 interface Read {
   readonly view: NodeView;
   readonly reader: NodeReader;
   readonly contents: LogContents;
+  /** Null: they changed while they were read. */
+  readonly tables: TableContents | null;
 }
 
 /**
@@ -49,10 +54,11 @@ export async function diffLogs(snapshot: Snapshot, shard: number): Promise<Clust
     return {
       reference: {
         name: view.id,
-        about: `${view.id}${leads ? ', the leader,' : ' (there is no leader)'} at ${formatPosition(contents.at)}`,
+        about: `${view.id}${leads ? ', the leader,' : leader === undefined ? ' (there is no leader)' : ' (the leader could not be read)'} at ${formatPosition(contents.at)}`,
         node: view.id,
         at: contents.at,
         keys: contents.pairs.size,
+        ...countTables(best.tables, snapshot),
         leads,
       },
       nodes: inOrder(snapshot, results),
@@ -76,7 +82,10 @@ async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
   let reader: NodeReader | null = null;
   try {
     reader = openNodeReader(view, of);
-    return { view, reader, contents: await readContents(reader) };
+    const contents = await readContents(reader);
+    // Only the first shard has tables.
+    const tables = of.shard === 0 ? await readTables(reader) : { at: contents.at, tables: [], objects: [] };
+    return { view, reader, contents, tables };
   } catch (error) {
     reader?.close();
     if (!(error instanceof ReplabError) || error.code === 'internal') throw error;
@@ -85,10 +94,11 @@ async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
 }
 
 function reasonOf({ code, facts }: ReplabError): string {
+  if (facts['keptChanging'] === true) return 'its keys change faster than replab reads them';
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
   if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
   if (code === 'copying') return 'it has no data until it has copied them from the leader';
-  if (code === 'stopped') return `it does not serve clients: ${facts['detail'] ?? 'it stopped'}`;
+  if (code === 'stopped') return describeHalt(String(facts['detail'] ?? 'it serves no reads'));
   return 'it does not answer';
 }
 
@@ -100,8 +110,37 @@ function unknownOf(one: Read | Failed): NodeResult {
   };
 }
 
-async function compare(reference: Read, { view, contents }: Read): Promise<NodeResult> {
-  const entries = await entriesBetween(reference, contents.at).catch(catchTrimmed);
+function countTables(contents: TableContents | null, { options }: Snapshot) {
+  const { tables = [] } = contents ?? {};
+  const publish = (options['publish'] ?? 'all') === 'all' ? null : options['publish']!;
+  if (tables.length === 0 && publish === null) return {};
+  return {
+    tables: { count: tables.length, rows: tables.reduce((sum, { rows }) => sum + rows.length, 0), publish },
+  };
+}
+
+async function compare(reference: Read, node: Read): Promise<NodeResult> {
+  const ofKeys = await compareKeys(reference, node);
+  if (ofKeys.state === 'unknown') return ofKeys;
+  const [expected, found] = [reference.tables, node.tables];
+  const unknown = (reason: string): NodeResult =>
+    ofKeys.state === 'diverged' ? ofKeys : { node: node.view.id, state: 'unknown', reason };
+  if (expected === null || found === null) return unknown('the tables change faster than replab reads them');
+  const hasTables = [expected, found].some(({ tables, objects }) => tables.length + objects.length > 0);
+  if (!hasTables && ofKeys.state !== 'equal') return ofKeys;
+  const tables = diffTables(expected, found);
+  const result = hasTables ? { ...ofKeys, tables } : ofKeys;
+  if (ofKeys.state === 'diverged') return result;
+  const entries = await entriesBetween(reference.reader, found.at, expected.at).catch(catchTrimmed);
+  if (entries === null || 'base' in entries) return unknown('the log changed while replab read the tables');
+  if (entries.some(mayChangeTables)) return { ...result, state: 'behind', mayHaveDiverged: true };
+  return tables.length > 0 ? { ...result, state: 'diverged' } : result;
+}
+
+async function compareKeys(reference: Read, { view, contents }: Read): Promise<NodeResult> {
+  const entries = await entriesBetween(reference.reader, contents.at, reference.contents.at).catch(
+    catchTrimmed,
+  );
   if (entries !== null && 'base' in entries) {
     // Without the entries in between, a key that is behind looks like one that has diverged.
     const reason = `it is behind at ${formatPosition(contents.at)}, and ${reference.view.id} has trimmed the entries that would explain its differences`;
@@ -111,16 +150,20 @@ async function compare(reference: Read, { view, contents }: Read): Promise<NodeR
   return { node: view.id, at: contents.at, size: contents.pairs.size, ...diff };
 }
 
-/** The reference's entries after `from`; null if that position was never in its log. */
-async function entriesBetween({ reader, contents }: Read, from: Position): Promise<readonly Entry[] | null> {
-  if (samePosition(from, contents.at)) return [];
-  if (from.index > contents.at.index) return null;
+/** The reference's entries after `from`, up to `to`; null if that position was never in its log. */
+async function entriesBetween(
+  reader: NodeReader,
+  from: Position,
+  to: Position,
+): Promise<readonly Entry[] | null> {
+  if (samePosition(from, to)) return [];
+  if (from.index > to.index) return null;
   // A node remembers where each epoch began, even after it has trimmed these entries.
   const log = await reader.contents();
   if (log === null) throw new ReplabError('node-silent', { node: reader.node });
   const start = log.starts.map((text) => parsePosition(text)!).findLast(({ index }) => index <= from.index);
   if (start !== undefined && !sameEpoch(start.epoch, from.epoch)) return null;
-  return await readEntries(reader, from.index, contents.at.index);
+  return await readEntries(reader, from.index, to.index);
 }
 
 function inOrder(snapshot: Snapshot, results: readonly NodeResult[]): readonly NodeResult[] {

@@ -53,7 +53,7 @@ export async function awaitJoin(
       progress(missing);
       const reached = view.replicas.map(({ copy, applied }) => `${copy?.bytes} ${applied?.index}`).join();
       if (reached !== last.reached) last = { reached, atMs: performance.now() };
-      const isStuck = isDown(view) || staysCutOff(node, snapshot);
+      const isStuck = isDown(view) || view.stopped !== null || staysCutOff(node, snapshot);
       if (!isStuck && performance.now() - last.atMs < timeoutMs) return missing;
       const detail = isStuck
         ? missing

@@ -89,6 +89,20 @@ export const leaderErrors = {
     'These nodes are empty or still joining. As the leader, one of them would make the others discard their writes.',
     (f) => `Bring the other nodes back: \`replab restart${c(f)} ${f.absent}\`.`,
   ),
+  'has-subset': row(
+    refused,
+    (f) => (f.node ? `Node ${f.node} cannot lead.` : 'No follower can lead.'),
+    (f) =>
+      `Followers have only the published tables and columns (${f.publish}), so the other data would be lost.`,
+    (f) =>
+      `Only ${f.writer} can lead; if it is down, start it: \`replab start${c(f)} ${f.writer}\`. For a failover, a cluster needs \`--publish all\`.`,
+  ),
+  'not-skippable': row(
+    refused,
+    (f) => `Node ${f.node} cannot go on by leaving out one entry.`,
+    (f) => `It ${f.detail}.`,
+    (f) => endCause(f, seeStatus(f)),
+  ),
   'no-follower': row(
     refused,
     'No follower can take over.',

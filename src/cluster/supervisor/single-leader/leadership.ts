@@ -14,6 +14,7 @@ import { createMemberOperator } from './members.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ManagedNode } from '../node.ts';
 import { promoteNode, type PromoteOptions } from './promote.ts';
+import { skipEntry } from './skip.ts';
 
 const operateMs = 10_000;
 
@@ -57,6 +58,7 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
     },
     promote: (what, call) => promote(what, call === undefined ? {} : { call }),
     members: createMemberOperator(dependencies, (what, call) => promote(what, call && { call })),
+    skip: (node) => skipEntry(dependencies, node),
     set: (settings) => set(dependencies, settings),
   };
 }

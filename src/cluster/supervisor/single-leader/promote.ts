@@ -25,7 +25,7 @@ import {
   type AnsweredNode,
 } from '../../../replication/single-leader/operator/promotion.ts';
 import type { Outcome } from '../../../replication/request.ts';
-import { shardsOf } from '../../../replication/shard.ts';
+import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../operator.ts';
 import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
@@ -58,6 +58,7 @@ export async function promoteNode(
   const { shard } = params;
   if (!shardsOf(shards).includes(shard)) throw new ReplabError('no-such-shard', { cluster, shard, shards });
   let id = params.node === null ? null : findRunning(dependencies, params.node).id;
+  refuseSubset(dependencies, params);
   let replaced: NodeId | null = null;
   let event: number | null = null;
   let saidMs = performance.now();
@@ -94,6 +95,14 @@ export async function promoteNode(
   if (event !== null)
     events.append(id, 'promote-failed', { why: error.code, ...shardField(dependencies, shard) });
   throw error;
+}
+
+/** Under `publish`, only the first leader of a shard has all data. This is known even while no node answers. */
+function refuseSubset({ spec }: OperatorDependencies, { node, shard }: Params): void {
+  const { publish = 'all' } = spec.options;
+  const writer = firstNodeOf(shard, spec.nodes);
+  if (publish !== 'all' && node !== writer)
+    throw new ReplabError('has-subset', { cluster: spec.name, node, publish, writer });
 }
 
 function chooseSteps({ node, way, force, killsOld = false }: Params, plan: ReplacementPlan): PromotionSteps {

@@ -73,7 +73,6 @@ export class FailoverLog {
   }
 }
 
-/** A replica that applies no more entries also reports `stopped`, with a position. */
-function endsProcess({ name, fields }: SeenEvent): boolean {
-  return name === 'killed' || name === 'exited' || (name === 'stopped' && !('at' in fields));
+function endsProcess({ name }: SeenEvent): boolean {
+  return name === 'killed' || name === 'exited' || name === 'stopped';
 }

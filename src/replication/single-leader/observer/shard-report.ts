@@ -15,6 +15,7 @@ import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
 import { furthestOf, lastLeaderOf, type AnsweredNode } from '../operator/promotion.ts';
 import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
 import { replicaView, unknownLag } from './replica-view.ts';
+import { hasOtherPages } from '../replica/halt-reasons.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
 
@@ -152,12 +153,19 @@ function findingsOf(
   for (const { id, status } of answered) {
     const trouble =
       describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
-    if (status.keptOut)
+    if (status.stopped?.startsWith('halted at ') === true)
+      add('caution', id, status.stopped, adviseOnHalt(id, status));
+    else if (status.keptOut)
       add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
     else if (trouble !== null) add('caution', id, trouble, fence);
   }
   if (leader !== null) add('good', null, leadsText(leader));
   return found;
+}
+
+function adviseOnHalt(id: NodeId, { skippable, stopped }: SingleLeaderStatus): string {
+  if (skippable !== null) return `skip ${id}`;
+  return hasOtherPages(stopped!) ? `node rm ${id}` : `kill ${id} --wipe`;
 }
 
 /** As a clause without the node's name: `is 3 entries behind`. */

@@ -3,14 +3,17 @@ import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { ClusterReport, SeenEvent } from '../../observer.ts';
 import { failoverOptions } from '../failover-options.ts';
+import { logOptions } from '../log-options.ts';
 import { singleLeaderOptions } from '../settings.ts';
 import type { FailoversView } from './view.ts';
 
 type Texts = SeenEvent['fields'];
 
-/** `sync`, and the settings of failover that differ from their defaults. */
+/** `sync`, and the settings of the log and of failover that differ from their defaults. */
 export function briefSettings(options: ClusterReport['options']): readonly string[] {
-  const changed = findChanged(failoverOptions, options).map((name) => `${name} ${options[name]}`);
+  const changed = findChanged([...logOptions, ...failoverOptions], options).map(
+    (name) => `${name} ${options[name]}`,
+  );
   return [`sync ${options['sync'] ?? '?'}`, ...changed];
 }
 
@@ -30,6 +33,7 @@ function findChanged(options: readonly OptionSpec[], texts: Texts): readonly str
 
 const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
   config: describeConfig,
+  halted: ({ at, reason }) => `at ${at}: ${reason}`,
   'failover-detected': ({ leader, ms }) => `in ${tookText(ms)}: no heartbeat from ${leader ?? 'any leader'}`,
   'failover-chosen': ({ epoch, votes, ms }) =>
     `in ${tookText(ms)}: it leads ${epoch} ${votes === null ? 'without a vote' : `with ${count(Number(votes), 'vote')}`}`,
@@ -52,7 +56,8 @@ export function recountFailovers({
   readonly leaders: readonly unknown[];
   readonly options: ClusterReport['options'];
 }): readonly string[] {
-  const waitsForUser = leaders.length === 0 && options['failover'] === 'manual';
+  const waitsForUser =
+    leaders.length === 0 && options['failover'] === 'manual' && (options['publish'] ?? 'all') === 'all';
   const manual = 'failover is manual: no follower takes over until you run `failover` or `promote`';
   return [...describeFailovers(failovers), ...(waitsForUser ? [manual] : [])];
 }

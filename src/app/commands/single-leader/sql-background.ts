@@ -1,9 +1,9 @@
-import type { SessionWrite, SessionWriteOptions } from '../../cluster/client/session/contract.ts';
-import type { ClusterEvent } from '../../model/event.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import { abridgeSql } from '../../replication/sql/statements.ts';
-import type { SqlWriteOp } from '../../replication/sql/tables.ts';
-import type { User } from './key-value.ts';
+import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { abridgeSql } from '../../../replication/sql/statements.ts';
+import type { SqlWriteOp } from '../../../replication/sql/tables.ts';
+import type { User } from '../key-value.ts';
 
 export interface OpenTransaction {
   readonly node: NodeId;

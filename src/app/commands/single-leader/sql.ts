@@ -1,25 +1,28 @@
-import { modeRules } from '../../cluster/client/mode-rules.ts';
-import { asksWriter, policyWords, refusePolicy } from '../../cluster/client/session/read-policy.ts';
-import { resultAs } from '../../cluster/client/speech.ts';
-import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
-import { exactDuration } from '../../lib/duration.ts';
-import { count } from '../../lib/text.ts';
-import { maxHoldMs } from '../../replication/limits.ts';
-import { positionView } from '../../replication/position-view.ts';
-import { onlyReads } from '../../replication/sql/statements.ts';
-import type { SqlText, SqlWriteOp } from '../../replication/sql/tables.ts';
-import { defineCommand, type Context, type DocumentResult, type InputOf } from './command.ts';
-import { completesRead, files, nodeWords } from './completes.ts';
-import { inputLimits, readInput } from './input.ts';
-import { lostNote, nodeNamed, regionOption, withUser, writtenText, type User } from './key-value.ts';
-import { completing, flag, lasting, optional, text } from './params.ts';
-import { listReadNotes, policyIn } from './read-options.ts';
-import { sessionOptions } from './session-options.ts';
+import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import { resultAs } from '../../../cluster/client/speech.ts';
+import { parseSqlText, requireTables, summarizeSql } from '../../../cluster/client/sql.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { exactDuration } from '../../../lib/duration.ts';
+import { count } from '../../../lib/text.ts';
+import { maxHoldMs } from '../../../replication/limits.ts';
+import { positionView } from '../../../replication/position-view.ts';
+import { onlyReads } from '../../../replication/sql/statements.ts';
+import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
+import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
+import { completesRead, files, nodeWords } from '../completes.ts';
+import { inputLimits, readInput } from '../input.ts';
+import { lostNote, nodeNamed, regionOption, withUser, writtenText, type User } from '../key-value.ts';
+import { completing, flag, lasting, optional, text } from '../params.ts';
+import { listReadNotes, chooseReadPolicy } from '../read-options.ts';
+import { sessionOptions } from '../session-options.ts';
 import { leaveOpen } from './sql-background.ts';
-import { escapeControls, formatResults } from './sql-text.ts';
-import type { Style } from './style.ts';
-import { checkWord, valueOfBytes } from './values.ts';
+import { escapeControls } from '../quoted.ts';
+import { formatResults } from '../sql-text.ts';
+import type { Style } from '../style.ts';
+import { checkWord, valueOfBytes } from '../values.ts';
+
+const schema = 'replab.sql/1';
 
 const args = { statements: optional('STATEMENTS', 'SQL for SQLite, or - for standard input') };
 
@@ -110,7 +113,7 @@ async function query(
   asked: SqlText,
   given: Options,
 ): Promise<DocumentResult> {
-  const policy = policyIn('sql', given);
+  const policy = chooseReadPolicy('sql', given);
   if (policy !== null) refusePolicy(policy, cluster);
   const snapshot = policy === null || asksWriter(policy) ? null : await cluster.freshSnapshot();
   context.progress('waiting for the rows');
@@ -123,10 +126,22 @@ async function query(
   const at = positionView(read.at);
   const ahead = (snapshot && modeRules(cluster.spec).writer?.ahead(read, snapshot)) ?? [];
   const clauses = [`${count(answer.count, 'row')} from ${node} at ${at.text}`, ahead, listReadNotes(read)];
-  const json = { cluster: cluster.name, kind: 'read', ...answer, node, role, at, as: session.as };
+  const json = {
+    schema,
+    cluster: cluster.name,
+    kind: 'read',
+    ...answer,
+    node,
+    role,
+    at,
+    as: session.as,
+    waited,
+    moved,
+    lost,
+  };
   return {
     kind: 'document',
-    json: { schema: 'replab.sql/1', ...json, ...{ waited, moved, lost } },
+    json,
     text: (style) => formatResults(answer.statements, style).join('\n\n'),
     note: (style) => [clauses.flat().join('; '), ...formatWarnings(answer.warnings, style)].join('\n'),
   };
@@ -142,10 +157,10 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   const how = { at, withinMs: context.timeoutMs };
   const done = await (given.background ? leaveOpen(user, op, how) : session.write(op, how));
   if ('event' in done) {
-    const json = { cluster: cluster.name, kind: 'open', ...done, holdMs: given.hold };
+    const json = { schema, cluster: cluster.name, kind: 'open', ...done, holdMs: given.hold };
     return {
       kind: 'document',
-      json: { schema: 'replab.sql/1', ...json },
+      json,
       text: (style) =>
         `${style.good('open')} at ${done.node}, which commits it after ${exactDuration(given.hold!)}`,
       next: [`replab wait -c ${cluster.name} transactions`],
@@ -156,10 +171,21 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   const position = positionView(done.at);
   const of = modeRules(cluster.spec).replicas;
   const place = `${position.text}, on ${copies} of ${count(of, 'node')}; ${count(answer.changed, 'row')} changed`;
-  const json = { cluster: cluster.name, kind: 'write', ...answer, node, at: position, copies, of };
+  const json = {
+    schema,
+    cluster: cluster.name,
+    kind: 'write',
+    ...answer,
+    node,
+    at: position,
+    copies,
+    of,
+    as: session.as,
+    lost,
+  };
   return {
     kind: 'document',
-    json: { schema: 'replab.sql/1', ...json, ...{ as: session.as, lost } },
+    json,
     text: (style) =>
       [
         ...formatResults(answer.statements, style).map((rows) => `${rows}\n`),

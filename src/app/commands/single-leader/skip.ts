@@ -1,0 +1,46 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { requireTables } from '../../../cluster/client/sql.ts';
+import { defineCommand } from '../command.ts';
+import { nodeWords } from '../completes.ts';
+import { opening } from '../opening.ts';
+import { completing, required } from '../params.ts';
+import { escapeControls } from '../quoted.ts';
+
+export const skipCommand = defineCommand({
+  name: 'skip',
+  summary: 'let a halted follower go on after the entry that it cannot apply',
+  notes: [
+    'The follower leaves out the whole entry, so its data can differ from those of the leader from then on. It may halt again at a later entry. To get equal data instead, give the node an empty disk: `replab kill NODE --wipe`, then `replab start NODE`.',
+    'A follower of a wal log cannot skip, because later pages build on the missing ones. If the node has not halted, nothing changes.',
+    '`--json`: `skipped` is the position of the entry, and `reason` says why the node had halted. `halted` is null unless the node has halted again.',
+  ],
+  args: { node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
+  options: {},
+  look: () => 'status',
+  examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
+  run: (context, { args }) =>
+    withCluster(opening(context), async (cluster) => {
+      requireTables(cluster, '`skip`');
+      const node = selectNode(args.node, await cluster.freshSnapshot(), context);
+      const answer = await cluster.request('skip', { node });
+      const { skipped, reason, halted, event } = answer;
+      const json = { schema: 'replab.skip/1', cluster: cluster.name, node, ...answer };
+      if (skipped === null)
+        return { kind: 'document', json, text: () => `${node} has not halted, so nothing changed` };
+      return {
+        kind: 'document',
+        json,
+        text: (style) =>
+          [
+            `${node} left out the entry ${skipped}: ${escapeControls(reason!)}`,
+            style.caution(
+              `${node} lacks the changes of this entry, so its data can differ from the leader's`,
+            ),
+            ...(halted === null ? [] : [style.bad(`then it ${escapeControls(halted)}`)]),
+            style.dim(`event ${event}`),
+          ].join('\n'),
+        next: [`replab ${halted === null ? 'diff' : 'status'} -c ${cluster.name}`],
+      };
+    }),
+});
