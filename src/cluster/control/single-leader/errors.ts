@@ -95,7 +95,7 @@ export const leaderErrors = {
     (f) =>
       `Followers have only the published tables and columns (${f.publish}), so the other data would be lost.`,
     (f) =>
-      `Only ${f.writer} can lead; if it is down, start it: \`replab start${c(f)} ${f.writer}\`. For a failover, a cluster needs \`--publish all\`.`,
+      `Only ${f.writer} can lead; if it is down, start it: \`replab start${c(f)} ${f.writer}\`. A failover needs a cluster that publishes all tables.`,
   ),
   'not-skippable': row(
     refused,
