@@ -93,6 +93,7 @@ test.for([
     await ok('put', 'y', 'mine');
     await ok('incr', 'n');
     await runSql(shell, "insert into t values (1, 'gone')");
+    await ok('del', 'absent');
     await ok('promote', 'n2', '--force');
     await ok('put', 'y', 'newer');
     await ok('heal');

@@ -135,7 +135,9 @@ function describeEntry(
   const keys = readKeyWrites(entry.body);
   if (keys.length > 0) return keys.map((write) => ({ ...place, ...write, entry: null, ...fate }));
   const isPages = entry.body.kind === 'pages';
-  const { key = null, value = null, operation = null } = isPages ? (record ?? {}) : {};
+  // A recorded deletion may have changed nothing. Then its position is that of another write.
+  const named = isPages && record?.value !== null ? record : undefined;
+  const { key = null, value = null, operation = null } = named ?? {};
   const content = { text: describeBody(entry), body: isPages ? null : entry.body };
   return [{ ...place, key, value, operation, was: null, wasKnown: false, entry: content, ...fate }];
 }
