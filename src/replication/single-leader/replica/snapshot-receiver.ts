@@ -114,7 +114,8 @@ export class SnapshotReceiver {
     });
   }
 
-  #install({ offer, writer, keys }: Copy): void {
+  #install({ offer, writer }: Copy): void {
+    const { keys } = offer.header.head;
     const unlisted = installSnapshot(this.#core, offer, writer, this.#rejoin);
     this.#copy = this.#target = null;
     this.status = { ...this.status!, phase: 'catching-up' };
