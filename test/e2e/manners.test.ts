@@ -62,6 +62,10 @@ const asking = {
   wait: 'leader',
   load: 'counter --ops 1',
   token: 'show alice',
+  sql: 'VALUES(1)',
+  skip: 'n2',
+  checkpoint: '',
+  sink: 'json:copy',
 } as const satisfies Partial<Record<CommandName, string>>;
 
 /** Those that look at files, or at nothing, or have a test of their own (`up`, `down`). */
@@ -146,6 +150,7 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
   const colour = await loadStyle(true);
   const lines = [
     ...['put x 1', 'put x 2', 'incr n', 'get x --as alice', 'token show alice', 'cas x 1 3', 'del x'],
+    ...['sql VALUES(1,NULL)', 'skip n2', 'checkpoint', 'sink json:copy'],
     // Without the first: the cluster is up already.
     ...changing.slice(1).map(([line]) => line),
     ...[
