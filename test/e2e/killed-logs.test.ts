@@ -24,13 +24,14 @@ test(
     const { nodes } = await json<Snapshot>('status');
     let leader = 0;
     const write = async (client: number): Promise<void> => {
-      const speeches = nodes.map(({ address }) => openNodeSpeech(address.client!));
       for (let count = 0; !writing.signal.aborted; count += 1) {
         const id = `${client}-${count}`;
-        if (isDone(await speeches[leader]!.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000)))
+        // A kill ends a connection for good.
+        const speech = openNodeSpeech(nodes[leader]!.address.client!);
+        if (isDone(await speech.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000)))
           acknowledged.push(id);
+        speech.close();
       }
-      for (const speech of speeches) speech.close();
     };
     const awaitWrites = async (): Promise<void> => {
       const wanted = acknowledged.length + 20;
