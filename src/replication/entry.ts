@@ -63,11 +63,22 @@ export interface ReplacedValues {
   readonly sequences: readonly (readonly [table: string, last: ColumnValue])[];
 }
 
+const isWriteKind: Readonly<Record<BodyKind, boolean>> = {
+  rows: true,
+  changes: true,
+  schema: true,
+  statement: true,
+  operation: true,
+  pages: true,
+  epochStart: false,
+  config: false,
+};
+
 /** The kinds of entries that clients' writes make. */
-export const writeKinds = ['rows', 'changes', 'schema', 'statement', 'operation', 'pages'] as const;
+export const writeKinds = (Object.keys(isWriteKind) as BodyKind[]).filter((kind) => isWriteKind[kind]);
 
 export function isWriteEntry({ body }: Pick<Entry, 'body'>): boolean {
-  return body.kind !== 'epochStart' && body.kind !== 'config';
+  return isWriteKind[body.kind];
 }
 
 export type BodyKind = EntryBody['kind'];

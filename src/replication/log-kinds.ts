@@ -10,8 +10,12 @@ export interface LogKind {
   readonly ships: string;
   /** Whether its entries say which rows changed, so that other programs can read them. */
   readonly hasRows: boolean;
-  /** The entry for a write of keys that has made `changes`. Null: the entry has the pages that the write changed. */
-  describeKeyWrite(op: KeyWriteOp, changes: readonly RowChange[]): EntryBody | null;
+  /** Whether its entries have the statements, so that each node runs them again. */
+  readonly repeatsStatements: boolean;
+  /** Whether transactions can overlap, as `--log-order commit` needs. */
+  readonly allowsOverlap: boolean;
+  /** The entry for a write of keys that has made `changes`. A wal log has none, and uses `Medium.commitPages`. */
+  describeKeyWrite?(op: KeyWriteOp, changes: readonly RowChange[]): EntryBody;
 }
 
 /** The four kinds of replication log. The first one is the default. */
@@ -19,21 +23,28 @@ export const logKinds: Readonly<Record<LogKindName, LogKind>> = {
   logical: {
     ships: 'the changed rows',
     hasRows: true,
+    repeatsStatements: false,
+    allowsOverlap: true,
     describeKeyWrite: (_, changes) => ({ kind: 'rows', changes }),
   },
   statement: {
     ships: 'the statements',
     hasRows: false,
+    repeatsStatements: true,
+    allowsOverlap: true,
     describeKeyWrite: (op) => ({ kind: 'operation', op }),
   },
   wal: {
     ships: 'the changed pages of the database file',
     hasRows: false,
-    describeKeyWrite: () => null,
+    repeatsStatements: false,
+    allowsOverlap: false,
   },
   trigger: {
     ships: 'the rows that triggers have copied to a change table',
     hasRows: true,
+    repeatsStatements: false,
+    allowsOverlap: false,
     describeKeyWrite: (_, changes) => ({
       kind: 'changes',
       changes: changes.map((change) => dropOldValues(change, ['key'])),

@@ -76,7 +76,7 @@ function executeKeyWrite(medium: Medium, op: KeyWriteOp): Executed {
   const { assignments, result } = plan;
   if (assignments.length === 0) return { ok: true, result, body: null };
   const changes = assignKeys(medium, assignments);
-  const body = logKinds[medium.logKind].describeKeyWrite(op, changes) ?? medium.tables.takePages();
+  const body = logKinds[medium.logKind].describeKeyWrite?.(op, changes) ?? medium.commitPages!();
   return body === null ? { ok: false, code: 'too-large' } : { ok: true, result, body };
 }
 

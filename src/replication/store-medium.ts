@@ -1,5 +1,5 @@
 import type { Hash48 } from '../lib/hash.ts';
-import type { BodyKind, Entry, RowChange, Sealed } from './entry.ts';
+import type { BodyKind, Entry, EntryBody, RowChange, Sealed } from './entry.ts';
 import type { LogKindName } from './log-kinds.ts';
 import type { Epoch, EpochStart, Position } from './position.ts';
 import type { Pair } from './read-answer.ts';
@@ -23,6 +23,8 @@ export interface Medium {
   readonly logKind: LogKindName;
   readonly kv: KvTable;
   readonly tables: SqlTables;
+  /** Only under a wal log: commits the assigned keys, and returns their entry. Null: it is too large, and they are undone. */
+  readonly commitPages?: () => EntryBody | null;
   readonly log: LogTable;
   readonly dedupe: DedupeTable;
   readonly copies: CopyTables;

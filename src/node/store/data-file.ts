@@ -107,8 +107,8 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const capture = captureOf(sql, head);
   const versions = versionRows(sql, transaction.read);
   const parts = { file, sql, transaction, head };
-  const tables =
-    setting.format.kind === 'wal' ? new PageTables(parts, pageFile, setting) : new RowTables(parts, setting);
+  const pages = setting.format.kind === 'wal' ? new PageTables(parts, pageFile, setting) : null;
+  const tables = pages ?? new RowTables(parts, setting);
   const copies = new SqliteCopyTables({ ...parts, capture, tables, format: setting.format });
   const medium: Medium = {
     turn,
@@ -116,8 +116,9 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     write: transaction.write,
     atomically: savepointOf(sql, capture),
     logKind: setting.format.kind,
-    kv: tables instanceof PageTables ? tables.kv : kvRows(sql, capture, transaction.read),
+    kv: pages?.kv ?? kvRows(sql, capture, transaction.read),
     tables,
+    ...(pages !== null && { commitPages: () => pages.commitPages() }),
     log: logRows(sql),
     dedupe: dedupeRows(sql),
     copies,

@@ -51,9 +51,9 @@ export const logOptions: readonly OptionSpec[] = [
 /** Why the options of the log do not fit each other, or the other options; null if they do. */
 export function findLogContradiction(options: ModeOptions): string | null {
   const { kind, replacesValues, order, publication } = readLogFormat(options, 'n1');
-  if (replacesValues && kind !== 'statement')
+  if (replacesValues && !logKinds[kind].repeatsStatements)
     return 'replace-values: on needs log=statement, because the other logs contain the results of a statement';
-  if (order === 'commit' && kind !== 'statement' && kind !== 'logical')
+  if (order === 'commit' && !logKinds[kind].allowsOverlap)
     return `log-order: commit needs log=statement or log=logical, because a ${kind} log has one writer at a time`;
   if (publication === null) return null;
   if (kind !== 'trigger')
@@ -61,4 +61,11 @@ export function findLogContradiction(options: ModeOptions): string | null {
   return (options['failover'] ?? 'manual') === 'manual'
     ? null
     : 'publish: a list of tables needs failover=manual, because a follower with a part of the data cannot lead';
+}
+
+/** A page size may be meant for a node that `node add` creates later, so another name is no mistake. */
+export function listLogWarnings(pageSize: string, nodes: number): readonly string[] {
+  return [...pageSize.matchAll(/n(\d+)=/g)]
+    .filter(([, number]) => Number(number) > nodes)
+    .map(([, number]) => `There is no n${number} yet. It gets its page size if \`node add\` creates it.`);
 }

@@ -1,6 +1,7 @@
 import type { Mode } from '../mode.ts';
 import { factsOf } from './facts.ts';
 import { singleLeaderFields } from './observer/fields.ts';
+import { listLogWarnings } from './log-options.ts';
 import { failoverLosses } from './loss-table.ts';
 import { SingleLeaderObserver } from './observer/observer.ts';
 import { newestLeader } from './operator/promotion.ts';
@@ -55,10 +56,12 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
     const settings = parseSettings(options, members);
     return typeof settings === 'string' ? settings : null;
   },
-  listWarnings: ({ failover }, nodes) =>
-    failover === 'quorum' && nodes === 2
+  listWarnings: ({ failover, 'page-size': pageSize }, nodes) => [
+    ...(failover === 'quorum' && nodes === 2
       ? ['With 2 nodes, a majority is both: if either fails, writes stop. Use 3 nodes.']
-      : [],
+      : []),
+    ...listLogWarnings(pageSize ?? '', nodes),
+  ],
   replicasOfKey: (_, members) => members.length,
   hasSiblings: () => false,
   observe: (cluster) => new SingleLeaderObserver(cluster),

@@ -80,8 +80,6 @@ export interface SqlTables {
   read(op: SqlReadOp): OrRefused<{ readonly result: SqlResult | TablesResult }>;
   /** Returns why the entry does not fit, or null. */
   apply(body: EntryBody): string | null;
-  /** For the wal log: the entry with the pages that writes of keys have changed. Null if no entry can hold them. */
-  takePages(): EntryBody | null;
 }
 
 /** A part of a snapshot: of the users' tables, or of the file that a wal log copies. */

@@ -51,7 +51,6 @@ const noTables: SqlTables = {
   draft: () => noSql,
   read: () => noSql,
   apply: () => noSql.detail,
-  takePages: () => null,
 };
 
 export function memoryData(

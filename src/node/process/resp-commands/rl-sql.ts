@@ -27,7 +27,7 @@ export const rlSqlCommands: readonly RespCommand[] = [
     kind: 'read',
     keys: 'none',
     run(words) {
-      const text = parseSqlText(words);
+      const text = readSqlWords(words);
       return text === null ? error(`ERR syntax: ${queryUsage}`) : askWithPosition({ kind: 'query', ...text });
     },
   },
@@ -45,12 +45,12 @@ export const rlSqlCommands: readonly RespCommand[] = [
 function askToWrite(words: readonly string[]): RespValue | Ask {
   const holds = words.length > 2 && words.at(-2)!.toUpperCase() === 'HOLD';
   const holdMs = holds ? parseCount(words.at(-1)!, maxHoldMs) : 0;
-  const text = parseSqlText(holds ? words.slice(0, -2) : words);
+  const text = readSqlWords(holds ? words.slice(0, -2) : words);
   if (text === null || holdMs === null) return error(`ERR syntax: ${sqlUsage}`);
   return askWithPosition({ kind: 'sql', ...text, ...(holdMs > 0 && { holdMs }) });
 }
 
-function parseSqlText([sql, word, json, ...rest]: readonly string[]): SqlText | null {
+function readSqlWords([sql, word, json, ...rest]: readonly string[]): SqlText | null {
   if (word === undefined) return { sql: sql! };
   if (word.toUpperCase() !== 'PARAMS' || json === undefined || rest.length > 0) return null;
   try {

@@ -63,7 +63,7 @@ export class PageTables implements TableStore {
     this.#data.transaction.write();
     const ran = this.#runRequest(op);
     if (!ran.ok) return ran;
-    const body = this.takePages();
+    const body = this.commitPages();
     if (body === null) return refuseSqlError(tooManyChanges());
     return { ...ran, body: body.pages.length > 0 ? body : null };
   }
@@ -76,7 +76,7 @@ export class PageTables implements TableStore {
     return this.#user.read(op);
   }
 
-  takePages(): PagesBody | null {
+  commitPages(): PagesBody | null {
     const { sql } = this.#opened;
     const { pageSize } = this.#setting.format;
     const keys = this.#data.head().keys + this.#growth;

@@ -49,13 +49,7 @@ function findBrokenLimit(statement: SqlStatement): string | null {
   if (tokens.some((token) => isName(token) && token.text.startsWith('replab_'))) return reservedNames;
   if (tokens.some(({ kind, text }) => kind === 'parameter' && text !== '?'))
     return 'A parameter has no name and no number. Write ? for each value.';
-  const isIndex = isKeyword(tokens[0], 'create') && isKeyword(tokens[1], 'index', 'unique');
-  const usesNow = tokens.some(
-    (token, i) =>
-      (token.kind === 'string' && token.text === 'now') ||
-      (token.text === '(' && tokens[i + 1]?.text === ')'),
-  );
-  return isIndex && usesNow ? 'An index cannot depend on the current time.' : null;
+  return null;
 }
 
 /** Throws if the node could not replicate this schema. */

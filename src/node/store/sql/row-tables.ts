@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/entry.ts';
+import { logKinds } from '../../../replication/log-kinds.ts';
 import { changesSchema, splitStatements } from '../../../replication/sql/statements.ts';
 import type {
   OrRefused,
@@ -51,32 +52,33 @@ export class RowTables implements TableStore {
     const { draft } = op;
     if (draft !== undefined) return this.#commitDraft(op, draft);
     const { kind, replacesValues, publication } = this.#setting.format;
-    return this.#transact(kind !== 'statement', (transaction): Logged => {
+    const { repeatsStatements } = logKinds[kind];
+    return this.#transact(!repeatsStatements, (request): Logged => {
       const sequences = replacesValues ? readSequences(this.#data.sql) : [];
-      const { result, values } = this.#runRequest(transaction, op);
-      if (kind === 'statement')
+      const { result, values } = this.#runRequest(request, op);
+      if (repeatsStatements)
         return { result, body: describeStatement(op, replacesValues ? { ...values, sequences } : undefined) };
       // A write to a table that is not published needs an entry too, so that a repetition is recognised.
-      const isEmpty = transaction.steps.length === 0 && publication === null;
-      return { result, body: isEmpty ? null : this.#describeSteps(transaction.steps) };
+      const isEmpty = request.steps.length === 0 && publication === null;
+      return { result, body: isEmpty ? null : this.#describeSteps(request.steps) };
     });
   }
 
   draft(text: SqlText): OrRefused<{ readonly draft: SqlDraft }> {
     const { sql, head } = this.#data;
     const { digest } = head();
-    const drafted = this.#transact(true, (transaction) => {
+    const drafted = this.#transact(true, (request) => {
       if (splitStatements(text.sql).some(changesSchema))
         throw new SqlRefusal(
           'sql-not-allowed',
           'A transaction that overlaps others cannot change the schema.',
         );
-      const { result } = this.#runRequest(transaction, text, { overlaps: true });
+      const { result } = this.#runRequest(request, text, { overlaps: true });
       // As in other databases, an id that was given out is not given out again, even after a rollback.
       const sequences = readSequences(sql);
       this.#rollBack();
       writeSequences(sql, sequences);
-      return { draft: { changes: transaction.steps as readonly RowChange[], result } };
+      return { draft: { changes: request.steps as readonly RowChange[], result } };
     });
     head().digest = digest;
     return drafted;
@@ -88,21 +90,17 @@ export class RowTables implements TableStore {
   }
 
   apply(body: EntryBody): string | null {
-    const work = (transaction: TableTransaction): object => {
-      if (body.kind === 'rows' || body.kind === 'changes') transaction.writeRows(body.changes);
-      else if (body.kind === 'schema') this.#repeatSteps(transaction, body.steps);
+    const work = (request: TableTransaction): object => {
+      if (body.kind === 'rows' || body.kind === 'changes') request.writeRows(body.changes);
+      else if (body.kind === 'schema') this.#repeatSteps(request, body.steps);
       else if (body.kind === 'statement') {
         if (body.values !== undefined) writeSequences(this.#data.sql, body.values.sequences);
-        this.#runRequest(transaction, body, { values: body.values });
+        this.#runRequest(request, body, { values: body.values });
       } else throw new SqlRefusal('sql-error', `this node cannot apply ${body.kind}`);
       return {};
     };
     const applied = this.#transact(false, work, 'retry');
     return applied.ok ? null : applied.detail!;
-  }
-
-  takePages(): null {
-    return null;
   }
 
   install(items: Iterable<TableItem>, swapKeys: () => void): void {
@@ -146,18 +144,18 @@ export class RowTables implements TableStore {
    */
   #transact<T>(
     keepsSteps: boolean,
-    work: (transaction: TableTransaction) => T,
+    work: (request: TableTransaction) => T,
     onFull: 'refuse' | 'retry' = 'refuse',
   ): OrRefused<T> {
     const { sql, head } = this.#data;
     this.#data.transaction.write();
-    const transaction = new TableTransaction(this.#parts, head().digest, keepsSteps);
+    const request = new TableTransaction(this.#parts, head().digest, keepsSteps);
     sql.exec('savepoint request');
     try {
-      const done = work(transaction);
+      const done = work(request);
       this.#parts.capture.emptyChangeTable();
       sql.exec('release request');
-      head().digest = transaction.digest;
+      head().digest = request.digest;
       return { ok: true, ...done };
     } catch (error) {
       const isFull = (error as { readonly errcode?: number }).errcode === fullCode;
@@ -175,39 +173,40 @@ export class RowTables implements TableStore {
   }
 
   #runRequest(
-    transaction: TableTransaction,
+    request: TableTransaction,
     text: SqlText,
     given: { readonly values?: ReplacedValues | undefined; readonly overlaps?: true } = {},
   ) {
     const { connection, format } = this.#parts;
     const parsed = parseRequest(text);
     const values = connection.beginRequest(parsed, given.values);
-    const statements = parsed.map((statement) => transaction.run(statement));
+    const statements = parsed.map((statement) => request.run(statement));
     const warnings = listSqlWarnings(connection, parsed, format, given.overlaps);
     return { values, result: { kind: 'sql', statements, warnings } satisfies SqlResult };
   }
 
-  #repeatSteps(transaction: TableTransaction, steps: readonly (string | RowChange)[]): void {
+  #repeatSteps(request: TableTransaction, steps: readonly (string | RowChange)[]): void {
     let rows: RowChange[] = [];
     for (const step of steps) {
       if (typeof step !== 'string') {
         rows.push(step);
         continue;
       }
-      if (rows.length > 0) transaction.writeRows(rows);
+      if (rows.length > 0) request.writeRows(rows);
       rows = [];
-      this.#runRequest(transaction, { sql: step });
+      this.#runRequest(request, { sql: step });
     }
-    if (rows.length > 0) transaction.writeRows(rows);
+    if (rows.length > 0) request.writeRows(rows);
   }
 
-  /** No values make a statement safe that has overlapped others. So it is logged as rows then, as in MySQL's mixed log. */
+  /** Replaced values cannot make an overlapping statement safe. So `replace-values` logs its rows, as MySQL's mixed log does. */
   #commitDraft(op: SqlText, { changes, result }: SqlDraft): OrRefused<Logged> {
     const { kind, replacesValues } = this.#setting.format;
-    const committed = this.#transact(true, (transaction): Logged => {
-      transaction.writeRows(changes);
-      if (kind === 'statement' && !replacesValues) return { result, body: describeStatement(op, undefined) };
-      return { result, body: changes.length === 0 ? null : this.#describeSteps(transaction.steps) };
+    const committed = this.#transact(true, (request): Logged => {
+      request.writeRows(changes);
+      if (logKinds[kind].repeatsStatements && !replacesValues)
+        return { result, body: describeStatement(op, undefined) };
+      return { result, body: changes.length === 0 ? null : this.#describeSteps(request.steps) };
     });
     if (committed.ok) return committed;
     return {

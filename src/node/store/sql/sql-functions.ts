@@ -33,8 +33,9 @@ export class SqlFunctions {
       this.#drawBytes('randomblob', Math.trunc(Number(size)) || 1),
     );
     for (const [name, first] of Object.entries(timeArguments)) {
-      // Without `deterministic`, an index or a generated column could not call it for a stored time.
-      sql.function(name, { ...options, varargs: true, deterministic: true }, (...given) => {
+      // SQLite keeps its own functions from reading the clock for an index or a generated column. These cannot tell
+      // where they are called, so they do not count as deterministic, and SQLite refuses them there.
+      sql.function(name, { ...options, varargs: true }, (...given) => {
         const values = given.length === first ? [...given, 'now'] : given;
         return callBuiltin(
           name,

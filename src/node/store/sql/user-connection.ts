@@ -3,7 +3,7 @@ import { constants, type DatabaseSync } from 'node:sqlite';
 import type { ColumnValue } from '../../../replication/entry.ts';
 import { maxResult, maxValueBytes } from '../../../replication/limits.ts';
 import type { LogFormat } from '../../../replication/log-kinds.ts';
-import { tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
+import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, replacesRows, writesRows } from '../../../replication/sql/statements.ts';
 import type { SqlReadOp, SqlTables, StatementResult } from '../../../replication/sql/tables.ts';
 import { findDenial, type SqlRights } from './authorizer.ts';
@@ -21,13 +21,13 @@ export interface SqlSetting {
   wall(): number;
 }
 
-/** With the results of `replacesRows` and `asksForWrites` for the whole schema. */
+/** With the results of `replacesRows` and `readsWriteCounters` for the whole schema. */
 interface KnownCatalog extends Catalog {
   readonly replaces: boolean;
-  readonly asksForWrites: boolean;
+  readonly readsWriteCounters: boolean;
 }
 
-function asksForWrites(tokens: readonly SqlToken[]): boolean {
+function readsWriteCounters(tokens: readonly SqlToken[]): boolean {
   return tokens.some(({ text }) => text === 'last_insert_rowid' || text === 'changes');
 }
 
@@ -74,7 +74,11 @@ export class UserConnection {
     if (this.#catalog === null) {
       const catalog = readCatalog(this.sql, this.#setting.format.publication);
       const tokens = catalog.objects.flatMap(({ create }) => tokenizeSql(create));
-      this.#catalog = { ...catalog, replaces: replacesRows(tokens), asksForWrites: asksForWrites(tokens) };
+      this.#catalog = {
+        ...catalog,
+        replaces: replacesRows(tokens),
+        readsWriteCounters: readsWriteCounters(tokens),
+      };
     }
     return this.#catalog;
   }
@@ -95,8 +99,9 @@ export class UserConnection {
     const values = given ?? { wall: Math.floor(this.#setting.wall()), seed: randomBytes(8).toString('hex') };
     this.functions.begin(values);
     this.#room = { ...maxResult };
-    // Otherwise these functions would describe a write of replab, or of another client.
-    if (this.catalog.asksForWrites || statements.some(({ tokens }) => asksForWrites(tokens)))
+    // Otherwise these functions would describe a write of replab, or of another client. The insert sets the first
+    // one to 0, and the delete of no rows the second one.
+    if (this.catalog.readsWriteCounters || statements.some(({ tokens }) => readsWriteCounters(tokens)))
       this.sql.exec(`
         create temp table if not exists replab_blank (unused);
         replace into replab_blank (rowid) values (0);
@@ -133,7 +138,10 @@ export class UserConnection {
     try {
       const parsed = parseRequest(op);
       this.beginRequest(parsed);
-      const statements = parsed.map((statement) => this.#run(statement, 'read'));
+      // EXPLAIN compiles a write, and does not run it.
+      const statements = parsed.map((statement) =>
+        this.#run(statement, isKeyword(statement.tokens[0], 'explain') ? 'write' : 'read'),
+      );
       return { ok: true, result: { kind: 'sql', statements, warnings: [] } };
     } catch (error) {
       return refuseSqlError(error);

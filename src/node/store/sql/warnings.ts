@@ -1,4 +1,4 @@
-import type { LogFormat } from '../../../replication/log-kinds.ts';
+import { logKinds, type LogFormat } from '../../../replication/log-kinds.ts';
 import { isKeyword } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, writesRows, type SqlStatement } from '../../../replication/sql/statements.ts';
 import type { UserConnection } from './user-connection.ts';
@@ -14,8 +14,9 @@ export function listSqlWarnings(
   const hasForeignKey = schemaChanges.some(({ tokens }) =>
     tokens.some((token) => isKeyword(token, 'references')),
   );
-  const unsafe =
-    format.kind === 'statement' ? listUnsafe(connection.functions.used, statements, format, overlaps) : [];
+  const unsafe = logKinds[format.kind].repeatsStatements
+    ? listUnsafe(connection.functions.used, statements, format, overlaps)
+    : [];
   return [
     ...(hasForeignKey ? ['Foreign keys are not enforced, as is the default in SQLite.'] : []),
     ...(schemaChanges.length > 0 ? listMissingColumns(connection, format) : []),

@@ -31,6 +31,8 @@ export class RoleGate {
   /**
    * Only a log that contains the request's token may serve it. A read can wait for that. A write cannot: a leader's
    * log gets no entries but its own, so it will never have the entries of an older epoch that it lacks.
+   * `hasLock`: the request commits the transaction for which others wait. It goes before them, and only a copy or a
+   * switchover can delay it.
    */
   serve(id: RequestId, request: Request, untilMs: number, hasLock = false): void {
     const { op, after } = request;

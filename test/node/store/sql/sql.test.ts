@@ -30,7 +30,6 @@ describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log
         'create index i on kv (value)',
       ],
       ...['delete from sqlite_sequence', 'create table json_each (a)', 'select :name'],
-      "create index i on users (date('now'))",
       "create trigger g update on users begin update users set name = 'x'; end",
       ...(log === 'wal'
         ? []
@@ -38,6 +37,8 @@ describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log
     ];
     const errors = {
       "insert into users values (1, 'again')": 'UNIQUE constraint failed: users.id',
+      'create table g (a, b as (date(a)) stored)':
+        'non-deterministic functions prohibited in generated columns',
       'selec 1': 'near "selec": syntax error',
       'select ?': 'the number of ? is 1, but the number of values is 0',
       'select length(zeroblob(100000000))': 'string or blob too big',
@@ -50,6 +51,7 @@ describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log
         expect(refuse(sql)).toEqual({ ok: false, code: 'sql-error', detail });
     });
     expect(node.select('select * from users')).toEqual([[1, 'kept']]);
+    expect(node.select('explain delete from users')).not.toEqual([]);
     expect(() => node.select('delete from users')).toThrow('may only read');
     expect([node.entries.length, node.audit()]).toEqual([2, null]);
   });
