@@ -15,8 +15,8 @@ const beside: Beside = {
   },
   ls: {
     clusters: [
-      { name: 'a', pid: 5, tags: [] },
-      { name: 'b', pid: null, spec: { nodes: ['n1'] } },
+      { name: 'a', pid: 5, tags: [], faults: [] },
+      { name: 'b', pid: null, spec: { nodes: ['n1'] }, faults: [{ id: 'f1' }] },
     ],
     exit: 0,
     outcome: 'ok',
@@ -40,6 +40,7 @@ describe('documents beside the snapshot', () => {
     ['ls.clusters[name="b"].pid = 5', null],
     ['"n1" in ls.clusters[name="b"].spec.nodes', true],
     ['$count(ls.clusters.tags) = 0', true],
+    ['ls.clusters.faults.id = "f1"', true],
   ] as const)('%s is %j', async ([text, expected]) => {
     expect(await truth(text)).toBe(expected);
   });

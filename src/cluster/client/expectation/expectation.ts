@@ -41,14 +41,17 @@ export function rootShape(beside: Beside, mode: string | null): ValueShape {
   return { kind: 'object', fields: { ...own, ...Object.fromEntries(others) } };
 }
 
+/** Its own object, so that `together` can tell it from values whose shapes contradict each other. */
+const emptyList: ValueShape = { kind: 'unknown' };
+
 /**
  * The shape of an existing document, such as a kept result. Its fields are fixed, so a path that does not exist in it
  * is a typo, or asks for something that the result does not have. The shape of a list joins the shapes of its elements.
- * The elements of an empty list are unknown, so no path may go through it.
+ * The elements of an empty list are unknown, so no path may go through it, unless the same list is filled elsewhere.
  */
 function shapeOfValue(value: unknown): ValueShape {
   if (value === null) return scalar('null');
-  if (Array.isArray(value)) return value.map(shapeOfValue).reduce(together, null) ?? unknownShape;
+  if (Array.isArray(value)) return value.map(shapeOfValue).reduce(together, null) ?? emptyList;
   switch (typeof value) {
     case 'object': {
       const fields = Object.entries(value).map(([name, field]) => [name, fieldShape(name, field)] as const);
@@ -71,7 +74,8 @@ function fieldShape(name: string, value: unknown): ValueShape {
 
 function together(a: ValueShape | null, b: ValueShape): ValueShape {
   if (a === null || isNull(a)) return b;
-  if (isNull(b)) return a;
+  if (isNull(b) || b === emptyList) return a;
+  if (a === emptyList) return b;
   if (a.kind === 'object' && b.kind === 'object') {
     const names = [...new Set([...Object.keys(a.fields), ...Object.keys(b.fields)])];
     const fields = names.map((name) => [
