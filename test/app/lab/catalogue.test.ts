@@ -123,6 +123,11 @@ describe('coverage', () => {
     expect(named.filter((ref) => !refs.includes(ref))).toEqual([]);
   });
 
+  test('the labs that come with replab show every line of the notes', () => {
+    const rows = coverageOf(readNotes(ownLabs()), openAll(ownLabs()).labs);
+    expect(rows.filter((row) => !row.covered)).toEqual([]);
+  });
+
   test('the notes have every line, each once, in order', () => {
     const refs = readNotes(ownLabs()).map(({ ref }) => ref);
     expect(refs).toHaveLength(70);
