@@ -27,8 +27,8 @@ export const maxSiblings = 64;
  */
 export const maxVersionBytes = 1024 * 1024;
 
-/** The longest time for which a transaction stays open. A client that has gone must not block all writes for long. */
-export const maxHoldMs = 60_000;
+/** The longest time for which a transaction stays open. A client that has gone must not block all writes for ever. */
+export const maxHoldMs = 3_600_000;
 
 /** The results of one request of SQL have at most this many rows, and about this many characters. One row always fits. */
 export const maxResult = { rows: 10_000, chars: 4 * 1024 * 1024 };

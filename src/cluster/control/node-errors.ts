@@ -78,7 +78,7 @@ export const nodeErrors = {
   'sql-error': row(
     refused,
     (f) => `SQLite: ${f.detail ?? 'the statement failed'}.`,
-    'The whole transaction was rolled back.',
+    'No statement of the request has changed anything.',
     'Correct the statement, and send it again.',
   ),
   'sql-not-allowed': row(

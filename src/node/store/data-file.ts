@@ -147,7 +147,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
       log.startTurn();
     },
     checkpoint: () => tables.checkpoint(),
-    limitPages: (pages) => sql.exec(`pragma max_page_count = ${pages ?? sqliteMaxPages}`),
+    limitPages: (count) => sql.exec(`pragma max_page_count = ${count ?? sqliteMaxPages}`),
     fileVersion: () => (version.get() as { readonly data_version: number }).data_version,
     disableSyncs: () => sql.exec('pragma synchronous = off'),
     close() {

@@ -24,6 +24,12 @@ export function splitStatements(sql: string): readonly SqlStatement[] {
   return isWrapped ? statements.slice(1, -1) : statements;
 }
 
+/** Whether the request is a COMMIT and nothing else. */
+export function isLoneCommit(sql: string): boolean {
+  const [first, ...rest] = splitStatements(sql);
+  return isOnly(first, 'commit') && rest.length === 0;
+}
+
 function isOnly(statement: SqlStatement | undefined, ...verbs: readonly string[]): boolean {
   const [verb, ...rest] = statement?.tokens ?? [];
   const isOption = (token: SqlToken): boolean =>

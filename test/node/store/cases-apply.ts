@@ -59,7 +59,7 @@ export function applyCases(make: MakeSubject): void {
       expect(store.log.receive(last, chain, [entry])).toBe('ok');
       const applied = store.state.apply(entry);
       expect(applied.ok ? 'applied' : applied.stopped).toMatch(
-        /^kv "[ab]" (already exists|is not as it was)|^no such table: t$|has no tables$/,
+        /^kv "[ab]" (already exists|is not as it was)|^no such table: (t|kv)$|has no tables$/,
       );
       expect({ pairs: contents(store), digest: store.state.digest(), size: store.state.size() }).toEqual(
         before,

@@ -39,6 +39,20 @@ test('in the order of commits, transactions run at once and are logged when they
   expect(pair.ran).toEqual(['draft A', 'draft B', 'put', 'draft wrong', 'commit B', 'commit A']);
 });
 
+test.for(['execution', 'commit'])(
+  '%s: COMMIT ends the next transaction early, with the same answer',
+  (order) => {
+    const pair = start(order);
+    const [first, second] = [hold('A', 500), hold('B', 600)].map((one) => pair.request('n1', one));
+    const commit = pair.request('n1', { op: { kind: 'sql', sql: 'COMMIT;' } });
+    expect(commit()).toMatchObject({ type: 'ok', at: { index: 3 } });
+    expect(first!()).toEqual(commit());
+    expect(second!()?.type).toBeUndefined();
+    pair.run(600);
+    expect(second!()).toMatchObject({ type: 'ok', at: { index: 4 } });
+  },
+);
+
 test.for(['execution', 'commit'])('%s: a leader that steps down commits no open transaction', (order) => {
   const pair = start(order);
   const open = pair.request('n1', hold('A', 500));

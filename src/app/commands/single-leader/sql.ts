@@ -7,7 +7,7 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
 import { positionView } from '../../../replication/position-view.ts';
-import { onlyReads } from '../../../replication/sql/statements.ts';
+import { changesSchema, onlyReads, splitStatements } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { completesRead, files, nodeWords } from '../completes.ts';
@@ -48,7 +48,7 @@ export const sqlCommand = defineCommand({
   notes: [
     'The cluster needs the mode single-leader. Statements that only read can run at any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL.',
     'Exit 8: the transaction was refused, and changed nothing. Exit 9: it may have committed, or may still commit.',
-    'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, the leader commits by itself, and `replab wait transactions` waits for that. No command reports the outcome, so read the rows afterwards.',
+    'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, `replab sql COMMIT` commits at once, and prints the outcome. Otherwise the leader commits when the time is over; `replab wait transactions` waits for that, but reports no outcome.',
     '`--json` describes the last statement that returns rows: `rows` has an object for each row, `count` is their number, and `value` is the first column of the first row. `statements` has the results of all statements.',
   ],
   args,
@@ -163,14 +163,16 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
       json,
       text: (style) =>
         `${style.good('open')} at ${done.node}, which commits it after ${exactDuration(given.hold!)}`,
-      next: [`replab wait -c ${cluster.name} transactions`],
+      next: [`replab sql -c ${cluster.name} COMMIT`],
     };
   }
   const answer = summarizeSql(resultAs('sql', done));
   const { node, copies, lost } = done;
   const position = positionView(done.at);
   const of = modeRules(cluster.spec).replicas;
-  const place = `${position.text}, on ${copies} of ${count(of, 'node')}; ${count(answer.changed, 'row')} changed`;
+  const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
+  const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
+  const place = `${position.text}, on ${copies} of ${count(of, 'node')}${changed}`;
   const json = {
     schema,
     cluster: cluster.name,

@@ -4,6 +4,7 @@ import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/
 import {
   changesSchema,
   countParameters,
+  isLoneCommit,
   splitStatements,
   type SqlStatement,
 } from '../../../replication/sql/statements.ts';
@@ -21,6 +22,11 @@ export const reservedNames = 'Names that begin with replab_ belong to replab.';
 
 /** Gives each statement its parameters. Throws if the request breaks a limit. */
 export function parseRequest({ sql, params = [] }: SqlText): readonly BoundStatement[] {
+  if (isLoneCommit(sql))
+    throw new SqlRefusal(
+      'sql-not-allowed',
+      'No transaction is open. Each request commits by itself, unless it has --hold.',
+    );
   let taken = 0;
   const statements = splitStatements(sql).map((statement) => {
     const why = findBrokenLimit(statement);

@@ -68,6 +68,7 @@ export class Core extends Outbox<SingleLeaderMessage> {
   committed: Position;
   readonly acknowledged = new AcknowledgedWrites();
   #discarded: readonly DiscardedRun[] | null = null;
+  readonly #sharedReplies = new Map<RequestId, RequestId>();
   #lastId = 0;
   #cachedConfig: Config | null = null;
 
@@ -207,6 +208,19 @@ export class Core extends Outbox<SingleLeaderMessage> {
 
   readLevelOf({ local }: Request): SingleLeaderSettings['readLevel'] {
     return local === true ? 'local' : this.settings.readLevel;
+  }
+
+  /** The request `other` gets the same answer as the request `id`. */
+  shareReply(id: RequestId, other: RequestId): void {
+    this.#sharedReplies.set(id, other);
+  }
+
+  override reply(id: RequestId, outcome: Outcome): void {
+    super.reply(id, outcome);
+    const other = this.#sharedReplies.get(id);
+    if (other === undefined) return;
+    this.#sharedReplies.delete(id);
+    super.reply(other, outcome);
   }
 
   refuse(id: RequestId, refused: Refused): void {

@@ -40,6 +40,13 @@ export class OpenTransactions {
     this.#core.trace('transaction-open', { forMs: holdMs, order: format.order, sql: abridgeSql(op.sql) });
   }
 
+  /** Makes the next transaction due now. The request `commit` then gets its outcome too. */
+  endNext(commit: RequestId): void {
+    const [next, ...rest] = this.#open;
+    this.#core.shareReply(next!.id, commit);
+    this.#open = [{ ...next!, commitAtMs: this.#core.now }, ...rest];
+  }
+
   takeDue(): readonly OpenTransaction[] {
     const isDue = ({ commitAtMs }: OpenTransaction): boolean => commitAtMs <= this.#core.now;
     const due = this.#open.filter(isDue);

@@ -1,5 +1,6 @@
 import { sameEpoch } from '../../position.ts';
 import { isWrite, type Request, type RequestId } from '../../request.ts';
+import { isLoneCommit } from '../../sql/statements.ts';
 import type { Core } from './core.ts';
 import { HeldRequests } from './held-requests.ts';
 import { OpenTransactions } from './open-transactions.ts';
@@ -37,6 +38,10 @@ export class RoleGate {
   serve(id: RequestId, request: Request, untilMs: number, hasLock = false): void {
     const { op, after } = request;
     const role = this.#roles.current;
+    if (op.kind === 'sql' && this.#open.count > 0 && isLoneCommit(op.sql)) {
+      this.#open.endNext(id);
+      return this.commitDue();
+    }
     if (this.held.holds(op, role)) {
       this.held.add({ id, request, untilMs }, hasLock);
       return;
