@@ -24,6 +24,8 @@ export interface RowChange {
   readonly table: string;
   readonly old: Row | null;
   readonly new: Row | null;
+  /** For a table whose rowid is not a column. Queries can read it, and it decides the order of a scan. */
+  readonly rowids?: readonly [old: ColumnValue, now: ColumnValue];
 }
 
 /** The content of an entry. Stores do not look into `config`, because each mode defines its own. */

@@ -51,7 +51,12 @@ export function writesKeys(changes: readonly RowChange[]): boolean {
 
 /** The changes that undo `changes`: each one reversed, the last one first. */
 export function inverse(changes: readonly RowChange[]): readonly RowChange[] {
-  return changes.toReversed().map(({ table, old, new: now }) => ({ table, old: now, new: old }));
+  return changes.toReversed().map(({ table, old, new: now, rowids }) => ({
+    table,
+    old: now,
+    new: old,
+    ...(rowids && { rowids: [rowids[1], rowids[0]] as const }),
+  }));
 }
 
 export interface KeyValue {

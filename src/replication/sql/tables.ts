@@ -24,6 +24,8 @@ export type SqlReadOp =
 
 /** The effect of a transaction that has run and is not committed. No other request can see it. */
 export interface SqlDraft {
+  /** A hash of the schema whose constraints and triggers it has obeyed. */
+  readonly schema: Hash48;
   readonly changes: readonly RowChange[];
   readonly result: SqlResult;
 }

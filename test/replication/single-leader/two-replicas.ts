@@ -118,7 +118,7 @@ export class TwoReplicas {
     const draft: State['draft'] = ({ sql }) => {
       this.ran.push(`draft ${sql}`);
       if (sql === 'wrong') return { ok: false, code: 'sql-error', detail: 'syntax error' };
-      return { ok: true, draft: { changes: [], result: sqlResult } };
+      return { ok: true, draft: { schema: 0, changes: [], result: sqlResult } };
     };
     return { ...store, state: { ...store.state, execute, draft } };
   }

@@ -21,6 +21,8 @@ export interface ReplicatedTable extends TableShape {
   readonly create: string;
   /** A name for the rowid that no column hides; null if the table has no rowid. */
   readonly rowid: string | null;
+  /** Whether rowids travel beside the rows: not if a column has them, and not under `publish`. */
+  readonly copiesRowids: boolean;
 }
 
 export interface Catalog {
@@ -86,14 +88,23 @@ function readTable(
   const rowid =
     withoutRowid === 1 ? null : (['rowid', '_rowid_', 'oid'].find((alias) => !isHidden(alias)) ?? null);
   const shape = { name, columns: kept.map((one) => one.name), key, rowid };
-  if (publication === null) return { ...shape, create };
+  if (publication === null) {
+    // Only an INTEGER PRIMARY KEY needs no index, because it is the rowid.
+    const indexes = sql.prepare(`pragma main.index_list(${quoteName(name)})`).all();
+    const isColumn = key.length > 0 && indexes.every(({ origin }) => origin !== 'pk');
+    return { ...shape, create, copiesRowids: rowid !== null && !isColumn };
+  }
   // In a table that is not strict, the type ANY would convert text to numbers.
   const typeOf = ({ type }: ColumnInfo): string =>
     strict === 1 && type === 'ANY' ? '' : ` ${type}`.trimEnd();
   const parts = kept.map((one) => quoteName(one.name) + typeOf(one));
   if (key.length > 0) parts.push(`primary key (${key.map(quoteName).join(', ')})`);
   const options = withoutRowid === 1 && key.length > 0 ? ' without rowid' : '';
-  return { ...shape, create: `create table ${quoteName(name)} (${parts.join(', ')})${options}` };
+  return {
+    ...shape,
+    copiesRowids: false,
+    create: `create table ${quoteName(name)} (${parts.join(', ')})${options}`,
+  };
 }
 
 /** The part of the schema that is in the digest. The text of a statement is not, because ALTER TABLE rewrites it. */
@@ -105,9 +116,9 @@ export function describeObject(object: ReplicatedTable | SchemaObject): string {
 
 export function* readTableRows(
   sql: DatabaseSync,
-  { name, columns, rowid }: ReplicatedTable,
+  { name, columns, rowid, copiesRowids }: ReplicatedTable,
 ): Generator<{ readonly rowid: ColumnValue; readonly row: Row }> {
-  const select = `select ${rowid ?? 'null'}, ${columns.map(quoteName).join()} from main.${quoteName(name)}`;
+  const select = `select ${copiesRowids ? rowid : 'null'}, ${columns.map(quoteName).join()} from main.${quoteName(name)}`;
   for (const [id, ...values] of iterateValues(sql.prepare(select)))
     yield { rowid: columnValueOf(id!), row: rowOfValues(columns, values) };
 }

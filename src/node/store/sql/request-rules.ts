@@ -11,6 +11,7 @@ import {
 import type { SqlText } from '../../../replication/sql/tables.ts';
 import type { Catalog, SchemaObject } from './catalog.ts';
 import { SqlRefusal } from './refusal.ts';
+import { maxColumns } from './table-capture.ts';
 
 export interface BoundStatement extends SqlStatement {
   readonly params: readonly ColumnValue[];
@@ -69,6 +70,8 @@ export function checkSchema({ objects, tables }: Catalog): void {
     ({ rowid, key, columns }) => rowid === null && key.length === 0 && columns.includes('oid'),
   );
   if (nameless !== undefined) refuse(`The columns of ${nameless.name} hide all names of its rowid.`);
+  const wide = tables.find(({ columns }) => columns.length > maxColumns);
+  if (wide !== undefined) refuse(`The table ${wide.name} has more than ${maxColumns} columns.`);
   const triggers = objects.filter(({ type }) => type === 'trigger').map(readTrigger);
   const looping = triggers.find((trigger) => trigger.precedesChange && reachesOwnTable(trigger, triggers));
   if (looping !== undefined)

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
+import { addHash, hash48, type Hash48 } from '../../../lib/hash.ts';
 import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/entry.ts';
 import { logKinds } from '../../../replication/log-kinds.ts';
 import { changesSchema, splitStatements } from '../../../replication/sql/statements.ts';
@@ -78,7 +79,13 @@ export class RowTables implements TableStore {
       const sequences = readSequences(sql);
       this.#rollBack();
       writeSequences(sql, sequences);
-      return { draft: { changes: request.steps as readonly RowChange[], result } };
+      return {
+        draft: {
+          schema: this.#hashDefinitions(),
+          changes: (request.steps as readonly RowChange[]).map(dropNewRowid),
+          result,
+        },
+      };
     });
     head().digest = digest;
     return drafted;
@@ -200,9 +207,10 @@ export class RowTables implements TableStore {
   }
 
   /** Replaced values cannot make an overlapping statement safe. So `replace-values` logs its rows, as MySQL's mixed log does. */
-  #commitDraft(op: SqlText, { changes, result }: SqlDraft): OrRefused<Logged> {
+  #commitDraft(op: SqlText, { schema, changes, result }: SqlDraft): OrRefused<Logged> {
     const { kind, replacesValues } = this.#setting.format;
     const committed = this.#transact(true, (request): Logged => {
+      if (schema !== this.#hashDefinitions()) throw new SqlRefusal('sql-error', 'the schema has changed');
       request.writeRows(changes);
       if (logKinds[kind].repeatsStatements && !replacesValues)
         return { result, body: describeStatement(op, undefined) };
@@ -213,6 +221,13 @@ export class RowTables implements TableStore {
       ...committed,
       detail: `another transaction has committed a conflicting write (${committed.detail})`,
     };
+  }
+
+  #hashDefinitions(): Hash48 {
+    return this.#parts.connection.catalog.objects.reduce(
+      (sum, { create }) => addHash(sum, hash48(create)),
+      0,
+    );
   }
 
   #describeSteps(steps: readonly (string | RowChange)[]): EntryBody {
@@ -228,4 +243,10 @@ function describeStatement({ sql, params }: SqlText, values: ReplacedValues | un
     ...(params !== undefined && { params }),
     ...(values !== undefined && { values }),
   };
+}
+
+/** Another transaction may take the same rowid before this one commits, so its rows get theirs at the commit. */
+function dropNewRowid(change: RowChange): RowChange {
+  const [old = null, now] = change.rowids ?? [];
+  return change.old === null || old === now ? { ...change, rowids: [old, null] } : change;
 }

@@ -1,5 +1,5 @@
 import type { DatabaseSync, SQLInputValue, StatementSync } from 'node:sqlite';
-import type { Row, RowChange } from '../../../replication/entry.ts';
+import type { ColumnValue, Row, RowChange } from '../../../replication/entry.ts';
 import { describeMisfit } from '../../../replication/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { ReplicatedTable } from './catalog.ts';
@@ -14,53 +14,60 @@ export class RowWriter {
   readonly #table: ReplicatedTable;
   readonly #searched: readonly string[];
   readonly #find: StatementSync;
+  readonly #findRowid: StatementSync | null;
   readonly #insert: StatementSync;
   readonly #update: StatementSync;
   readonly #delete: StatementSync;
 
   constructor(sql: DatabaseSync, table: ReplicatedTable) {
-    const { key, columns, rowid } = table;
+    const { key, columns, rowid, copiesRowids } = table;
     const name = `main.${quoteName(table.name)}`;
     const names = columns.map(quoteName);
+    const written = copiesRowids ? [...names, rowid!] : names;
     const handle = rowid === null ? key.map(quoteName) : [rowid];
     const match = (list: readonly string[]): string => list.map((one) => `${one} is ?`).join(' and ');
+    const select = `select ${[...names, ...handle].join()} from ${name} where`;
     this.#table = table;
     this.#searched = key.length > 0 ? key : columns.slice(0, searchedColumns);
-    this.#find = sql.prepare(
-      `select ${[...names, ...handle].join()} from ${name} where ${match(this.#searched.map(quoteName))}`,
-    );
+    this.#find = sql.prepare(`${select} ${match(this.#searched.map(quoteName))}`);
+    this.#findRowid = copiesRowids ? sql.prepare(`${select} ${match(handle)}`) : null;
     // OR ABORT overrules the conflict clauses of the table, which would hide a misfit.
     this.#insert = sql.prepare(
-      `insert or abort into ${name} (${names.join()}) values (${names.map(() => '?').join()})`,
+      `insert or abort into ${name} (${written.join()}) values (${written.map(() => '?').join()})`,
     );
     this.#update = sql.prepare(
-      `update or abort ${name} set ${names.map((one) => `${one} = ?`).join()} where ${match(handle)}`,
+      `update or abort ${name} set ${written.map((one) => `${one} = ?`).join()} where ${match(handle)}`,
     );
     this.#delete = sql.prepare(`delete from ${name} where ${match(handle)}`);
   }
 
-  /** Throws if the change does not fit. */
+  /** Throws if the change does not fit. Without a new rowid, an insert gets the next one, and an update keeps its own. */
   write(change: RowChange): void {
-    const { old, new: now } = change;
-    if (old === null) return void this.#insert.run(...this.#bindRow(now!));
-    const handle = this.#findHandle(old);
+    const { old, new: now, rowids: [oldRowid, newRowid] = [null, null] } = change;
+    if (old === null) return void this.#insert.run(...this.#bindRow(now!, bindValue(newRowid)));
+    const wanted = this.#searched.map((column) => (Object.hasOwn(old, column) ? old[column]! : null));
+    const handle =
+      this.#findHandle(old, this.#findRowid, [oldRowid]) ?? this.#findHandle(old, this.#find, wanted);
     if (handle === null) throw new SqlRefusal('sql-error', describeMisfit(change, this.#table.key));
     if (now === null) this.#delete.run(...handle);
-    else this.#update.run(...this.#bindRow(now), ...handle);
+    else this.#update.run(...this.#bindRow(now, bindValue(newRowid) ?? handle[0]!), ...handle);
   }
 
-  #bindRow(row: Row): readonly SQLInputValue[] {
-    const { name, columns } = this.#table;
+  #bindRow(row: Row, rowid: SQLInputValue): readonly SQLInputValue[] {
+    const { name, columns, copiesRowids } = this.#table;
     if (Object.keys(row).length !== columns.length || !columns.every((column) => Object.hasOwn(row, column)))
       throw new SqlRefusal('sql-error', `the table ${name} has other columns than the row`);
-    return columns.map((column) => bindValue(row[column]!));
+    return [...columns.map((column) => bindValue(row[column]!)), ...(copiesRowids ? [rowid] : [])];
   }
 
   /** SQLite finds the candidates. It regards 1 and 1.0 as equal, and with NOCASE also `a` and `A`, so this compares again. */
-  #findHandle(old: Row): readonly SQLInputValue[] | null {
+  #findHandle(
+    old: Row,
+    search: StatementSync | null,
+    params: readonly ColumnValue[],
+  ): readonly SQLInputValue[] | null {
     const { columns } = this.#table;
-    const wanted = this.#searched.map((column) => (Object.hasOwn(old, column) ? old[column]! : null));
-    for (const values of iterateValues(this.#find, wanted)) {
+    for (const values of search === null ? [] : iterateValues(search, params)) {
       const row = rowOfValues(columns, values);
       const isSame = Object.entries(old).every(
         ([name, value]) => JSON.stringify(row[name]) === JSON.stringify(value),

@@ -69,10 +69,14 @@ export class SqlFunctions {
   /** `place` is 0 for the time argument. There, the modifier `subsec` also stands for now. */
   #replaceNow(name: string, value: SQLInputValue, place: number): readonly SQLInputValue[] {
     const isTime = place === 0 || (place === 1 && name === 'timediff');
-    if (!isTime || typeof value !== 'string' || !/^(now|subsec|subsecond)$/i.test(value)) return [value];
+    // SQLite reads a blob as text, and stops at a NUL.
+    const text = value instanceof Uint8Array ? Buffer.from(value).toString() : value;
+    const word =
+      isTime && typeof text === 'string' ? /^(now|subsec|subsecond)(?:$|\0)/i.exec(text)?.[1] : undefined;
+    if (word === undefined) return [value];
     this.used.add(name);
     const now = new Date(this.#values.wall).toISOString();
-    return value.length === 'now'.length || name === 'timediff' ? [now] : [now, value];
+    return word.length === 'now'.length || name === 'timediff' ? [now] : [now, word];
   }
 }
 

@@ -1,11 +1,17 @@
 import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
-import type { Row, RowChange } from '../../../replication/entry.ts';
+import type { ColumnValue, Row, RowChange } from '../../../replication/entry.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { ReplicatedTable } from './catalog.ts';
-import { iterateValues, rowOfValues } from './column-values.ts';
+import { columnValueOf, iterateValues, rowOfValues } from './column-values.ts';
 
 export const changeTableSchema =
   'create table replab_change (id integer primary key, source integer not null, old text, new text)';
+
+/** A trigger passes all columns of a row to one function, and SQLite allows 1000 arguments. */
+export const maxColumns = 998;
+
+/** A row before or after a change. */
+type Side = readonly [rowid: ColumnValue, row: Row] | null;
 
 export type ChangeListener = (change: RowChange, table: ReplicatedTable) => void;
 
@@ -29,16 +35,18 @@ export class TableCapture {
     this.#sql = sql;
     this.#hasChangeTable = hasChangeTable;
     const options = { varargs: true, useBigIntArguments: true };
-    const rowOf = (source: SQLOutputValue, values: readonly SQLOutputValue[]): Row =>
-      rowOfValues(this.#tables![Number(source)]!.columns, values);
-    let old: Row | null = null;
-    sql.function('replab_json', options, (source, ...values) => JSON.stringify(rowOf(source, values)));
+    const sideOf = (source: SQLOutputValue, [rowid, ...values]: readonly SQLOutputValue[]): Side =>
+      rowid === undefined
+        ? null
+        : [columnValueOf(rowid), rowOfValues(this.#tables![Number(source)]!.columns, values)];
+    let old: Side = null;
+    sql.function('replab_json', options, (source, ...values) => JSON.stringify(sideOf(source, values)));
     sql.function('replab_old', options, (source, ...values) => {
-      old = values.length === 0 ? null : rowOf(source, values);
+      old = sideOf(source, values);
       return null;
     });
     sql.function('replab_new', options, (source, ...values) => {
-      this.#report(source, old, values.length === 0 ? null : rowOf(source, values));
+      this.#report(source, old, sideOf(source, values));
       return null;
     });
   }
@@ -76,11 +84,15 @@ export class TableCapture {
     for (const { name } of triggers) this.#sql.exec(`drop trigger temp.${name as string}`);
   }
 
-  #createTriggers(source: number, { name, columns }: ReplicatedTable): void {
+  #createTriggers(source: number, { name, columns, rowid, copiesRowids }: ReplicatedTable): void {
     for (const event of ['insert', 'update', 'delete'] as const) {
       const has = { old: event !== 'insert', new: event !== 'delete' };
+      const listValues = (side: 'old' | 'new'): readonly string[] => [
+        copiesRowids ? `${side}.${rowid}` : 'null',
+        ...columns.map((column) => `${side}.${quoteName(column)}`),
+      ];
       const call = (method: string, side: 'old' | 'new'): string =>
-        `${method}(${[source, ...(has[side] ? columns.map((column) => `${side}.${quoteName(column)}`) : [])].join()})`;
+        `${method}(${[source, ...(has[side] ? listValues(side) : [])].join()})`;
       const [old, now] = (['old', 'new'] as const).map((side) =>
         has[side] ? call('replab_json', side) : 'null',
       );
@@ -94,7 +106,7 @@ export class TableCapture {
   }
 
   #readChangeTable(): void {
-    const parse = (text: SQLOutputValue): Row | null => JSON.parse(String(text)) as Row | null;
+    const parse = (text: SQLOutputValue): Side => JSON.parse(String(text)) as Side;
     const select = this.#sql.prepare(
       'select id, source, old, new from replab_change where id > ? order by id',
     );
@@ -104,8 +116,12 @@ export class TableCapture {
     }
   }
 
-  #report(source: SQLOutputValue, old: Row | null, now: Row | null): void {
+  #report(source: SQLOutputValue, old: Side, now: Side): void {
     const table = this.#tables![Number(source)]!;
-    this.#listener!({ table: table.name, old, new: now }, table);
+    const change = { table: table.name, old: old?.[1] ?? null, new: now?.[1] ?? null };
+    this.#listener!(
+      table.copiesRowids ? { ...change, rowids: [old?.[0] ?? null, now?.[0] ?? null] } : change,
+      table,
+    );
   }
 }

@@ -50,7 +50,7 @@ export function writeTableItems(connection: UserConnection, items: Iterable<Tabl
       connection.forgetCatalog();
       insert = null;
     } else if ('row' in item) {
-      insert ??= prepareInsert(connection, item.table, item.rowid !== null);
+      insert ??= prepareInsert(connection, item.table);
       const values = insert.columns.map((column) => item.row[column]!);
       insert.statement.run(...(insert.hasRowid ? [item.rowid, ...values] : values).map(bindValue));
     } else if ('sequence' in item) sequences.push([item.sequence, item.last]);
@@ -58,9 +58,8 @@ export function writeTableItems(connection: UserConnection, items: Iterable<Tabl
   writeSequences(sql, sequences);
 }
 
-function prepareInsert({ sql, catalog }: UserConnection, table: string, knowsRowid: boolean) {
-  const { columns, rowid } = catalog.tables.find(({ name }) => name === table)!;
-  const hasRowid = knowsRowid && rowid !== null;
+function prepareInsert({ sql, catalog }: UserConnection, table: string) {
+  const { columns, rowid, copiesRowids: hasRowid } = catalog.tables.find(({ name }) => name === table)!;
   const names = [...(hasRowid ? [rowid] : []), ...columns.map(quoteName)];
   const text = `insert into main.${quoteName(table)} (${names.join()}) values (${names.map(() => '?').join()})`;
   return { statement: sql.prepare(text), columns, hasRowid };

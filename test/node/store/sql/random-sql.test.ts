@@ -27,6 +27,7 @@ test.each<ModeOptions>([
         const place = `seed ${seed}, step ${step}`;
         expect(reader.follow(writer), place).toBeNull();
         expect(reader.dump(), place).toEqual(writer.dump());
+        if (options['publish'] === undefined) expect(reader.dumpRowids(), place).toEqual(writer.dumpRowids());
         expect(reader.store.state.digest(), place).toEqual(writer.store.state.digest());
         expect(reader.store.state.size(), place).toBe(writer.select('select * from kv').length);
         rows += Object.values(reader.dump()).flat().length;

@@ -2,9 +2,16 @@ import type { Rng } from '../../../../src/lib/rng.ts';
 import type { WriteOp } from '../../../../src/replication/request.ts';
 
 const values = [
-  ...['1', '2', '3', '1.0', '-0.0', '0.1 + 0.2', '9e999', '9223372036854775807', 'null'],
+  ...['1', '2', '3', '1.0', '-0.0', '0.1 + 0.2', '9e999', '92233720368547758', 'null'],
   ...["'1'", "'a'", "'A'", "'a' || char(0) || 'b'", "'é;😀'", "x'00ff'", "x''", 'zeroblob(3000)'],
-  ...['random()', 'randomblob(3)', "datetime('now', 'subsec')", 'current_timestamp', 'last_insert_rowid()'],
+  ...[
+    'random()',
+    'randomblob(3)',
+    "datetime('now', 'subsec')",
+    'current_timestamp',
+    "date(x'6e6f77')",
+    'last_insert_rowid()',
+  ],
 ];
 
 const definitions = [
@@ -47,6 +54,7 @@ function drawStatement(rng: Rng): string {
   return rng.pick([
     ...[create, create, create, create],
     () => `drop table ${table()}`,
+    () => `update ${table()} set oid = oid + 100 where ${where()}`,
     () => `alter table ${table()} add column c default 5`,
     () => `alter table ${table()} drop column c`,
     () => `alter table ${table()} rename to ${table()}`,

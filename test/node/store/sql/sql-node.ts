@@ -69,6 +69,14 @@ export class SqlNode {
     };
   }
 
+  /** The rowids of each table that has them, with the first column of their rows. */
+  dumpRowids(): readonly unknown[] {
+    const tables = this.select(
+      `select name from sqlite_schema where name glob 't?' and sql not like '%without rowid' order by name`,
+    );
+    return tables.map(([name]) => this.select(`select oid, a from ${name as string} order by oid`));
+  }
+
   get entries(): readonly Entry[] {
     return this.store.log.read(this.store.log.base(), Number.MAX_SAFE_INTEGER);
   }

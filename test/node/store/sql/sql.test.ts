@@ -29,7 +29,12 @@ describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log
         'alter table kv add x',
         'create index i on kv (value)',
       ],
-      ...['delete from sqlite_sequence', 'create table json_each (a)', 'select :name'],
+      ...[
+        'delete from sqlite_sequence',
+        'create table json_each (a)',
+        'select :name',
+        `create table t (${Array.from({ length: 999 }, (_, i) => `c${i}`).join()})`,
+      ],
       "create trigger g update on users begin update users set name = 'x'; end",
       ...(log === 'wal'
         ? []
@@ -153,6 +158,23 @@ describe('transactions that overlap', () => {
     const select = 'select name from users order by id';
     expect([first.select(select).flat(), second.select(select).flat()]).toEqual([['alice', 'bob'], names]);
     expect([first.audit(), second.audit()]).toEqual([null, null]);
+  });
+
+  test('both can insert into a table without a key, but not if the other one changes the schema', () => {
+    const [first, second] = createPair({ 'log-order': 'commit' });
+    first.run('create table t (a)');
+    overlap(first, 'insert into t values (1); update t set a = 2', 'insert into t values (3)');
+    const refused = overlap(
+      first,
+      'insert into t values (-1)',
+      'alter table t add constraint c check (a > 0)',
+    );
+    expect(refused).toMatchObject({ detail: expect.stringContaining('the schema has changed') });
+    second.follow(first);
+    expect(second.select('select rowid, a from t')).toEqual([
+      [1, 3],
+      [2, 2],
+    ]);
   });
 
   test('the second one to commit a change of a row is refused', () => {
