@@ -178,8 +178,3 @@ export interface ScreenColumn {
 export type ShownReplica = Readonly<Record<string, unknown>>;
 
 export type Cell = string | { readonly text: string; readonly paint: 'good' | 'caution' | 'bad' | 'dim' };
-
-/** `ReplicaStatus.stopped` as a clause after the name of a node. A replica names its position; its host knows none. */
-export function describeHalt(stopped: string): string {
-  return stopped.startsWith('halted at ') ? stopped : `halted: ${stopped}`;
-}

@@ -201,7 +201,7 @@ export interface ReplicaStatus {
   readonly keys: number;
   /** Nodes from which it has heard nothing for a while, so that they may have failed. */
   readonly suspects: readonly NodeId[];
-  /** Why it serves nothing until an operator acts, or null. */
+  /** Why it serves nothing until an operator acts, as a clause after the node's name: `halted at …`. */
   readonly stopped: string | null;
   /** Writes that wait for other replicas. */
   readonly pending: number;

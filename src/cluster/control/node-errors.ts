@@ -1,4 +1,3 @@
-import { describeHalt } from '../../replication/observer.ts';
 import {
   because,
   c,
@@ -61,8 +60,7 @@ export const nodeErrors = {
   stopped: row(
     refused,
     (f) => `${f.node ?? 'This node'} does not serve clients any more.`,
-    (f) =>
-      f.detail ? `It ${describeHalt(String(f.detail))}.` : 'It cannot apply the next entry of its log.',
+    (f) => (f.detail ? `It ${f.detail}.` : 'It cannot apply the next entry of its log.'),
     (f) =>
       endCause(
         f,

@@ -4,7 +4,6 @@ import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts'
 import { count, someOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import {
-  describeHalt,
   type Agreement,
   type HealthFinding,
   type ClusterReport,
@@ -114,7 +113,7 @@ function processTrouble({ state, endedBy, replicas }: NodeView, shard: number): 
   if (endedBy !== null) return `was shut down (${endedBy})`;
   if (state !== 'running') return `is ${state}`;
   if (role === null) return 'does not answer';
-  return stopped === null ? null : describeHalt(stopped);
+  return stopped;
 }
 
 /**

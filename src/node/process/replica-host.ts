@@ -124,7 +124,7 @@ export class ReplicaHost {
 
   #stoppedStatus(reason: string): ReplicaStatus {
     if (this.#status === null) throw new Error(reason);
-    return this.#options.mode.stoppedStatus(this.#status, `its store cannot be used: ${reason}`);
+    return this.#options.mode.stoppedStatus(this.#status, `halted: its store cannot be used: ${reason}`);
   }
 
   #createReplica(rng: Rng) {

@@ -69,5 +69,5 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   create: (boot) => new SingleLeaderReplica(boot),
   factsOf,
   // A replica that has ended follows no leader.
-  stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason }),
+  stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason, halt: null }),
 };

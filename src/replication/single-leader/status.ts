@@ -9,6 +9,17 @@ import type { Membership } from './membership.ts';
 
 export type Role = 'leader' | 'follower';
 
+/** Why a follower applies no more entries. */
+export interface Halt {
+  readonly at: Position;
+  /**
+   * `misfit`: the entry at this position does not fit, and `skip` can leave it out. `pages-misfit`: the same in a wal
+   * log, where later pages depend on it. `page-size` and `diverged`: no single entry is the cause.
+   */
+  readonly cause: 'misfit' | 'pages-misfit' | 'page-size' | 'diverged';
+  readonly reason: string;
+}
+
 /** Everything that screens, tests and invariants need to know about a replica, as plain data. */
 export interface SingleLeaderStatus extends ReplicaStatus {
   readonly role: Role;
@@ -46,8 +57,8 @@ export interface SingleLeaderStatus extends ReplicaStatus {
   readonly keptOut: boolean;
   /** It has only the published part of the tables, so it can never lead. */
   readonly hasSubset: boolean;
-  /** The entry at which it has halted, if `skip` can go past it. */
-  readonly skippable: Position | null;
+  /** `stopped` says the same as text. If the store has failed, only `stopped` is set. */
+  readonly halt: Halt | null;
   /** The transactions of `sql --hold` whose time is not over. */
   readonly openTransactions: number;
   /** The live settings in force, as text. */

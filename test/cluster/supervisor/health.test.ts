@@ -78,7 +78,7 @@ test.for<
   [
     'caution',
     'n1 leads epoch 1@n1; n3 halted: needs snapshot',
-    withN3(followerWith({ stopped: 'needs snapshot' })),
+    withN3(followerWith({ stopped: 'halted: needs snapshot' })),
   ],
   [
     'caution',
@@ -163,7 +163,7 @@ describe('several shards', () => {
     [
       'caution',
       'shard 1: n2 leads epoch 1@n1; n3 halted: needs snapshot',
-      followerWith({ stopped: 'needs snapshot' }),
+      followerWith({ stopped: 'halted: needs snapshot' }),
     ],
     ['bad', 'shard 1: diverged', followerWith({ digest: { ...follower.digest, value: 43 } })],
     [

@@ -148,7 +148,7 @@ const idleStatus: SingleLeaderStatus = {
   rewinding: false,
   keptOut: false,
   hasSubset: false,
-  skippable: null,
+  halt: null,
   openTransactions: 0,
   settings: {},
   settingsAt: 0,

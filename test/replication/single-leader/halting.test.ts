@@ -17,17 +17,17 @@ test.for(['received', 'committed'])('apply=%s: each skip leaves out one entry th
   expect(pair.status('n2')).toMatchObject({
     stopped: expect.stringMatching(/^halted at .*3: a simulated disk has no tables$/),
     applied: { index: 2 },
-    skippable: { index: 3 },
+    halt: { at: { index: 3 }, cause: 'misfit', reason: 'a simulated disk has no tables' },
   });
   expect(pair.request('n2', get)()).toMatchObject({ type: 'refused', code: 'stopped' });
   expect(pair.promote('n2', 2)).toEqual(refusal('it has halted'));
 
   expect(pair.command('n2', skip)).toMatchObject({ type: 'ok', at: { index: 3 } });
   pair.run(200);
-  expect(pair.status('n2')).toMatchObject({ applied: { index: 3 }, skippable: { index: 4 } });
+  expect(pair.status('n2')).toMatchObject({ applied: { index: 3 }, halt: { at: { index: 4 } } });
   pair.command('n2', skip);
   pair.run(200);
-  expect(pair.status('n2')).toMatchObject({ stopped: null, skippable: null, applied: { index: 5 } });
+  expect(pair.status('n2')).toMatchObject({ stopped: null, halt: null, applied: { index: 5 } });
   expect(pair.request('n2', get)()).toMatchObject({ result: { value: '1' } });
   expect(pair.traces.filter((name) => /halted|skipped/.test(name)).join()).toBe(
     'n2 halted,n2 skipped,n2 halted,n2 skipped',
@@ -49,7 +49,7 @@ test('a node that has not halted skips nothing, and no node skips pages', () => 
   pair.sqlBody = { kind: 'pages', pageSize: 4096, pageCount: 1, keys: 0, pages: [] };
   pair.request('n1', sql);
   expect(pair.command('n2', skip)).toEqual(refusal('no single entry is the cause'));
-  expect(pair.status('n2')).toMatchObject({ skippable: null, applied: { index: 2 } });
+  expect(pair.status('n2')).toMatchObject({ halt: { cause: 'pages-misfit' }, applied: { index: 2 } });
 });
 
 test('another page size halts a follower of a wal log before its first entry, and of no other log', () => {

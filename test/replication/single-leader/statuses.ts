@@ -43,7 +43,7 @@ export function statusOf(log: LogShape, over: Partial<SingleLeaderStatus> = {}):
     rewinding: false,
     keptOut: false,
     hasSubset: false,
-    skippable: null,
+    halt: null,
     openTransactions: 0,
     settings: { sync: '1' },
     settingsAt: index === 0 ? 0 : 2,

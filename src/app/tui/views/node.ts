@@ -86,9 +86,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
     ['keys', plain(node.keys)],
     ['waiting', plain(node.pending), ['dim', '  writes that wait for other replicas']],
     ...(facts.some(({ title }) => title === 'suspects') ? [] : [['suspects', suspectsOf(node)] as const]),
-    ...(node.stopped === null
-      ? []
-      : [['halted', ['bad', safe(node.stopped.replace(/^halted /, ''), scene.ascii)]] as const]),
+    ...(node.stopped === null ? [] : [['problem', ['bad', safe(node.stopped, scene.ascii)]] as const]),
     ['process', `pid ${node.pid ?? '-'}`, ['dim', `  boot ${node.boot ?? '?'}  disk ${node.disk}`]],
     ['memory', node.memory === null ? ['dim', '?'] : shortBytes(Math.round(node.memory / 1e6) * 1e6)],
     ['clients', plain(node.address.client), ['dim', '  for any Redis client; network faults apply']],

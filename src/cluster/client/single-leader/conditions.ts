@@ -1,7 +1,6 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { describeHalt } from '../../../replication/observer.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
 import { whyNotServing } from '../../../replication/single-leader/observer/leadership-findings.ts';
 import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
@@ -75,7 +74,7 @@ function caughtUp(nodes: readonly NodeId[]): Condition {
 function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
   if (node.applied === null || node.lag.forked === null)
     return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
-  if (node.stopped !== null) return describeHalt(node.stopped);
+  if (node.stopped !== null) return node.stopped;
   if (node.keptOut === true) return 'stays out with writes that the leader lacks';
   const joins = describeJoin({ member: node.member!, copy: node.copy }, node.behind);
   if (joins !== null) return joins;

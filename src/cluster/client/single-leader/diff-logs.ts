@@ -14,7 +14,6 @@ import type { ClusterDiff, NodeResult } from '../diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
 import { diffTables } from './diff-tables.ts';
 import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
-import { describeHalt } from '../../../replication/observer.ts';
 import { catchTrimmed, openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
 
 interface Read {
@@ -98,7 +97,7 @@ function reasonOf({ code, facts }: ReplabError): string {
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
   if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
   if (code === 'copying') return 'it has no data until it has copied them from the leader';
-  if (code === 'stopped') return describeHalt(String(facts['detail'] ?? 'it serves no reads'));
+  if (code === 'stopped') return String(facts['detail'] ?? 'halted: it serves no reads');
   return 'it does not answer';
 }
 

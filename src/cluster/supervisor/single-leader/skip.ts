@@ -2,7 +2,6 @@ import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
 import type { Methods } from '../../control/message.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
-import { describeHalt } from '../../../replication/observer.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies } from '../operator.ts';
 import { logsOf } from './logs.ts';
@@ -27,8 +26,8 @@ export async function skipEntry(
   const status = statuses[shard];
   const facts = { cluster: spec.name, node: id, ...shardField(dependencies, shard) };
   if (status === undefined) throw new ReplabError('node-silent', { ...facts, state: node.state });
-  if (status.skippable === null)
-    throw new ReplabError('not-skippable', { ...facts, detail: describeHalt(status.stopped!) });
+  if (status.halt?.cause !== 'misfit')
+    throw new ReplabError('not-skippable', { ...facts, detail: status.stopped });
   const outcome = (await node.process?.operate({ kind: 'skip' }, shard, operateMs)) ?? null;
   if (outcome === null) throw new ReplabError('no-answer', { ...facts, within: `${operateMs / 1000}s` });
   if (outcome.type !== 'ok') throw errorOfOutcome(outcome, facts)!;
@@ -36,5 +35,5 @@ export async function skipEntry(
   const skipped = formatPosition(outcome.at);
   const event =
     events.after(0).findLast((one) => one.node === id && one.name === 'skipped')?.seq ?? events.last;
-  return { changed: true, event, skipped, reason: status.stopped!.replace(/^halted at \S+ /, ''), halted };
+  return { changed: true, event, skipped, reason: status.halt.reason, halted };
 }

@@ -81,7 +81,7 @@ export function replicaView(
     rival: status.rival === null ? null : formatEpoch(status.rival),
     keptOut: status.keptOut,
     hasSubset: status.hasSubset,
-    skippable: status.skippable === null ? null : positionView(status.skippable),
+    skippable: status.halt?.cause === 'misfit' ? positionView(status.halt.at) : null,
     openTransactions: status.openTransactions,
     rewinding: status.rewinding,
     pending: status.pending,

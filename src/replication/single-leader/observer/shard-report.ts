@@ -15,8 +15,7 @@ import { isCaughtUp, lagOf, type LeaderHistory } from './lag.ts';
 import { furthestOf, lastLeaderOf, type AnsweredNode } from '../operator/promotion.ts';
 import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
 import { replicaView, unknownLag } from './replica-view.ts';
-import { hasOtherPages } from '../replica/halt-reasons.ts';
-import type { SingleLeaderStatus } from '../status.ts';
+import type { Halt, SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
 
 /** The state of one shard, as the answers of its replicas show it. `leader` is the newest one that answered. */
@@ -153,8 +152,7 @@ function findingsOf(
   for (const { id, status } of answered) {
     const trouble =
       describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
-    if (status.stopped?.startsWith('halted at ') === true)
-      add('caution', id, status.stopped, adviseOnHalt(id, status));
+    if (status.halt !== null) add('caution', id, status.stopped!, adviseOnHalt(id, status.halt));
     else if (status.keptOut)
       add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
     else if (trouble !== null) add('caution', id, trouble, fence);
@@ -163,9 +161,9 @@ function findingsOf(
   return found;
 }
 
-function adviseOnHalt(id: NodeId, { skippable, stopped }: SingleLeaderStatus): string {
-  if (skippable !== null) return `skip ${id}`;
-  return hasOtherPages(stopped!) ? `node rm ${id}` : `kill ${id} --wipe`;
+function adviseOnHalt(id: NodeId, { cause }: Halt): string {
+  if (cause === 'misfit') return `skip ${id}`;
+  return cause === 'page-size' ? `node rm ${id}` : `kill ${id} --wipe`;
 }
 
 /** As a clause without the node's name: `is 3 entries behind`. */

@@ -101,11 +101,6 @@ export class Core extends Outbox<SingleLeaderMessage> {
     );
   }
 
-  /** A later page depends on the ones before it, so no entry of a wal log can be left out. */
-  get skippable(): Entry | null {
-    return this.misfit?.body.kind === 'pages' ? null : this.misfit;
-  }
-
   /** The index at which the newest epoch of the log begins. */
   get epochFirst(): number {
     return this.store.log.epochs().at(-1)?.firstIndex ?? 0;

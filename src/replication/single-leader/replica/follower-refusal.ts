@@ -1,17 +1,19 @@
 import type { NodeId } from '../../node-id.ts';
 import { isWrite, type Outcome, type Request } from '../../request.ts';
+import type { Halt } from '../status.ts';
 import type { Core } from './core.ts';
+import { describeHalt } from './halt-reasons.ts';
 
 interface FollowerFacts {
   readonly knownLeader: NodeId | null;
   readonly deposed: boolean;
-  readonly stopped: string | null;
+  readonly halt: Halt | null;
   readonly rewinding: boolean;
 }
 
 /** Null if a follower answers this request itself. That is always a read. */
 export function findFollowerRefusal(core: Core, follower: FollowerFacts, request: Request): Outcome | null {
-  const { knownLeader: writer, stopped, rewinding } = follower;
+  const { knownLeader: writer, halt, rewinding } = follower;
   const { op } = request;
   if (isWrite(op) || op.kind === 'copies' || leavesToLeader(core, request)) {
     if (writer !== null) return { type: 'refused', code: 'not-leader', writer };
@@ -19,7 +21,7 @@ export function findFollowerRefusal(core: Core, follower: FollowerFacts, request
     const deposed = follower.deposed && core.voted.disk !== core.disk;
     return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', writer };
   }
-  if (stopped !== null) return { type: 'refused', code: 'stopped', detail: stopped };
+  if (halt !== null) return { type: 'refused', code: 'stopped', detail: describeHalt(halt) };
   if (rewinding) return { type: 'refused', code: 'rewinding', writer };
   // An empty disk cannot know that a key does not exist.
   if (core.store.state.applied().index === 0) return { type: 'refused', code: 'copying', writer };

@@ -8,18 +8,19 @@ import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
 import { buildAck, buildSubscribe } from './follower-messages.ts';
 import { findFollowerRefusal } from './follower-refusal.ts';
-import { describeOtherPages, divergedLog } from './halt-reasons.ts';
+import { divergedAt, misfitOf, otherPagesAt } from './halt-reasons.ts';
 import { LeaderWatch } from './leader-watch.ts';
 import type { Append, Heartbeat, Reject, SnapshotOffer, SnapshotPart, StreamId } from '../message.ts';
 import { Rejoin } from './rejoin.ts';
 import { rewind } from './rewind.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
+import type { Halt } from '../status.ts';
 import { Trimmer } from './trimmer.ts';
 
 export interface FollowerStart {
   /** It led until now, so it refuses writes as fenced until it knows the new leader. */
   readonly deposed: boolean;
-  readonly stopped: string | null;
+  readonly halt: Halt | null;
 }
 
 /** How long to wait for the answer to a subscription before it is sent again. */
@@ -32,7 +33,7 @@ const gapMs = 100;
  * epoch gets a new Follower.
  */
 export class Follower {
-  stopped: string | null;
+  halt: Halt | null;
   readonly rejoin: Rejoin;
   readonly deposed: boolean;
   readonly copy: SnapshotReceiver;
@@ -54,7 +55,7 @@ export class Follower {
     this.copy = new SnapshotReceiver(core, this.rejoin);
     this.#trimmer = new Trimmer(core);
     this.deposed = start.deposed;
-    this.stopped = start.stopped;
+    this.halt = start.halt;
   }
 
   /** Also applies entries that an earlier boot received and did not apply. */
@@ -71,7 +72,7 @@ export class Follower {
 
   onHeartbeat(input: MessageInput, message: Heartbeat): void {
     if (!this.#watch.hear(input, message)) return;
-    if (this.#stream === null && this.stopped === null) this.#newStream();
+    if (this.#stream === null && this.halt === null) this.#newStream();
     if (message.stream !== this.#stream || !this.#accepted) this.#subscribeAfter(resubscribeMs);
     this.#updateCommitted(message.committed);
     // A write to a full disk would end the turn, and the answer with it. The question counts as a refused write.
@@ -85,13 +86,16 @@ export class Follower {
 
   onSnapshot(message: SnapshotPart): void {
     const outcome = this.copy.onPart(message);
-    if (outcome === 'installed') this.#newStream();
+    if (outcome === 'installed') {
+      this.halt = null;
+      this.#newStream();
+    }
     if (outcome === 'damaged')
       this.#refuseEntries(this.#core.durable, 'the snapshot does not match its hashes');
   }
 
   onAppend(message: Append): void {
-    if (message.stream !== this.#stream || this.stopped !== null) return;
+    if (message.stream !== this.#stream || this.halt !== null) return;
     // Either this message or the offer is late, and only a new stream can tell.
     if (this.copy.isCopying) return this.#newStreamAfter(gapMs);
     const { log } = this.#core.store;
@@ -102,7 +106,7 @@ export class Follower {
         this.#newStreamAfter(gapMs);
         return;
       case 'fork':
-        this.#halt(message.previous, divergedLog);
+        this.#haltFor(divergedAt(message.previous));
         return;
       case 'broken':
         this.#refuseEntries(message.previous, 'the entries do not follow one another, or were changed');
@@ -122,7 +126,7 @@ export class Follower {
 
   /** A reject counts only for the current stream, because a late one must not cut a log that has changed since. */
   onReject(message: Reject): void {
-    if (message.stream === null || message.stream !== this.#stream || this.stopped !== null) return;
+    if (message.stream === null || message.stream !== this.#stream || this.halt !== null) return;
     if ('rejoin' in message) this.rejoin.setting = message.rejoin;
     switch (message.reason) {
       case 'stale-epoch':
@@ -130,11 +134,10 @@ export class Follower {
       case 'needs-snapshot':
         return this.#onOffer(message.offer);
       case 'diverged':
-        return this.#halt(message.at, divergedLog);
+        return this.#haltFor(divergedAt(message.at));
       case 'page-size':
-        return this.#halt(
-          this.#core.store.log.last(),
-          describeOtherPages(message.pageSize, this.#core.format.pageSize),
+        return this.#haltFor(
+          otherPagesAt(this.#core.store.log.last(), message.pageSize, this.#core.format.pageSize),
         );
       case 'fork':
         this.#onFork(message.fork);
@@ -195,7 +198,7 @@ export class Follower {
   skip(entry: Entry): void {
     this.#core.store.state.skip(entry);
     this.#core.trace('skipped', { at: formatPosition(entry.at) });
-    this.stopped = this.#core.misfit = null;
+    this.halt = this.#core.misfit = null;
     this.#apply();
     this.#newStream();
   }
@@ -243,7 +246,7 @@ export class Follower {
   }
 
   #subscribe(): void {
-    if (this.#watch.leader === null || this.#stream === null || this.stopped !== null) return;
+    if (this.#watch.leader === null || this.#stream === null || this.halt !== null) return;
     this.#subscribedAt = this.#core.now;
     this.#core.send(this.#watch.leader, buildSubscribe(this.#core, this.#stream));
   }
@@ -254,10 +257,10 @@ export class Follower {
   }
 
   #applyUpTo({ index }: Position): void {
-    const misfit = this.stopped === null ? applyLog(this.#core, index) : null;
+    const misfit = this.halt === null ? applyLog(this.#core, index) : null;
     if (misfit === null) return;
     this.#core.misfit = misfit.entry;
-    this.#halt(misfit.entry.at, misfit.why);
+    this.#haltFor(misfitOf(misfit.entry, misfit.why));
   }
 
   /**
@@ -290,9 +293,8 @@ export class Follower {
     this.#newStreamAfter(resubscribeMs);
   }
 
-  #halt(position: Position, reason: string): void {
-    const at = formatPosition(position);
-    this.stopped = `halted at ${at}: ${reason}`;
-    this.#core.trace('halted', { at, reason });
+  #haltFor(halt: Halt): void {
+    this.halt = halt;
+    this.#core.trace('halted', { at: formatPosition(halt.at), reason: halt.reason });
   }
 }

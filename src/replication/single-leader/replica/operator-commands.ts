@@ -64,7 +64,7 @@ function changeSettings({ core, roles }: ReplicaParts, changes: ModeOptions): Ou
 
 function skipEntry({ core, roles }: ReplicaParts): Outcome {
   const { follower, stopped } = roles;
-  const entry = core.skippable;
+  const entry = follower?.halt?.cause === 'misfit' ? core.misfit : null;
   if (follower === null || stopped === null) return unsupported('it has not halted');
   if (entry === null) return unsupported(`no single entry is the cause: it has ${stopped}`);
   follower.skip(entry);

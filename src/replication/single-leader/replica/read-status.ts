@@ -1,6 +1,7 @@
 import type { SingleLeaderStatus } from '../status.ts';
 import type { Core } from './core.ts';
 import type { Follower } from './follower.ts';
+import { describeHalt } from './halt-reasons.ts';
 import { Leader } from './leader.ts';
 import { formatSettings } from '../settings.ts';
 
@@ -12,6 +13,7 @@ export function statusOf(
   const { store, promised, settings, configIndex, self, committed } = core;
   const { log, state } = store;
   const leading = role instanceof Leader;
+  const halt = leading ? null : role.halt;
   const received = log.last();
   return {
     role: leading ? 'leader' : 'follower',
@@ -32,11 +34,11 @@ export function statusOf(
     digest: state.digest(),
     keys: state.size(),
     suspects: role.suspects,
-    stopped: leading ? null : role.stopped,
+    stopped: halt === null ? null : describeHalt(halt),
     rewinding: leading ? false : role.rewinding,
     keptOut: !leading && role.rejoin.isKeptOut,
     hasSubset: core.hasSubset,
-    skippable: core.skippable?.at ?? null,
+    halt,
     settings: formatSettings(settings),
     settingsAt: configIndex,
     pending: leading ? role.pendingCount : 0,

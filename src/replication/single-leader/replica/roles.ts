@@ -8,6 +8,7 @@ import {
 } from '../../position.ts';
 import type { Core } from './core.ts';
 import { Follower } from './follower.ts';
+import { describeHalt } from './halt-reasons.ts';
 import { Leader } from './leader.ts';
 import type { Membership } from '../membership.ts';
 import type { ReconfigurationTimer } from './reconfiguration-timer.ts';
@@ -26,7 +27,7 @@ export class Roles {
 
   constructor(core: Core) {
     this.#core = core;
-    this.current = new Follower(core, { deposed: false, stopped: null });
+    this.current = new Follower(core, { deposed: false, halt: null });
   }
 
   get leader(): Leader | null {
@@ -39,7 +40,8 @@ export class Roles {
 
   /** Why this replica applies no more entries, or null. */
   get stopped(): string | null {
-    return this.follower?.stopped ?? null;
+    const halt = this.follower?.halt ?? null;
+    return halt === null ? null : describeHalt(halt);
   }
 
   /** A restarted leader goes on leading if the newest epoch is its own, because no other node can lead that epoch. */
@@ -84,7 +86,7 @@ export class Roles {
 
   /** Becomes a follower that knows no leader. */
   resign(why: string): void {
-    const { leader, stopped } = this;
+    const { leader, follower } = this;
     this.current.leave();
     if (leader !== null) {
       this.#core.leaderHeardAtMs = this.#core.now;
@@ -92,7 +94,7 @@ export class Roles {
     }
     this.current = new Follower(this.#core, {
       deposed: leader !== null,
-      stopped,
+      halt: follower?.halt ?? null,
     });
     this.current.start();
   }
