@@ -2,11 +2,12 @@ import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/client/resp-connection.ts';
 import type { LostReport } from '../../src/model/lost-report.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { until } from '../support/until.ts';
+import { tempDir, until } from '../support/until.ts';
 import { cluster, type Shell } from './replab.ts';
 
 interface ChangeLine {
   readonly cursor: string;
+  readonly at: string;
   readonly op: string;
   readonly last: boolean;
 }
@@ -54,6 +55,24 @@ test('log --cdc continues exactly after each cursor, and refuses one that the lo
   expect(await errorAfter('1@n1/4:9')).toMatchObject({ error: { code: 'usage' } });
 });
 
+test('a cursor and a store refuse another log that has the same position', async () => {
+  const { ok, say } = await cluster('--nodes', '1');
+  const store = tempDir();
+  await ok('put', 'x', 'old');
+  const { cursor, at } = linesOf(await ok('log', '--cdc'))[0]!;
+  await ok('sink', store);
+  await ok('down');
+  await ok('up', '--nodes', '1');
+  await ok('put', 'x', 'new');
+  const errorOf = async (...words: string[]): Promise<unknown> =>
+    JSON.parse((await say([...words, '--json'])).stdout || '{}');
+  expect(await ok('log', '--cdc', '--after', at)).toBe('');
+  expect(await errorOf('log', '--cdc', '--after', cursor)).toMatchObject({
+    error: { code: 'cursor-foreign' },
+  });
+  expect(await errorOf('sink', store)).toMatchObject({ error: { code: 'sink-foreign' } });
+});
+
 test('log --cdc --follow moves to the next leader, and ends when a failover discards its position', async () => {
   const { ok, start } = await cluster('--nodes', '2');
   const { seen, ended } = start(['log', '--cdc', '--follow']);
@@ -69,10 +88,10 @@ test('log --cdc --follow moves to the next leader, and ends when a failover disc
   await putAndSee('doomed');
   await ok('promote', 'n1', '--force');
   const { exit, stdout, stderr } = await ended;
-  const cursors = linesOf(stdout).map(({ cursor }) => cursor);
-  expect([exit, cursors.length]).toEqual([8, 3]);
-  expect(stderr).toContain(`does not contain ${cursors[2]}`);
-  expect(stderr).toContain(`--cdc --after ${cursors[1]}`);
+  const positions = linesOf(stdout).map(({ at }) => at);
+  expect([exit, positions.length]).toEqual([8, 3]);
+  expect(stderr).toContain(`does not contain ${positions[2]}`);
+  expect(stderr).toContain(`--cdc --after ${positions[1]}`);
 });
 
 test.for([

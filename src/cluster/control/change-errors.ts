@@ -39,6 +39,13 @@ export const changeErrors = {
     (f) =>
       `If the node is behind, wait for it: \`replab wait${c(f)} caught-up\`. Otherwise read the log from its beginning: ${readAfter(f, 0)}.`,
   ),
+  'cursor-foreign': row(
+    refused,
+    'The cursor belongs to another log.',
+    (f) =>
+      `The log of ${f.node} has another entry at ${f.position}. The cursor comes from another cluster, or from before \`down\` and \`up\`.`,
+    (f) => `Empty your copy, and read the log from its beginning: ${readAfter(f, 0)}.`,
+  ),
   'changes-trimmed': row(
     refused,
     (f) => `The log of ${f.node} no longer has the changes up to ${f.base}.`,

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Hash48 } from '../../../lib/hash.ts';
 import { ofShard } from '../../../model/shard-view.ts';
-import { isWriteEntry, type Entry, type Row, type RowChange } from '../../../replication/entry.ts';
+import { chainOf, isWriteEntry, type Entry, type Row, type RowChange } from '../../../replication/entry.ts';
 import { logKinds, readLogFormat } from '../../../replication/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import {
@@ -36,6 +37,7 @@ export interface LoggedTransaction {
   /** The node whose log it was read from. */
   readonly node: NodeId;
   readonly at: Position;
+  readonly chain: Hash48;
   /** The wall clock of the leader that wrote it, in ms. */
   readonly wall: number;
   /** In the order in which they happened. Empty if `--publish` leaves out all of them. */
@@ -48,6 +50,8 @@ export interface ChangeSource {
   readonly shard: number;
   /** The log must contain a position. A number is an index in whichever epoch; 0 is the beginning. */
   readonly after: Position | number | 'end';
+  /** The chain hash of the entry at the position `after`. Another log can have the same position, but not this hash. */
+  readonly chain?: Hash48 | null;
   /** The stream begins with the transaction at the position `after`, for a consumer that has done a part of it. */
   readonly repeatsFirst?: boolean;
   /** False: the stream ends where the log ended when it began. True: it ends only with `signal` or an error. */
@@ -67,8 +71,8 @@ export function requireRows({ name, spec }: Pick<ClusterConnection, 'name' | 'sp
 
 /**
  * Yields each transaction once, in order and without a gap, and reads on only when the consumer asks. If it cannot
- * keep that promise, it throws `position-discarded`, `position-ahead` or `changes-trimmed`. It also yields transactions
- * that are not acknowledged yet, so a failover can discard one that it has yielded.
+ * keep that promise, it throws `position-discarded`, `position-ahead`, `cursor-foreign` or `changes-trimmed`. It also
+ * yields transactions that are not acknowledged yet, so a failover can discard one that it has yielded.
  */
 export async function* streamChanges(
   cluster: ClusterConnection,
@@ -86,7 +90,13 @@ export async function* streamChanges(
         if (entry.at.index > end!) return;
         place.pass(entry);
         if (isWriteEntry(entry))
-          yield { node: batch!.node, at: entry.at, wall: entry.wall, changes: decodeChanges(entry) };
+          yield {
+            node: batch!.node,
+            at: entry.at,
+            chain: entry.chain,
+            wall: entry.wall,
+            changes: decodeChanges(entry),
+          };
         if (entry.at.index === end) return;
       }
       if (batch !== null && batch.entries.length > 0) continue;
@@ -122,9 +132,12 @@ class Place {
   #reader: NodeReader | null = null;
   /** The last entry that was read, and the last one that the consumer knows. Null before the first read. */
   #seen: { readonly read: Position; readonly yielded: Position } | null = null;
+  /** The consumer's chain hash, until an entry has confirmed it. */
+  #unconfirmed: Hash48 | null;
 
   constructor(cluster: ClusterConnection, source: ChangeSource) {
     [this.#cluster, this.#source, this.#life] = [cluster, source, cluster.life()];
+    this.#unconfirmed = source.chain ?? null;
   }
 
   pass(entry: Entry): void {
@@ -187,8 +200,21 @@ class Place {
       throw new ReplabError('changes-trimmed', { ...facts, position, base: formatPosition(entries.base) });
     const newest = entries.at(-1)?.at ?? (repeats ? null : start);
     if (newest === null || findPosition(log, newest) !== 'yes') return null;
+    if (await this.#isOtherLog(reader, start, entries[0]))
+      throw new ReplabError('cursor-foreign', { ...facts, position });
     this.#seen ??= { read: start, yielded: start };
     return { node, entries, last: log.last };
+  }
+
+  /** If the node has trimmed the entry at `start`, the next entry decides, because its hash is made from that one's. */
+  async #isOtherLog(reader: NodeReader, start: Position, next: Entry | undefined): Promise<boolean> {
+    const chain = this.#unconfirmed;
+    if (chain === null) return false;
+    const own = await reader.log(Math.max(0, start.index - 1), 1).catch(catchTrimmed);
+    const entry = 'base' in own ? next : own[0];
+    if (entry === undefined) return false;
+    this.#unconfirmed = null;
+    return entry.chain !== (entry.at.index === start.index ? chain : chainOf(chain, entry));
   }
 }
 

@@ -25,8 +25,8 @@ export async function* listChanges(
   const { shard, after } = asked;
   let done = after?.done ?? 0;
   let left = asked.limit ?? Infinity;
-  const source = { ...asked, after: after?.at ?? 0, repeatsFirst: done > 0 };
-  for await (const { at, wall, changes } of streamChanges(cluster, source)) {
+  const source = { ...asked, after: after?.at ?? 0, chain: after?.chain ?? null, repeatsFirst: done > 0 };
+  for await (const { at, chain, wall, changes } of streamChanges(cluster, source)) {
     if (done > changes.length) {
       const message = `The cursor is after change ${done}, but ${formatPosition(at)} has ${count(changes.length, 'change')}.`;
       throw new ReplabError('usage', { message });
@@ -39,6 +39,7 @@ export async function* listChanges(
         cursor: formatCursor({
           shard: cluster.spec.shards > 1 ? shard : null,
           at,
+          chain,
           done: last ? null : number,
         }),
         shard,

@@ -1,27 +1,41 @@
+import type { Hash48 } from '../../../../lib/hash.ts';
 import { formatPosition, parsePosition, type Position } from '../../../../replication/position.ts';
 import type { Option } from '../../command.ts';
 import { UsageError } from '../../params.ts';
 
-/** A place in a log as text: `12`, `end`, `1@n1/12`, or `2=1@n1/12:3` after change 3 of an entry in shard 2. */
+/**
+ * A place in a log as text: `12`, `end`, `1@n1/12`, or `2=1@n1/12:3` after change 3 of an entry in shard 2. A cursor
+ * that `--cdc` prints ends with the chain hash of its entry, such as `-9f3c0a17b2e4`.
+ */
 export interface Cursor {
   readonly shard: number | null;
   readonly at: Position | number | 'end';
   /** The number of changes of the entry that are done; null if all are. */
   readonly done: number | null;
+  /** Null: the text does not say to which log it belongs. */
+  readonly chain: Hash48 | null;
 }
 
-export function formatCursor({ shard, at, done }: Cursor & { readonly at: Position }): string {
-  return `${shard === null ? '' : `${shard}=`}${formatPosition(at)}${done === null ? '' : `:${done}`}`;
+export function formatCursor({
+  shard,
+  at,
+  done,
+  chain,
+}: Cursor & { readonly at: Position; readonly chain: Hash48 }): string {
+  const hash = chain.toString(16).padStart(12, '0');
+  return `${shard === null ? '' : `${shard}=`}${formatPosition(at)}${done === null ? '' : `:${done}`}-${hash}`;
 }
 
 function parseCursor(text: string): Cursor | null {
-  if (text === 'end') return { shard: null, at: text, done: null };
-  if (/^\d{1,15}$/.test(text)) return { shard: null, at: Number(text), done: null };
-  const [, shard, position = '', done] = /^(?:(\d{1,4})=)?([^:]+)(?::([1-9]\d{0,8}))?$/.exec(text) ?? [];
+  if (text === 'end') return { shard: null, at: text, done: null, chain: null };
+  if (/^\d{1,15}$/.test(text)) return { shard: null, at: Number(text), done: null, chain: null };
+  const [, shard, position = '', done, hash] =
+    /^(?:(\d{1,4})=)?([^:-]+)(?::([1-9]\d{0,8}))?(?:-([\da-f]{12}))?$/.exec(text) ?? [];
   const at = parsePosition(position);
   const numberIn = (digits: string | undefined): number | null =>
     digits === undefined ? null : Number(digits);
-  return at === null ? null : { shard: numberIn(shard), at, done: numberIn(done) };
+  const chain = hash === undefined ? null : Number.parseInt(hash, 16);
+  return at === null ? null : { shard: numberIn(shard), at, done: numberIn(done), chain };
 }
 
 export const afterOption: Option<Cursor | null> = {
