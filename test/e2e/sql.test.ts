@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
-import { cluster, type Shell } from './replab.ts';
+import { cluster, shell, type Shell } from './replab.ts';
 
 interface Diffed {
   readonly nodes: readonly { readonly state: string; readonly tables?: { readonly differences: unknown } }[];
@@ -100,4 +100,11 @@ test('a node with another page size halts under a wal log, and the cluster stays
   expect(stderr).toMatch(/n2 halted at .* pages of 8192 bytes\.\n {2}fix: Remove the node/);
   expect((await say(['wait', 'caught-up', '--timeout', '200ms'])).exit).toBe(5);
   await ok('put', 'x', '1');
+});
+
+test('up does not suggest a read from a node that has halted', async () => {
+  const { ok, say } = shell();
+  const { stderr } = await say(['up', '--log', 'wal', '--page-size', 'n3=8192']);
+  await ok('down');
+  expect(stderr).toContain('x --read n2\n');
 });

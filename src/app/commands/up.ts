@@ -134,14 +134,15 @@ export const upCommand = defineCommand({
     const snapshot = await withSettings(context, launched, given);
     if (options.foreground) return { kind: 'stream', items: foreground(context, launched, snapshot) };
     launched.client.close();
+    const { id: last } = snapshot.nodes.findLast(({ stopped }) => stopped === null) ?? snapshot.nodes[0]!;
     return {
       kind: 'document',
       json: jsonOf(launched, snapshot),
       text: (style) => upText(launched, snapshot, style),
       next: [
         `replab put -c ${name} x 1`,
-        `replab get -c ${name} x ${findMode(launched.spec.mode)!.accepted.operations.includes('versions') ? '--all' : `--read ${launched.spec.nodes.at(-1)}`}`,
-        `replab isolate -c ${name} ${launched.spec.nodes.at(-1)}`,
+        `replab get -c ${name} x ${findMode(launched.spec.mode)!.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
+        `replab isolate -c ${name} ${last}`,
       ],
     };
   },

@@ -59,7 +59,7 @@ describe('an entry of the log, for people', () => {
     ],
     [
       { kind: 'changes', changes: [{ table: 'kv', old: { key: 'x' }, new: { key: 'x', value: '2' } }] },
-      'change table: x = "2"',
+      'trigger: x = "2"',
     ],
     [
       { kind: 'schema', steps: ['create table users\n  (id, name)', insert] },

@@ -41,6 +41,8 @@ function bodyText({ at, body }: Entry): string {
     case 'rows':
       return changesText(body);
     case 'changes':
+      // Keys need no change table.
+      if (readKeyWrites(body).length > 0) return `trigger: ${changesText(body)}`;
       return `change table: ${body.changes.length === 0 ? 'no published rows' : changesText(body)}`;
     case 'schema':
       return `schema: ${shorten(body.steps, shown.rows, stepText, '; ', 'step') || 'no published tables'}`;
