@@ -137,6 +137,42 @@ test('sinks that are killed, or run at the same time, apply each change once', a
   });
 });
 
+test('an added column of the type ANY converts its default only if the table is not strict', async () => {
+  const own = await cluster('--nodes', '1');
+  for (const [name, kind] of [
+    ['exact', 'strict'],
+    ['loose', ''],
+  ])
+    await write(
+      own,
+      `create table ${name} (id integer primary key) ${kind}; insert into ${name} values (1)`,
+      `alter table ${name} add column c any default '007'`,
+    );
+  await own.ok('sink', 'json:s');
+  expect(await contents(own, 'json:s')).toEqual({
+    'exact/1': { id: 1, c: '007' },
+    'loose/1': { id: 1, c: 7 },
+  });
+});
+
+test('a rule may give a document to another row, but not to two rows at once', async () => {
+  const own = await cluster('--nodes', '1');
+  const rule = join(tempDir(), 'by-name.mjs');
+  writeFileSync(rule, 'export const map = ({ row }) => ({ id: row.name });');
+  const sink = () => own.run(['sink', 'json:s', '--rule', rule]);
+  await write(
+    own,
+    "create table t (id primary key, name); insert into t values (1, 'a'), ('b', 'b')",
+    "update t set name = 'c' where id = 1; insert into t values (2, 'a')",
+  );
+  expect(await sink()).toMatchObject({ exit: 0 });
+  await write(own, "insert into t values (3, 'a')", "insert into t values (4, 'b')");
+  expect(await sink()).toMatchObject({ exit: 3, stderr: expect.stringContaining('t/2 and t/3') });
+  // The document of the row b has the id that it would have without a rule.
+  writeFileSync(rule, 'export const map = ({ row }) => (row.id === 3 ? null : { id: row.name });');
+  expect(await sink()).toMatchObject({ exit: 3, stderr: expect.stringContaining('t/b and t/4') });
+});
+
 test('only a store that checks the token refuses the old leader of a split brain', async () => {
   const own = await cluster('--nodes', '2', '--fencing', 'off');
   await own.ok('put', 'seat', 'free');
@@ -176,4 +212,17 @@ test('a missing psql and a server that is not there are explained', async () => 
   const { exit, stderr } = await say(['sink', 'redis://:secret@127.0.0.1:1', 'show']);
   expect({ exit, stderr }).toMatchObject({ exit: 9, stderr: expect.stringContaining('ECONNREFUSED') });
   expect(stderr).not.toContain('secret');
+});
+
+test('a password that is not encoded is explained, and no password is an argument of psql', async () => {
+  const { run, say } = shell();
+  for (const target of ['postgres://u:50%x@h/db', 'postgres://h/db?password=50%x', 'redis://u:50%x@h/0']) {
+    const { exit, stderr } = await say(['sink', target, 'show']);
+    expect({ exit, stderr }).toMatchObject({ exit: 3, stderr: expect.stringContaining('%25') });
+    expect(stderr).not.toContain('50%x');
+  }
+  const PATH = tempDir();
+  writeFileSync(join(PATH, 'psql'), '#!/bin/sh\necho "got $5 and $PGPASSWORD" >&2', { mode: 0o755 });
+  const { stderr } = await run(['sink', 'postgres://h/db?password=a%26b&port=1', 'show'], { env: { PATH } });
+  expect(stderr).toContain('postgres://h/db?port=1 and a&b');
 });

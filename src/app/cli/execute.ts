@@ -10,7 +10,7 @@ import type {
 import { commands, type CommandName } from '../commands/commands.ts';
 import { plain } from '../commands/style.ts';
 import type { Topic } from '../commands/topics.ts';
-import { ReplabError, toReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError, toReplabError, usageError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { rootOfCluster } from '../../cluster/control/lab-cluster.ts';
 import { saveResult } from '../../cluster/control/saved-results.ts';
@@ -21,7 +21,6 @@ import { pageTypedAs } from './called-as.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
 import type { Globals, Host } from './host.ts';
 import { loadStyle, printDocument, printError, printStream, type Output } from './output.ts';
-import { usageError } from './parse.ts';
 import type { ProgressLine } from './progress.ts';
 import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';

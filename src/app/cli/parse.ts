@@ -1,7 +1,7 @@
 import { Command as Parser, CommanderError, Option as Flag } from 'commander';
 import type { AnyInput, Command } from '../commands/command.ts';
 import { UsageError } from '../commands/params.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { type ReplabError, usageError } from '../../cluster/control/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { didYouMean, meantByExtra, meantByValue, meantOption } from './meant.ts';
 import { globalsOfCommand, type GlobalName } from './global-options.ts';
@@ -136,8 +136,4 @@ function sentence(message: string): string {
   const text = message.replace(/^error: /, '').replaceAll('\n', ' ');
   const said = text.charAt(0).toUpperCase() + text.slice(1);
   return /[.)]$/.test(said) ? said : `${said}.`;
-}
-
-export function usageError(command: string | null, message: string): ReplabError {
-  return new ReplabError('usage', { command, message });
 }

@@ -1,7 +1,7 @@
 import { isCommandName, type CommandName } from '../commands/commands.ts';
 import { readTopics, type Topic } from '../commands/topics.ts';
 import { didYouMean, meantCommand } from './meant.ts';
-import { usageError } from './parse.ts';
+import { usageError } from '../../cluster/control/errors.ts';
 import { wordsTaken } from './global-options.ts';
 
 /** The request in a command line, known before any command is loaded. */

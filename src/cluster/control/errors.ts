@@ -25,6 +25,11 @@ export class ReplabError extends Error {
   }
 }
 
+/** With a command, the fix names its help. */
+export function usageError(command: string | null, message: string): ReplabError {
+  return new ReplabError('usage', { command, message });
+}
+
 /** The error as printed, and as `error` in the output of `--json`. */
 export interface ErrorDescription {
   readonly code: ErrorCode;

@@ -16,3 +16,17 @@ export function isColumnValue(value: unknown): value is ColumnValue {
 export function nameValues(columns: readonly string[], values: readonly ColumnValue[]): Row {
   return Object.fromEntries(columns.map((column, i) => [column, values[i] ?? null]));
 }
+
+/**
+ * Any value of SQLite but a blob, whose base64 needs a platform API. Integers must arrive as bigint. As numbers they
+ * could not be told from reals, and those beyond 2^53 would throw.
+ */
+export function scalarValueOf(value: string | number | bigint | null): ColumnValue {
+  if (typeof value === 'string' || value === null) return value;
+  if (typeof value === 'bigint') {
+    const integer = Number(value);
+    return Number.isSafeInteger(integer) ? integer : { integer: String(value) };
+  }
+  // -0.0 counts as 0.0, because SQLite keeps its sign in some columns and not in others.
+  return Number.isFinite(value) && !Number.isInteger(value) ? value : { real: String(value) };
+}

@@ -1,5 +1,5 @@
 import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand } from '../command.ts';
 import { files, fixed, nodeWords } from '../completes.ts';
@@ -19,7 +19,7 @@ export const sinkCommand = defineCommand({
     'Each row becomes a JSON document. Its collection is the table, and its id is the primary key. Keys are rows of the table kv. A row without a primary key gets a hash of its values as its id. The cluster needs `--log trigger` or `--log logical`.',
     ...sinkStores.map(({ form, summary }) => `${form} is ${summary}.`),
     'The store keeps its position together with the documents, so the next run goes on from there, also after a crash. A new store needs the log from its beginning.',
-    'A conflict is a change of a row whose document another application has changed. Without a rule, the row wins. A rule is an ES module that exports one or both of these functions; null means no document:\n  map({ table, id, row })\n    returns { collection, id, document }, or a part of it\n  resolve({ collection, id, stored, previous, incoming })\n    returns the document to keep',
+    'A conflict is a change of a row whose document another application has changed. Without a rule, the row wins. A rule is an ES module that exports one or both of these functions; null means no document:\n  map({ table, id, row })\n    returns { collection, id, document }, or a part of it;\n    two rows must not get the same collection and id\n  resolve({ collection, id, stored, previous, incoming })\n    returns the document to keep',
     'The epoch of a change is its fencing token. With `--fencing check`, the store refuses a change whose epoch is lower than one that it has seen, and the exit code is 8.',
     '`show` and `edit` use the store as another application would. A VALUE is JSON, or else text.',
   ],
@@ -66,15 +66,18 @@ export const sinkCommand = defineCommand({
   ) {
     if (action === undefined) return copyChanges(context, target, options);
     if (action !== 'show' && action !== 'edit')
-      throw usage(`${action} is not an action: expected show or edit.`);
+      throw usageError('sink', `${action} is not an action: expected show or edit.`);
     const { rule, from, shard, follow, fencing } = options;
     if (rule !== null || from !== null || shard !== null || follow || fencing !== 'check')
-      throw usage(`\`${action}\` applies no changes, so it takes none of the options of \`sink\`.`);
+      throw usageError(
+        'sink',
+        `\`${action}\` applies no changes, so it takes none of the options of \`sink\`.`,
+      );
     const [, collection = null, id = null] = /^([^/]+)(?:\/(.+))?$/s.exec(name ?? '') ?? [];
     if (action === 'show') {
       if (fields.length === 0 && (name === undefined || collection !== null))
         return showDocuments(context, target, collection, id);
-      throw usage('`show` takes one collection or document, such as users or users/1.');
+      throw usageError('sink', '`show` takes one collection or document, such as users or users/1.');
     }
     if (
       collection === null ||
@@ -82,7 +85,7 @@ export const sinkCommand = defineCommand({
       fields.length === 0 ||
       !fields.every((field) => /^[^=]+=/.test(field))
     )
-      throw usage('`edit` needs a document and its new fields, such as users/1 note=checked.');
+      throw usageError('sink', '`edit` needs a document and its new fields, such as users/1 note=checked.');
     return editDocument(context, target, { collection, id }, Object.fromEntries(fields.map(parseField)));
   },
 });
@@ -94,8 +97,4 @@ function parseField(word: string): readonly [string, unknown] {
   } catch {
     return [field, value];
   }
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'sink', message });
 }

@@ -2,7 +2,7 @@ import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/speech.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../../cluster/client/sql.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
@@ -77,11 +77,14 @@ export const sqlCommand = defineCommand({
 });
 
 async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
-  if (file !== null && word !== null) throw usage('Use either STATEMENTS or --file.');
+  if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
   if (word !== null && word !== '-') return checkWord(word, 'value');
   const path = file ?? word;
   if (path === null)
-    throw usage('The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.');
+    throw usageError(
+      'sql',
+      'The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.',
+    );
   return valueOfBytes(await readInput(context, path, inputLimits.sql), file ?? 'Standard input');
 }
 
@@ -89,22 +92,24 @@ function parseParams(json: string | null): unknown {
   try {
     return json === null ? undefined : JSON.parse(json);
   } catch {
-    throw usage('--params is not JSON. Write a list such as \'[1, "ann"]\'.');
+    throw usageError('sql', '--params is not JSON. Write a list such as \'[1, "ann"]\'.');
   }
 }
 
 function checkOptions({ hold, background, read, as }: Options, reads: boolean): void {
-  if (reads && hold !== null) throw usage('--hold needs a statement that writes.');
+  if (reads && hold !== null) throw usageError('sql', '--hold needs a statement that writes.');
   if (!reads && read !== null)
-    throw usage('--read is for statements that only read. To choose the node for a write, use --at.');
-  if ((hold ?? 0) > maxHoldMs) throw usage(`--hold is at most ${exactDuration(maxHoldMs)}.`);
-  if (background && hold === null) throw usage('--background needs --hold DURATION.');
+    throw usageError(
+      'sql',
+      '--read is for statements that only read. To choose the node for a write, use --at.',
+    );
+  if ((hold ?? 0) > maxHoldMs) throw usageError('sql', `--hold is at most ${exactDuration(maxHoldMs)}.`);
+  if (background && hold === null) throw usageError('sql', '--background needs --hold DURATION.');
   if (background && as !== null)
-    throw usage('--background does not work with --as, because the session would not learn of the commit.');
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'sql', message });
+    throw usageError(
+      'sql',
+      '--background does not work with --as, because the session would not learn of the commit.',
+    );
 }
 
 async function query(

@@ -1,17 +1,10 @@
 import type { SQLInputValue, SQLOutputValue, StatementSync } from 'node:sqlite';
 import type { ColumnValue, Row } from '../../../replication/entry.ts';
+import { scalarValueOf } from '../../../replication/sql/values.ts';
 import { SqlRefusal } from './refusal.ts';
 
-/** Integers must arrive as bigint. As numbers they could not be told from reals, and those beyond 2^53 would throw. */
 export function columnValueOf(value: SQLOutputValue): ColumnValue {
-  if (typeof value === 'string' || value === null) return value;
-  if (typeof value === 'bigint') {
-    const integer = Number(value);
-    return Number.isSafeInteger(integer) ? integer : { integer: String(value) };
-  }
-  if (typeof value !== 'number') return { blob: Buffer.from(value).toString('base64') };
-  // -0.0 counts as 0.0, because SQLite keeps its sign in some columns and not in others.
-  return Number.isFinite(value) && !Number.isInteger(value) ? value : { real: String(value) };
+  return ArrayBuffer.isView(value) ? { blob: Buffer.from(value).toString('base64') } : scalarValueOf(value);
 }
 
 export function bindValue(value: ColumnValue): SQLInputValue {

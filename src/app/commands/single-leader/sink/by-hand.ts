@@ -2,9 +2,9 @@ import { withCluster } from '../../../../cluster/client/cluster-connection.ts';
 import {
   ownPrefix,
   parseDocument,
-  StoreDraft,
+  StoreTransaction,
   type SinkDocument,
-} from '../../../../cluster/client/single-leader/sink/draft.ts';
+} from '../../../../cluster/client/single-leader/sink/store-transaction.ts';
 import type { PlacedDocument } from '../../../../cluster/client/single-leader/sink/rule.ts';
 import {
   showTarget,
@@ -52,7 +52,7 @@ export async function showDocuments(
       return describeDocument(target, {
         collection,
         id,
-        document: await requireDocument(new StoreDraft(store), { collection, id }),
+        document: await requireDocument(new StoreTransaction(store), { collection, id }),
       });
     const documents = await listDocuments(store, collection);
     const json = {
@@ -80,18 +80,18 @@ export async function editDocument(
   const store = await openTarget(context, target);
   try {
     for (;;) {
-      const draft = new StoreDraft(store);
-      const document = { ...(await requireDocument(draft, key)), ...fields };
-      await draft.set(key, document);
-      if (await draft.commit()) return describeDocument(target, { ...key, document });
+      const pending = new StoreTransaction(store);
+      const document = { ...(await requireDocument(pending, key)), ...fields };
+      await pending.set(key, document);
+      if (await pending.commit()) return describeDocument(target, { ...key, document });
     }
   } finally {
     store.close();
   }
 }
 
-async function requireDocument(draft: StoreDraft, key: DocumentKey): Promise<SinkDocument> {
-  const document = await draft.get(key);
+async function requireDocument(pending: StoreTransaction, key: DocumentKey): Promise<SinkDocument> {
+  const document = await pending.get(key);
   if (document === null)
     throw new ReplabError('no-such-document', { document: `${key.collection}/${key.id}` });
   return document;

@@ -8,7 +8,7 @@ import {
 } from '../../../../cluster/client/single-leader/change-stream.ts';
 import { chooseLog } from '../../../../cluster/client/single-leader/choose-log.ts';
 import { applyTransactions, type SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
-import { StoreDraft } from '../../../../cluster/client/single-leader/sink/draft.ts';
+import { StoreTransaction } from '../../../../cluster/client/single-leader/sink/store-transaction.ts';
 import {
   findAbandoned,
   findResumption,
@@ -56,7 +56,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const view = chooseLog(seen, named);
     store = await openTarget(context, target);
     const source = { life: cluster.life(), shard };
-    const progress = await readSinkProgress(new StoreDraft(store), source);
+    const progress = await readSinkProgress(new StoreTransaction(store), source);
     const reader = openNodeReader(view, { cluster: cluster.name, shard });
     const history = await readLogHistory(reader).finally(() => reader.close());
     const after = findResumption(progress, history);
@@ -81,7 +81,9 @@ export async function copyChanges(context: Context, target: string, asked: Asked
       if (index % entriesPerProgress === 0)
         context.progress(`applying the log of ${view.id} at index ${index} of ${history.last.index}`);
     }
-    const positions = (await readSinkProgress(new StoreDraft(store), source)).positions.map(positionView);
+    const positions = (await readSinkProgress(new StoreTransaction(store), source)).positions.map(
+      positionView,
+    );
     const run = {
       cluster: cluster.name,
       target: showTarget(target),

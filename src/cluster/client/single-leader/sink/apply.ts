@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { compareEpochs, type Epoch } from '../../../../replication/position.ts';
 import type { LoggedTransaction } from '../change-stream.ts';
 import { changedDocuments } from './documents.ts';
-import { StoreDraft, type SinkDocument } from './draft.ts';
+import { StoreTransaction, type SinkDocument } from './store-transaction.ts';
 import { readSinkProgress, type SinkSource } from './progress.ts';
 import type { SinkConflict, SinkRule } from './rule.ts';
 import type { SinkStore } from './store.ts';
@@ -41,8 +41,8 @@ async function tryTransaction(
   { store, source, rule, checksToken }: Sink,
 ): Promise<SinkStep | 'again' | 'applied-before'> {
   const { at, changes } = transaction;
-  const draft = new StoreDraft(store);
-  const progress = await readSinkProgress(draft, source);
+  const pending = new StoreTransaction(store);
+  const progress = await readSinkProgress(pending, source);
   if (progress.has(at)) return 'applied-before';
 
   // The epoch is the fencing token. A lower one comes from a leader that has been replaced.
@@ -50,21 +50,21 @@ async function tryTransaction(
     return { transaction, fencedBy: progress.highestEpoch, conflicts: [] };
 
   const conflicts = [];
-  for (const { previous, incoming, ...key } of await changedDocuments(draft, changes, rule)) {
+  for (const { previous, incoming, ...key } of await changedDocuments(pending, changes, rule)) {
     if (isDeepStrictEqual(previous, incoming)) continue;
-    const stored = await draft.get(key);
+    const stored = await pending.get(key);
     if (isDeepStrictEqual(stored, previous) || isDeepStrictEqual(stored, incoming)) {
-      await draft.set(key, incoming);
+      await pending.set(key, incoming);
     } else {
       // Another application has changed the document, so the application's rule decides.
       const conflict = { ...key, stored, previous, incoming };
       const resolved = await rule.resolve(conflict);
-      await draft.set(key, resolved);
+      await pending.set(key, resolved);
       conflicts.push({ ...conflict, resolved });
     }
   }
 
   await progress.advance(at);
-  // The commit fails if a document, the position or the highest epoch has changed since the draft read it.
-  return (await draft.commit()) ? { transaction, fencedBy: null, conflicts } : 'again';
+  // The commit fails if a document, the position or the highest epoch has changed since it was read.
+  return (await pending.commit()) ? { transaction, fencedBy: null, conflicts } : 'again';
 }

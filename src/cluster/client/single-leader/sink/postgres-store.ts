@@ -1,7 +1,13 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ReplabError } from '../../../control/errors.ts';
-import { storeFailure, type SinkStore, type StoredText, type StoreOpening } from './store.ts';
+import {
+  decodeCredential,
+  storeFailure,
+  type SinkStore,
+  type StoredText,
+  type StoreOpening,
+} from './store.ts';
 
 /** The type is json and not jsonb, because jsonb refuses the character U+0000, which a row may contain. */
 const createTable = `
@@ -53,12 +59,24 @@ function literal(text: string): string {
   return `convert_from(decode('${Buffer.from(text).toString('base64')}', 'base64'), 'UTF8')`;
 }
 
+/** A URL may have a password after the user, and as a parameter. As in psql, the last one counts. */
+function splitPassword(target: string): { readonly url: string; readonly password: string | undefined } {
+  const [, start = '', afterUser, rest = target] = /^(\w+:\/\/[^:@/]*):([^/]*)(@.*)$/.exec(target) ?? [];
+  const [, place, query] = /^([^?]*)\??(.*)$/s.exec(rest)!;
+  const parameters = query!.split('&').filter(Boolean);
+  const others = parameters.filter((one) => !one.startsWith('password='));
+  const named = parameters.findLast((one) => one.startsWith('password='))?.slice('password='.length);
+  return {
+    url: `${start}${place}${others.length === 0 ? '' : '?'}${others.join('&')}`,
+    password: named ?? afterUser,
+  };
+}
+
 /** One psql serves all requests. Each request prints one line of JSON, and an error ends the process. */
 function startPsql(target: string, withinMs: number) {
   // Other users can see the arguments of a process, so the password goes into the environment.
-  const [, start, password, rest] = /^(\w+:\/\/[^:@/]*):([^/]*)(@.*)$/.exec(target) ?? [];
-  const secret = password === undefined ? {} : { PGPASSWORD: decodeURIComponent(password) };
-  const url = password === undefined ? target : `${start}${rest}`;
+  const { url, password } = splitPassword(target);
+  const secret = password === undefined ? {} : { PGPASSWORD: decodeCredential(password) };
   const child = spawn('psql', ['-XqAtw', '-v', 'ON_ERROR_STOP=1', '-d', url], {
     env: { ...process.env, ...secret, PGCLIENTENCODING: 'UTF8' },
   });

@@ -11,7 +11,7 @@ import {
 } from '../../../../replication/position.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
 import { ReplabError } from '../../../control/errors.ts';
-import { ownPrefix, type StoreDraft } from './draft.ts';
+import { ownPrefix, type StoreTransaction } from './store-transaction.ts';
 
 export interface SinkSource {
   /** Identifies the cluster's data. With other data, the same position means another transaction. */
@@ -39,10 +39,10 @@ interface Kept {
 const progressKey = { collection: `${ownPrefix}sink`, id: 'progress' };
 
 export async function readSinkProgress(
-  draft: StoreDraft,
+  pending: StoreTransaction,
   { life, shard }: SinkSource,
 ): Promise<SinkProgress> {
-  const kept = (await draft.get<Kept>(progressKey)) ?? { life, shards: {} };
+  const kept = (await pending.get<Kept>(progressKey)) ?? { life, shards: {} };
   if (kept.life !== life) throw new ReplabError('sink-foreign');
   const positions = (kept.shards[shard] ?? []).map((text) => parsePosition(text)!);
   return {
@@ -52,7 +52,7 @@ export async function readSinkProgress(
     advance(at) {
       const others = positions.filter(({ epoch }) => !sameEpoch(epoch, at.epoch));
       const texts = [...others, at].toSorted((a, b) => compareEpochs(a.epoch, b.epoch)).map(formatPosition);
-      return draft.set(progressKey, { life, shards: { ...kept.shards, [shard]: texts } } satisfies Kept);
+      return pending.set(progressKey, { life, shards: { ...kept.shards, [shard]: texts } } satisfies Kept);
     },
   };
 }

@@ -1,6 +1,12 @@
 import type { RespValue } from '../../../../node/process/resp-value.ts';
 import { openResp } from '../../resp-connection.ts';
-import { storeFailure, type DocumentKey, type SinkStore, type StoreOpening } from './store.ts';
+import {
+  decodeCredential,
+  storeFailure,
+  type DocumentKey,
+  type SinkStore,
+  type StoreOpening,
+} from './store.ts';
 
 /** Redis runs a script as one atomic step. The empty text stands for a document that does not exist. */
 const swapScript = `
@@ -18,6 +24,7 @@ export async function openRedisStore(
 ): Promise<SinkStore> {
   const url = URL.parse(target);
   if (url === null) throw storeFailure(target, 'this is not a valid URL');
+  const credentials = [url.username, url.password].filter(Boolean).map(decodeCredential);
   const connection = openResp(`${url.hostname.replaceAll(/[[\]]/g, '') || '127.0.0.1'}:${url.port || 6379}`);
   const ask = async (words: readonly string[]): Promise<RespValue> => {
     const answer = await connection.ask(words, withinMs);
@@ -26,8 +33,7 @@ export async function openRedisStore(
     if (answer.type === 'reply') throw storeFailure(target, `Redis answered: ${textOf(answer.value)}`);
     throw storeFailure(target, 'detail' in answer ? answer.detail : 'Redis did not answer in time');
   };
-  if (url.password !== '')
-    await ask(['AUTH', ...[url.username, url.password].filter(Boolean).map(decodeURIComponent)]);
+  if (url.password !== '') await ask(['AUTH', ...credentials]);
   await ask(['SELECT', url.pathname.slice(1) || '0']);
 
   return {

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { Row } from '../../../../replication/entry.ts';
 import { ReplabError } from '../../../control/errors.ts';
-import { isDocument, ownPrefix, type SinkDocument } from './draft.ts';
+import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';
 import type { DocumentKey } from './store.ts';
 
 export interface PlacedDocument extends DocumentKey {
@@ -19,6 +19,7 @@ export interface SinkConflict extends DocumentKey {
 
 /** The application's own code. Both functions throw ReplabError `bad-rule`. */
 export interface SinkRule {
+  readonly file: string | null;
   /** Null leaves the row out. */
   map(source: {
     readonly table: string;
@@ -28,13 +29,14 @@ export interface SinkRule {
   resolve(conflict: SinkConflict): Promise<SinkDocument | null>;
 }
 
-type Exported = Partial<Record<keyof SinkRule, (input: object) => unknown>>;
+type RuleFunction = 'map' | 'resolve';
+type Exported = Partial<Record<RuleFunction, (input: object) => unknown>>;
 
 /** Without a file, and for a function that the file lacks: a row is its own document, and the incoming row wins. */
 export async function loadSinkRule(file: string | null): Promise<SinkRule> {
   const fail = (detail: string): ReplabError => new ReplabError('bad-rule', { file, detail });
   const exported = file === null ? {} : await importRule(file, fail);
-  const call = async (name: keyof SinkRule, input: object, about: string): Promise<SinkDocument | null> => {
+  const call = async (name: RuleFunction, input: object, about: string): Promise<SinkDocument | null> => {
     let answer: unknown;
     try {
       // The copies keep the sink's data from the rule, and give the answer the form that the store will return.
@@ -46,6 +48,7 @@ export async function loadSinkRule(file: string | null): Promise<SinkRule> {
     throw fail(`its function ${name} returned neither an object nor null for ${about}`);
   };
   return {
+    file,
     async map(source) {
       const about = `${source.table}/${source.id}`;
       const answer = exported.map === undefined ? {} : await call('map', source, about);

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError, usageError } from '../../../control/errors.ts';
 
 export interface DocumentKey {
   readonly collection: string;
@@ -39,4 +39,16 @@ export function showTarget(target: string): string {
 
 export function storeFailure(target: string, detail: string): ReplabError {
   return new ReplabError('sink-failed', { target: showTarget(target), detail });
+}
+
+/** Decodes the user or the password of a URL. The error does not repeat the text, because it may be secret. */
+export function decodeCredential(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw usageError(
+      'sink',
+      'The user or the password in the URL has a % that encodes no character: write it as %25.',
+    );
+  }
 }

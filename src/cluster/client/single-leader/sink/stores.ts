@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { ReplabError } from '../../../control/errors.ts';
+import { usageError } from '../../../control/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { openPostgresStore } from './postgres-store.ts';
 import { openRedisStore } from './redis-store.ts';
@@ -46,5 +46,5 @@ export async function openSinkStore(target: string, opening: StoreOpening): Prom
   if (row !== undefined) return await row.open(target, opening);
   const forms = sinkStores.map(({ form }) => form).join(', ');
   const message = `${showTarget(target)} is not a store: expected one of ${forms}.`;
-  throw new ReplabError('usage', { command: 'sink', message });
+  throw usageError('sink', message);
 }

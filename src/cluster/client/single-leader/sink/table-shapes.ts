@@ -2,6 +2,7 @@ import { DatabaseSync } from 'node:sqlite';
 import type { ColumnValue, Row } from '../../../../replication/entry.ts';
 import { isKeyword, tokenizeSql } from '../../../../replication/sql/sql-tokens.ts';
 import type { TableShape } from '../../../../replication/sql/tables.ts';
+import { scalarValueOf } from '../../../../replication/sql/values.ts';
 import { ReplabError } from '../../../control/errors.ts';
 
 /** A table as it was at one position of the log. The leader knows only its present tables, which may have other keys. */
@@ -28,7 +29,7 @@ export function reshapeTables(before: readonly KnownTable[], sql: string): Resha
       detail: `the statement ${JSON.stringify(sql)} does not fit the tables that the store has got: ${(error as Error).message}`,
     });
   }
-  const tables = readTables(db);
+  const tables = readShapes(db);
   const old = before.find((table) => !tables.some((other) => isSameShape(table, other)));
   const now = tables.find((table) => !before.some((other) => isSameShape(table, other)));
   if (old === undefined) return { tables, moved: null };
@@ -49,7 +50,7 @@ function isSameShape(a: TableShape, b: TableShape): boolean {
   return JSON.stringify([a.name, a.columns]) === JSON.stringify([b.name, b.columns]);
 }
 
-function readTables(db: DatabaseSync): readonly KnownTable[] {
+function readShapes(db: DatabaseSync): readonly KnownTable[] {
   const names = (table: string, rest: string): string[] =>
     db
       .prepare(`SELECT name FROM pragma_table_info(?) ${rest}`)
@@ -69,15 +70,14 @@ function readTables(db: DatabaseSync): readonly KnownTable[] {
 /** The value that existing rows have in a column that was just added. The column's type may convert the default. */
 function readLastDefault(db: DatabaseSync, table: string): ColumnValue {
   const last = db.prepare('SELECT type, dflt_value FROM pragma_table_info(?) ORDER BY cid DESC').get(table);
-  const { type, dflt_value: given } = last as { type: string; dflt_value: string | null };
+  const { type: declared, dflt_value: given } = last as { type: string; dflt_value: string | null };
+  const isStrict = db.prepare('SELECT strict FROM pragma_table_list(?)').get(table)!['strict'] === 1;
+  // In a strict table, ANY converts nothing. In other tables, only a column without a type does the same.
+  const type = isStrict && declared.toUpperCase() === 'ANY' ? '' : declared;
   const fallback = given !== null && /^[\w'"]/.test(given) && !/[\s(]/.test(given) ? given : `(${given})`;
   db.exec(
     `CREATE TEMP TABLE replab_added (value ${type} DEFAULT ${fallback}); INSERT INTO replab_added DEFAULT VALUES`,
   );
   const { value } = db.prepare('SELECT value FROM replab_added', { readBigInts: true }).get()!;
-  if (typeof value === 'bigint')
-    return Number.isSafeInteger(Number(value)) ? Number(value) : { integer: String(value) };
-  if (typeof value === 'number')
-    return Number.isInteger(value) || !Number.isFinite(value) ? { real: String(value) } : value;
-  return value instanceof Uint8Array ? { blob: Buffer.from(value).toString('base64') } : (value ?? null);
+  return ArrayBuffer.isView(value) ? { blob: Buffer.from(value).toString('base64') } : scalarValueOf(value!);
 }

@@ -7,7 +7,7 @@ export type SinkDocument = Readonly<Record<string, unknown>>;
 export const ownPrefix = 'replab_';
 
 /** A transaction on a store. It collects writes, and commits them only if nothing that it has read has changed. */
-export class StoreDraft {
+export class StoreTransaction {
   readonly #store: SinkStore;
   readonly #swaps = new Map<string, DocumentSwap>();
 
