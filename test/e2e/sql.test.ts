@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Cluster } from '../../src/app/library/index.ts';
-import { cluster, shell, type Shell } from './replab.ts';
+import { cluster, shell as emptyShell, type Shell } from './replab.ts';
 
 interface Diffed {
   readonly nodes: readonly { readonly state: string; readonly tables?: { readonly differences: unknown } }[];
@@ -103,7 +103,7 @@ test('a node with another page size halts under a wal log, and the cluster stays
 });
 
 test('up does not suggest a read from a node that has halted', async () => {
-  const { ok, say } = shell();
+  const { ok, say } = emptyShell();
   const { stderr } = await say(['up', '--log', 'wal', '--page-size', 'n3=8192']);
   await ok('down');
   expect(stderr).toContain('x --read n2\n');
