@@ -112,6 +112,7 @@ function describeMistake(
     case 'commander.excessArguments': {
       const takes = Object.values(command.args).map(({ placeholder }) => placeholder);
       const words = given.join(', ');
+      if (takes[0] === 'STATEMENTS') return `Put all of the SQL in one pair of quotes; you gave: ${words}.`;
       const what = takes.length === 0 ? 'no arguments' : `only ${takes.join(' and ')}`;
       return `${command.name} takes ${what}; you gave: ${words}.${didYouMean(meantByExtra(command, given))}`;
     }

@@ -93,7 +93,7 @@ function refusePair([name = '', value, ...more]: readonly string[], known: reado
 function parseSetting(
   word: string,
   known: readonly OptionSpec[],
-  { name: cluster, spec: { mode, nodes, regions } }: Pick<ClusterConnection, 'name' | 'spec'>,
+  { name: cluster, spec: { mode, nodes, regions, options } }: Pick<ClusterConnection, 'name' | 'spec'>,
 ): readonly [string, string] {
   const split = word.indexOf('=');
   if (split < 1)
@@ -122,9 +122,18 @@ function parseSetting(
   // The advice removes the data, so it must lead to a cluster that can start.
   const detail = findMode(mode)!.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);
+  const needed = known.find(
+    (other) =>
+      !other.live &&
+      options[other.name] !== undefined &&
+      findMode(mode)!.findOptionsMistake({ [other.name]: options[other.name]!, [name]: value }, nodes, {}) ===
+        null,
+  );
+  if (needed !== undefined)
+    throw new ReplabError('setting-fixed', { ...facts, needed: `--${needed.name} ${options[needed.name]}` });
   throw new ReplabError('usage', {
     command: 'up',
-    message: `Only \`up\` sets ${name}, and this value needs other nodes or regions too. ${detail}`,
+    message: `Only \`up\` sets ${name}, and this value needs another kind of cluster too. ${detail}`,
   });
 }
 

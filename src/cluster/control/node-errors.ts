@@ -75,13 +75,13 @@ export const nodeErrors = {
   ),
   'sql-error': row(
     refused,
-    (f) => `SQLite: ${f.detail ?? 'the statement failed'}.`,
+    (f) => `SQLite: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
     'No statement of the request has changed anything.',
     'Correct the statement, and send it again.',
   ),
   'sql-not-allowed': row(
     refused,
-    'replab does not run this statement.',
+    'This statement is not allowed.',
     (f) => detail(f, 'It could harm the writes of other clients.'),
     '`replab help log-kinds` lists the limits of SQL.',
   ),

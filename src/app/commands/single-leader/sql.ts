@@ -60,6 +60,7 @@ export const sqlCommand = defineCommand({
       run: `replab sql "CREATE TABLE users (id INTEGER PRIMARY KEY, name); INSERT INTO users VALUES (1, 'ann')"`,
       does: 'create a table with one row',
     },
+    { run: 'replab sql .tables', does: 'list the tables' },
     { run: 'replab sql "SELECT * FROM kv" --read follower', does: 'read the keys from a follower' },
     { run: `replab sql "SELECT value FROM kv WHERE key = ?" --params '["x"]'`, does: 'pass a value' },
     { run: 'replab sql "CREATE TABLE notes (line)" --hold 200ms', does: 'commit after 200 ms' },
@@ -76,8 +77,14 @@ export const sqlCommand = defineCommand({
   },
 });
 
+const listTables = `select name, sql from sqlite_schema
+  where type in ('table', 'view') and name not glob 'replab_*' and name not glob 'sqlite_*' order by name`;
+
 async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
+  if (word !== null && /^[\w./-]+\.sql$/.test(word))
+    throw usage(`To run the statements of a file, write --file ${word}.`);
+  if (word !== null && /^(\.tables|show tables;?)$/i.test(word)) return listTables;
   if (word !== null && word !== '-') return checkWord(word, 'value');
   const path = file ?? word;
   if (path === null)

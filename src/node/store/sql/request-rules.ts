@@ -15,6 +15,8 @@ import { maxColumns } from './table-capture.ts';
 
 export interface BoundStatement extends SqlStatement {
   readonly params: readonly ColumnValue[];
+  /** Its number in the request, from 1; null if it is the only one. */
+  readonly number: number | null;
 }
 
 export const oneTransaction =
@@ -29,12 +31,12 @@ export function parseRequest({ sql, params = [] }: SqlText): readonly BoundState
       'No transaction is open. Each request commits by itself, unless it has --hold.',
     );
   let taken = 0;
-  const statements = splitStatements(sql).map((statement) => {
+  const statements = splitStatements(sql).map((statement, i, all) => {
     const why = findBrokenLimit(statement);
     if (why !== null) throw new SqlRefusal('sql-not-allowed', why);
     const from = taken;
     taken += countParameters(statement);
-    return { ...statement, params: params.slice(from, taken) };
+    return { ...statement, params: params.slice(from, taken), number: all.length > 1 ? i + 1 : null };
   });
   if (statements.length === 0) throw new SqlRefusal('sql-error', 'the request has no statement');
   if (taken !== params.length)

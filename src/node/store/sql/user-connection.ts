@@ -144,17 +144,25 @@ export class UserConnection {
       );
       return { ok: true, result: { kind: 'sql', statements, warnings: [] } };
     } catch (error) {
-      return refuseSqlError(error);
+      const refused = refuseSqlError(error);
+      const mayBeUnpublished =
+        this.#setting.format.publication !== null && /^no such (table|column)/.test(refused.detail);
+      return mayBeUnpublished
+        ? {
+            ...refused,
+            detail: `${refused.detail}. Only the node that takes writes has more than --publish names`,
+          }
+        : refused;
     }
   }
 
   #run(
-    { text, params }: BoundStatement,
+    { text, params, number }: BoundStatement,
     rights: SqlRights,
     onAlter?: (table: string) => void,
   ): StatementResult {
     this.#alteredTable = null;
-    const prepared = this.#asUser(rights, () => this.sql.prepare(text));
+    const prepared = this.#asUser(rights, number, () => this.sql.prepare(text));
     // SQLite ignores the rest after the first statement.
     if (prepared.sourceSQL.length < text.length)
       throw new SqlRefusal(
@@ -164,7 +172,7 @@ export class UserConnection {
     if (this.#alteredTable !== null) onAlter?.(this.#alteredTable);
     const columns = prepared.columns().map(({ name }) => name);
     const rows: (readonly ColumnValue[])[] = [];
-    const more = this.#asUser(rights, () => {
+    const more = this.#asUser(rights, number, () => {
       // A statement with RETURNING has made all its changes before its first row.
       for (const values of iterateValues(prepared, params)) {
         if (this.#room.rows <= 0 || this.#room.chars <= 0) return true;
@@ -178,7 +186,7 @@ export class UserConnection {
     return { columns, rows, more, changed: 0 };
   }
 
-  #asUser<T>(rights: SqlRights, work: () => T): T {
+  #asUser<T>(rights: SqlRights, number: number | null, work: () => T): T {
     const { limits } = this.sql as unknown as { readonly limits?: Limits };
     const length = limits?.length ?? 0;
     if (limits !== undefined) limits.length = 2 * maxValueBytes;
@@ -187,6 +195,8 @@ export class UserConnection {
     try {
       return work();
     } catch (error) {
+      if (number !== null && error instanceof Error && 'errcode' in error)
+        error.message += ` (statement ${number})`;
       throw this.#denial === null ? error : new SqlRefusal('sql-not-allowed', this.#denial);
     } finally {
       this.#rights = null;

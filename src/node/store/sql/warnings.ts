@@ -19,7 +19,9 @@ export function listSqlWarnings(
     : [];
   return [
     ...(hasForeignKey ? ['Foreign keys are not enforced, as is the default in SQLite.'] : []),
-    ...(schemaChanges.length > 0 ? listMissingColumns(connection, format) : []),
+    ...(schemaChanges.length > 0
+      ? [...listMissingTables(connection, format), ...listMissingColumns(connection, format)]
+      : []),
     ...unsafe.map((why) => `Unsafe for a statement log: ${why}.`),
   ];
 }
@@ -48,6 +50,15 @@ function listUnsafe(
       : []),
     ...(overlaps ? ['other nodes run this transaction after the writes that commit while it is open'] : []),
   ];
+}
+
+/** A name without a table may be created later. It looks like a mistake once a table has no name in the list. */
+function listMissingTables({ catalog }: UserConnection, { publication }: LogFormat): readonly string[] {
+  const names = catalog.objects.filter(({ type }) => type === 'table').map(({ name }) => name.toLowerCase());
+  if (publication === null || names.every((name) => publication.has(name))) return [];
+  return [...publication.keys()]
+    .filter((name) => !names.includes(name))
+    .map((name) => `--publish names ${name}, but there is no such table yet.`);
 }
 
 function listMissingColumns({ catalog }: UserConnection, { publication }: LogFormat): readonly string[] {

@@ -53,7 +53,11 @@ describe.each(['logical', 'statement', 'wal', 'trigger'])('under a %s log', (log
       const refuse = (sql: string) => node.execute(`insert into users (name) values ('lost'); ${sql}`);
       for (const sql of notAllowed) expect(refuse(sql), sql).toMatchObject({ code: 'sql-not-allowed' });
       for (const [sql, detail] of Object.entries(errors))
-        expect(refuse(sql)).toEqual({ ok: false, code: 'sql-error', detail });
+        expect(refuse(sql)).toEqual({
+          ok: false,
+          code: 'sql-error',
+          detail: sql === 'select ?' ? detail : `${detail} (statement 2)`,
+        });
     });
     expect(node.select('select * from users')).toEqual([[1, 'kept']]);
     expect(node.select('explain delete from users')).not.toEqual([]);
@@ -131,7 +135,7 @@ describe('a statement log', () => {
     first.run("create table t (a unique); insert into t values ('n2')");
     first.run("insert into t values ('half'); insert into t values (node_name())");
     first.run("insert into t values ('later')");
-    expect(second.follow(first)).toBe('UNIQUE constraint failed: t.a');
+    expect(second.follow(first)).toBe('UNIQUE constraint failed: t.a (statement 2)');
     turn(second.store, () => second.store.state.skip(second.entries[1]!));
     expect([second.follow(first), second.audit()]).toEqual([null, null]);
     expect(second.select('select a from t order by rowid')).toEqual([['n2'], ['later']]);
@@ -204,7 +208,7 @@ test('a logical log has all old values; a trigger log has only the key, if there
 });
 
 test('data that are not published are in no entry and in no snapshot', () => {
-  const options = { log: 'trigger', publish: 'users.id,users.name,users.mail' };
+  const options = { log: 'trigger', publish: 'users.id,users.name,users.mail,secret' };
   const [first, second] = createPair(options);
   const { warnings } = first.run(
     'create table users (id primary key, name, secret); create table secrets (a)',
@@ -214,12 +218,12 @@ test('data that are not published are in no entry and in no snapshot', () => {
   const third = new SqlNode('n3', options);
   third.copy(first);
   second.follow(first);
-  expect(warnings).toEqual([expect.stringContaining('users.mail')]);
+  expect(warnings).toEqual([expect.stringContaining('secret, but'), expect.stringContaining('users.mail')]);
   expect(JSON.stringify(first.entries)).not.toContain('secret');
   expect(first.entries.at(-1)!.body).toEqual({ kind: 'changes', changes: [] });
   for (const node of [second, third]) {
     expect(node.select('select * from users')).toEqual([[1, 'a']]);
-    expect(() => node.select('select * from secrets')).toThrow('no such table');
+    expect(() => node.select('select * from secrets')).toThrow(/no such table.*--publish/);
   }
 });
 
