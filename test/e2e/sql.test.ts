@@ -57,6 +57,12 @@ test('a follower halts at a statement that fails there, and skip lets it go on',
   const differences = [{ kind: 'missing-row', reference: { v: 'n1' } }];
   expect(await diffOf(shell)).toMatchObject({ exit: 1, follower: { tables: { differences } } });
   expect(await json('skip', 'n2')).toMatchObject({ changed: false });
+  await ok('lost');
+  await ok('promote', 'n2');
+  expect(await say(['lost'])).toMatchObject({
+    exit: 2,
+    stdout: expect.stringContaining('n2 skipped the entry 1@n1/4'),
+  });
 });
 
 test('a follower that lacks entries without old values is behind, and diff reads all pages of a table', async () => {
@@ -107,4 +113,13 @@ test('up does not suggest a read from a node that has halted', async () => {
   const { stderr } = await say(['up', '--log', 'wal', '--page-size', 'n3=8192']);
   await ok('down');
   expect(stderr).toContain('x --read n2\n');
+});
+
+test('the rows that a write returns do not carry unpublished data to a follower', async () => {
+  const { ok } = await cluster('--nodes', '2', '--log', 'trigger', '--publish', 'users.id', '--sync', 'all');
+  await ok('sql', 'CREATE TABLE users (id PRIMARY KEY, password)');
+  expect(await ok('sql', "INSERT INTO users VALUES (1, 'tulip') RETURNING *", '--as', 'ann')).toContain(
+    'tulip',
+  );
+  expect(await ok('log', 'n2', '--json')).not.toMatch(/tulip|password/);
 });

@@ -58,7 +58,7 @@ export interface TableShape {
 export interface TablesResult {
   readonly kind: 'tables';
   readonly tables: readonly TableShape[];
-  /** The indexes, views and triggers, such as `index by_name`. */
+  /** The indexes, views and triggers, each with its name and a hash of its definition. */
   readonly objects: readonly string[];
 }
 

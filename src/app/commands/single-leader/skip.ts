@@ -35,8 +35,9 @@ export const skipCommand = defineCommand({
           [
             `${node} left out the entry ${skipped}: ${escapeControls(reason!)}`,
             style.caution(
-              `${node} lacks the changes of this entry, so its data can differ from the leader's`,
+              `${node} lacks the changes of this entry, so its data can differ from the leader's; if ${node} becomes the leader, they are lost`,
             ),
+            `to get a correct copy instead: \`replab kill ${node} --wipe\`, then \`replab start ${node}\``,
             ...(halted === null ? [] : [style.bad(`then it ${escapeControls(halted)}`)]),
             style.dim(`event ${event}`),
           ].join('\n'),

@@ -83,7 +83,7 @@ const listTables = `select name, sql from sqlite_schema
 async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
   if (word !== null && /^[\w./-]+\.sql$/.test(word))
-    throw usage(`To run the statements of a file, write --file ${word}.`);
+    throw usageError('sql', `To run the statements of a file, write --file ${word}.`);
   if (word !== null && /^(\.tables|show tables;?)$/i.test(word)) return listTables;
   if (word !== null && word !== '-') return checkWord(word, 'value');
   const path = file ?? word;

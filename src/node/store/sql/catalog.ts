@@ -1,4 +1,5 @@
 import type { DatabaseSync } from 'node:sqlite';
+import { formatHash, hash48 } from '../../../lib/hash.ts';
 import type { ColumnValue, Row } from '../../../replication/entry.ts';
 import type { Publication } from '../../../replication/log-kinds.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
@@ -88,15 +89,16 @@ function readTable(
   const rowid =
     withoutRowid === 1 ? null : (['rowid', '_rowid_', 'oid'].find((alias) => !isHidden(alias)) ?? null);
   const shape = { name, columns: kept.map((one) => one.name), key, rowid };
-  if (publication === null) {
-    // Only an INTEGER PRIMARY KEY needs no index, because it is the rowid.
-    const indexes = sql.prepare(`pragma main.index_list(${quoteName(name)})`).all();
-    const isColumn = key.length > 0 && indexes.every(({ origin }) => origin !== 'pk');
-    return { ...shape, create, copiesRowids: rowid !== null && !isColumn };
-  }
-  // In a table that is not strict, the type ANY would convert text to numbers.
-  const typeOf = ({ type }: ColumnInfo): string =>
-    strict === 1 && type === 'ANY' ? '' : ` ${type}`.trimEnd();
+  // Only an INTEGER PRIMARY KEY needs no index, because it is the rowid.
+  const indexes = sql.prepare(`pragma main.index_list(${quoteName(name)})`).all();
+  const keyIsRowid = key.length > 0 && indexes.every(({ origin }) => origin !== 'pk');
+  if (publication === null) return { ...shape, create, copiesRowids: rowid !== null && !keyIsRowid };
+  const typeOf = ({ type, pk }: ColumnInfo): string => {
+    // In a table that is not strict, the type ANY would convert text to numbers.
+    if (strict === 1 && type === 'ANY') return '';
+    const wouldBeRowid = pk > 0 && key.length === 1 && !keyIsRowid && type.toUpperCase() === 'INTEGER';
+    return wouldBeRowid ? ' INT' : ` ${type}`.trimEnd();
+  };
   const parts = kept.map((one) => quoteName(one.name) + typeOf(one));
   if (key.length > 0) parts.push(`primary key (${key.map(quoteName).join(', ')})`);
   const options = withoutRowid === 1 && key.length > 0 ? ' without rowid' : '';
@@ -107,11 +109,11 @@ function readTable(
   };
 }
 
-/** The part of the schema that is in the digest. The text of a statement is not, because ALTER TABLE rewrites it. */
+/** The part of the schema that is in the digest, and that `diff` compares. */
 export function describeObject(object: ReplicatedTable | SchemaObject): string {
   return 'columns' in object
     ? `table ${JSON.stringify([object.name, ...object.columns])}`
-    : `${object.type} ${object.name}`;
+    : `${object.type} ${object.name} (definition ${formatHash(hash48(object.create))})`;
 }
 
 export function* readTableRows(

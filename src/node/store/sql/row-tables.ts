@@ -82,7 +82,7 @@ export class RowTables implements TableStore {
       return {
         draft: {
           schema: this.#hashDefinitions(),
-          changes: (request.steps as readonly RowChange[]).map(dropNewRowid),
+          changes: request.steps as readonly RowChange[],
           result,
         },
       };
@@ -211,7 +211,7 @@ export class RowTables implements TableStore {
     const { kind, replacesValues } = this.#setting.format;
     const committed = this.#transact(true, (request): Logged => {
       if (schema !== this.#hashDefinitions()) throw new SqlRefusal('sql-error', 'the schema has changed');
-      request.writeRows(changes);
+      request.writeRows(changes, 'may-move');
       if (logKinds[kind].repeatsStatements && !replacesValues)
         return { result, body: describeStatement(op, undefined) };
       return { result, body: changes.length === 0 ? null : this.#describeSteps(request.steps) };
@@ -243,10 +243,4 @@ function describeStatement({ sql, params }: SqlText, values: ReplacedValues | un
     ...(params !== undefined && { params }),
     ...(values !== undefined && { values }),
   };
-}
-
-/** Another transaction may take the same rowid before this one commits, so its rows get theirs at the commit. */
-function dropNewRowid(change: RowChange): RowChange {
-  const [old = null, now] = change.rowids ?? [];
-  return change.old === null || old === now ? { ...change, rowids: [old, null] } : change;
 }

@@ -3,7 +3,7 @@ import type { ColumnValue, Row, RowChange } from '../../../replication/entry.ts'
 import { describeMisfit } from '../../../replication/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { ReplicatedTable } from './catalog.ts';
-import { bindValue, iterateValues, rowOfValues } from './column-values.ts';
+import { bindValue, columnValueOf, iterateValues, rowOfValues } from './column-values.ts';
 import { SqlRefusal } from './refusal.ts';
 
 /** A table without a key is searched by its first columns, because an expression has a limited depth. */
@@ -14,7 +14,7 @@ export class RowWriter {
   readonly #table: ReplicatedTable;
   readonly #searched: readonly string[];
   readonly #find: StatementSync;
-  readonly #findRowid: StatementSync | null;
+  readonly #findFree: StatementSync | null;
   readonly #insert: StatementSync;
   readonly #update: StatementSync;
   readonly #delete: StatementSync;
@@ -29,8 +29,12 @@ export class RowWriter {
     const select = `select ${[...names, ...handle].join()} from ${name} where`;
     this.#table = table;
     this.#searched = key.length > 0 ? key : columns.slice(0, searchedColumns);
-    this.#find = sql.prepare(`${select} ${match(this.#searched.map(quoteName))}`);
-    this.#findRowid = copiesRowids ? sql.prepare(`${select} ${match(handle)}`) : null;
+    this.#find = sql.prepare(`${select} ${match(copiesRowids ? handle : this.#searched.map(quoteName))}`);
+    this.#findFree = copiesRowids
+      ? sql.prepare(
+          `select coalesce((select (select max(${rowid}) + 1 from ${name}) from ${name} where ${rowid} = ?1), ?1)`,
+        )
+      : null;
     // OR ABORT overrules the conflict clauses of the table, which would hide a misfit.
     this.#insert = sql.prepare(
       `insert or abort into ${name} (${written.join()}) values (${written.map(() => '?').join()})`,
@@ -41,16 +45,23 @@ export class RowWriter {
     this.#delete = sql.prepare(`delete from ${name} where ${match(handle)}`);
   }
 
-  /** Throws if the change does not fit. Without a new rowid, an insert gets the next one, and an update keeps its own. */
+  /** Throws if the change does not fit. */
   write(change: RowChange): void {
     const { old, new: now, rowids: [oldRowid, newRowid] = [null, null] } = change;
     if (old === null) return void this.#insert.run(...this.#bindRow(now!, bindValue(newRowid)));
-    const wanted = this.#searched.map((column) => (Object.hasOwn(old, column) ? old[column]! : null));
-    const handle =
-      this.#findHandle(old, this.#findRowid, [oldRowid]) ?? this.#findHandle(old, this.#find, wanted);
+    const wanted = this.#table.copiesRowids
+      ? [oldRowid]
+      : this.#searched.map((column) => (Object.hasOwn(old, column) ? old[column]! : null));
+    const handle = this.#findHandle(old, wanted);
     if (handle === null) throw new SqlRefusal('sql-error', describeMisfit(change, this.#table.key));
     if (now === null) this.#delete.run(...handle);
-    else this.#update.run(...this.#bindRow(now, bindValue(newRowid) ?? handle[0]!), ...handle);
+    else this.#update.run(...this.#bindRow(now, bindValue(newRowid)), ...handle);
+  }
+
+  /** `wanted`, unless a row has it. For a table with hidden rowids. */
+  findFreeRowid(wanted: ColumnValue): ColumnValue {
+    const [values] = iterateValues(this.#findFree!, [wanted]);
+    return columnValueOf(values![0]!);
   }
 
   #bindRow(row: Row, rowid: SQLInputValue): readonly SQLInputValue[] {
@@ -61,13 +72,9 @@ export class RowWriter {
   }
 
   /** SQLite finds the candidates. It regards 1 and 1.0 as equal, and with NOCASE also `a` and `A`, so this compares again. */
-  #findHandle(
-    old: Row,
-    search: StatementSync | null,
-    params: readonly ColumnValue[],
-  ): readonly SQLInputValue[] | null {
+  #findHandle(old: Row, params: readonly ColumnValue[]): readonly SQLInputValue[] | null {
     const { columns } = this.#table;
-    for (const values of search === null ? [] : iterateValues(search, params)) {
+    for (const values of iterateValues(this.#find, params)) {
       const row = rowOfValues(columns, values);
       const isSame = Object.entries(old).every(
         ([name, value]) => JSON.stringify(row[name]) === JSON.stringify(value),

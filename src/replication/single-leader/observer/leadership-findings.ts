@@ -25,7 +25,7 @@ export function judgeLeadership(seen: SeenLeadership): readonly HealthFinding[] 
       why === null ? [] : [badFinding(`${leader.id} ${why}`, findLostMajority(seen)?.next ?? null)];
     return [...findRivals(leader, answered), ...idle, ...warnOfCatch(seen, leader)];
   }
-  const heir = successorOf(answered.filter(({ status }) => !status.hasSubset));
+  const heir = successorOf(answered.filter(({ status }) => !status.hasSubset && status.halt === null));
   const text = heir === null ? null : aheadText(heir, silent);
   const ahead = text === null ? [] : [{ level: 'caution', node: null, text, next: null } as const];
   return [findLostMajority(seen) ?? describeVacancy(seen, heir), ...ahead];

@@ -6,6 +6,7 @@ import {
   type ReadOp,
   type Request,
   type RequestId,
+  type Result,
   type WriteOp,
 } from '../../request.ts';
 import type { Backing } from './backing.ts';
@@ -137,7 +138,7 @@ export class Answers {
     }
     const { body, result } = executed;
     if (body !== null) {
-      const writes = identified ? [{ client, seq, result }] : [];
+      const writes = identified ? [{ client, seq, result: this.#hideUnpublished(result) }] : [];
       this.#wait(id, log.append({ epoch: log.last().epoch, wall, writes, body }).at, result);
       return false;
     }
@@ -146,6 +147,18 @@ export class Answers {
       this.#waitAsRead({ id, at: log.last(), result, countsCopies: true });
     else this.#wait(id, log.last(), result);
     return true;
+  }
+
+  /** An entry has the result of its write, for a repetition. Its rows may have data that followers must not get. */
+  #hideUnpublished(result: Result): Result {
+    if (result.kind !== 'sql' || this.#core.format.publication === null) return result;
+    const statements = result.statements.map(({ rows, changed }) => ({
+      columns: [],
+      rows: [],
+      more: rows.length > 0,
+      changed,
+    }));
+    return { kind: 'sql', statements, warnings: [] };
   }
 
   #read(id: RequestId, op: ReadOp): boolean {

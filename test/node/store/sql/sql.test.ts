@@ -181,6 +181,15 @@ describe('transactions that overlap', () => {
     ]);
   });
 
+  test('of equal rows, a transaction changes the one that it chose', () => {
+    const node = new SqlNode('n1', { 'log-order': 'commit' });
+    node.run("create table t (v); insert into t values ('x'), ('x'), ('x')");
+    const book = (name: string, rowid: number): string => `update t set v = '${name}' where rowid = ${rowid}`;
+    overlap(node, `${book('ann', 3)}; insert into t (rowid, v) values (77, 'w')`, 'select 1');
+    expect(overlap(node, book('alice', 1), book('bob', 1))).toMatchObject({ ok: false });
+    expect(node.select('select rowid, v from t').join(' ')).toBe('1,bob 2,x 3,ann 77,w');
+  });
+
   test('the second one to commit a change of a row is refused', () => {
     const node = new SqlNode('n1', { 'log-order': 'commit' });
     node.run('create table t (id primary key, n); insert into t values (1, 0)');
@@ -225,6 +234,21 @@ test('data that are not published are in no entry and in no snapshot', () => {
     expect(node.select('select * from users')).toEqual([[1, 'a']]);
     expect(() => node.select('select * from secrets')).toThrow(/no such table.*--publish/);
   }
+});
+
+test('views of one name differ in the digest if their definitions do', () => {
+  const digests = [1, 2].map((value) => {
+    const node = new SqlNode('n1', {});
+    node.run(`create view v as select ${value}`);
+    return node.store.state.digest().value;
+  });
+  expect(digests[0]).not.toBe(digests[1]);
+});
+
+test('a published key that is not the rowid does not become one', () => {
+  const [first, second] = createPair({ log: 'trigger', publish: 't' });
+  first.run("create table t (id integer primary key desc); insert into t values (null), ('a')");
+  expect([second.follow(first), second.dump()]).toEqual([null, first.dump()]);
 });
 
 test('the audit finds a row that another program has changed', () => {

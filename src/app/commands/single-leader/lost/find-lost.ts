@@ -16,6 +16,7 @@ import { readKeyWrites } from '../log/key-writes.ts';
 import { markLaterWrites } from './later-writes.ts';
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';
+import { listSkippedByLeaders } from './skipped-entries.ts';
 
 type ShardLosses = Pick<LostReport, 'writes' | 'unlisted' | 'unknown'>;
 
@@ -45,6 +46,7 @@ export async function findLostWrites(
   const { unseen, former } = snapshot.lost;
   const unknown = [
     ...new Set(shards.flatMap((one) => one.unknown)),
+    ...(await listSkippedByLeaders(cluster)),
     ...unseen
       .filter((disk) => former.includes(disk))
       .map(
