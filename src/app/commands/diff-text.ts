@@ -113,7 +113,8 @@ function referenceTitle(reference: ClusterDiff['reference']): string {
 export function describeReference({ keys, tables }: NonNullable<ClusterDiff['reference']>): string {
   if (tables === undefined) return count(keys, 'key');
   const part = tables.publish === null ? '' : `; only the published part counts (${tables.publish})`;
-  return `${count(keys, 'key')}, ${count(tables.rows, 'row')} in ${count(tables.count, 'table')}${part}`;
+  const rows = `${count(tables.rows, 'row')} in ${count(tables.count, 'table')}${part}`;
+  return keys === 0 ? rows : `${count(keys, 'key')}, ${rows}`;
 }
 
 /** `2 keys, 1 difference in tables`; empty if nothing differs. */

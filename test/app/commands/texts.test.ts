@@ -62,6 +62,14 @@ describe('an entry of the log, for people', () => {
       'trigger: x = "2"',
     ],
     [
+      { kind: 'schema', steps: ['a', 'b', 'c', 'd', 'e'.repeat(150)] },
+      `schema: a; b; c; d; ${'e'.repeat(150)}`,
+    ],
+    [
+      { kind: 'schema', steps: Array.from({ length: 6 }, () => 'a'.repeat(100)) },
+      `schema: ${`${'a'.repeat(100)}; `.repeat(4)}… 2 more steps`,
+    ],
+    [
       { kind: 'schema', steps: ['create table users\n  (id, name)', insert] },
       'schema: create table users (id, name); insert users (id=1, name="Ann")',
     ],

@@ -17,7 +17,7 @@ import type { Style } from '../style.ts';
 import { readKeyWrites, type KeyWrite } from './log/key-writes.ts';
 
 /** An entry has one line, so longer lists and texts are shortened. `--json` shows everything. */
-const shown = { rows: 3, keys: 8, columns: 8, pages: 12, sqlChars: 200, blobBytes: 8 };
+const shown = { rows: 3, keys: 8, columns: 8, pages: 12, sqlChars: 200, stepChars: 400, blobBytes: 8 };
 
 /** `1@n1/3  x = "2"  (was "1")`: an entry of the log for people. `bytes` adds a column with its size. */
 export function entryLine(entry: Entry, style: Style, bytes: number | null = null): string {
@@ -45,7 +45,7 @@ function bodyText({ at, body }: Entry): string {
       if (readKeyWrites(body).length > 0) return `trigger: ${changesText(body)}`;
       return `change table: ${body.changes.length === 0 ? 'no published rows' : changesText(body)}`;
     case 'schema':
-      return `schema: ${shorten(body.steps, shown.rows, stepText, '; ', 'step') || 'no published tables'}`;
+      return `schema: ${shorten(body.steps, countShownSteps(body.steps), stepText, '; ', 'step') || 'no published tables'}`;
     case 'statement':
       return `statement: ${statementText(body)}`;
     case 'operation':
@@ -79,6 +79,13 @@ function changesText(body: EntryBody & { readonly changes: readonly RowChange[] 
 function keyText({ key, value, was }: KeyWrite): string {
   const before = was === null ? '' : `  (was ${quoted(was)})`;
   return value === null ? `del ${key}${before}` : `${key} = ${quoted(value)}${before}`;
+}
+
+/** Short steps leave room for more of them. */
+function countShownSteps(steps: readonly (string | RowChange)[]): number {
+  let chars = 0;
+  const fitting = steps.findIndex((step) => (chars += stepText(step).length) > shown.stepChars);
+  return fitting < 0 ? steps.length : Math.max(fitting, shown.rows);
 }
 
 function stepText(step: string | RowChange): string {

@@ -149,7 +149,8 @@ function describeCopy({
   catchUpMs,
 }: CopyReport): readonly string[] {
   return [
-    `snapshot  of ${from} at ${at}, ${count(keys, 'key')}`,
+    // A snapshot without keys may contain tables, and must not look empty.
+    `snapshot  of ${from} at ${at}${keys === 0 ? '' : `, ${count(keys, 'key')}`}`,
     `copy      ${describeBytes(bytes)} in ${formatDuration(copyMs)}${meanwhile === null ? '' : `; meanwhile the log grew by ${count(meanwhile, 'entry')}`}`,
     ...(backlog === null || catchUpMs === null
       ? []

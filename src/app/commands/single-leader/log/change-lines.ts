@@ -35,6 +35,8 @@ export async function* listChanges(
       const last = number === changes.length;
       const json = {
         schema: 'replab.change/1',
+        // The change comes first, because people read these lines too.
+        ...changes[number - 1],
         // The last cursor names no change, so that it stays valid when the node trims this entry.
         cursor: formatCursor({
           shard: cluster.spec.shards > 1 ? shard : null,
@@ -47,7 +49,6 @@ export async function* listChanges(
         time: new Date(wall).toISOString(),
         number,
         last,
-        ...changes[number - 1],
       };
       yield { json, text: () => escapeControls(JSON.stringify(json)) };
       if ((left -= 1) === 0) return;
