@@ -20,7 +20,9 @@ export function readCommandLines(file: string, first: number, text: string): rea
         continue;
       }
     }
-    const joined = typed === '' ? one : typed + one;
+    // Between two words, the indent of a continued line would only be a gap in the middle of the command.
+    const isBetweenWords = /[^\\] $/.test(typed) && splitWords(typed).type === 'words';
+    const joined = typed + (isBetweenWords ? one.trimStart() : one);
     const goesOn = /(?:^|[^\\])(?:\\\\)*\\$/.test(joined);
     if (goesOn && i + 1 < lines.length) {
       typed = joined.slice(0, -1);

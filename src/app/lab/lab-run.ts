@@ -18,7 +18,7 @@ import { mistake } from './mistake.ts';
 import { findFirstCluster, renameCluster } from './named-clusters.ts';
 import { noStep } from './other-steps.ts';
 import { fill } from './placeholders.ts';
-import { makeRunDir, type RunDir } from './run-dir.ts';
+import { hideFolder, makeRunDir, type RunDir } from './run-dir.ts';
 import { verdictOfExit, type LabVerdict } from './verdict.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. */
@@ -250,7 +250,7 @@ function splitFault(split: Exclude<Split, { type: 'words' }>): string {
 }
 
 /**
- * The output as a shell shows it, but without lines that name the run's folder, which is removed with the lab.
+ * The output as a shell shows it, but without the run's folder, which is removed with the lab.
  * `expect-exit` prints the expected error with advice that does not help here, so only its cause is shown.
  */
 function outputOf({ out, err, document }: Invoked, place: string): string {
@@ -261,10 +261,7 @@ function outputOf({ out, err, document }: Invoked, place: string): string {
     .map((text) => text.trimEnd())
     .filter((text) => text !== '')
     .join('\n');
-  return said
-    .split('\n')
-    .filter((line) => !line.includes(place))
-    .join('\n');
+  return hideFolder(said, place);
 }
 
 interface Refusal {

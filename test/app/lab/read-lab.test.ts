@@ -110,7 +110,7 @@ describe('a lab', () => {
         negated: true,
         mark: 'weak',
       },
-      { line: 26, text: 'put y   1', words: ['put', 'y', '1'], negated: false, mark: 'weak' },
+      { line: 26, text: 'put y 1', words: ['put', 'y', '1'], negated: false, mark: 'weak' },
       { line: 31, text: 'heal', words: ['heal'], negated: false, mark: 'fix' },
       {
         line: 34,

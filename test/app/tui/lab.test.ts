@@ -5,10 +5,13 @@ import type { LabStep } from '../../../src/app/lab/lab-run.ts';
 import { mistake } from '../../../src/app/lab/mistake.ts';
 import { errorStep } from '../../../src/app/lab/other-steps.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
+import { hideFolder } from '../../../src/app/lab/run-dir.ts';
 import { skeleton } from '../../../src/app/lab/skeleton.ts';
+import { commandLines, outputLines } from '../../../src/app/tui/lab/command-lines.ts';
 import { labLines } from '../../../src/app/tui/lab/frame.ts';
 import { keyFor, labKeys } from '../../../src/app/tui/lab/keys.ts';
 import { LabModel, type LabKeyEffect } from '../../../src/app/tui/lab/model.ts';
+import { observePage } from '../../../src/app/tui/lab/pages.ts';
 import { proseLines } from '../../../src/app/tui/lab/prose.ts';
 import { shellLines } from '../../../src/lib/shell-lines.ts';
 import { plainPainter, lineText, widthOf } from '../../../src/app/tui/line.ts';
@@ -225,6 +228,50 @@ test('a command that is longer than a line can be copied as it is shown', () => 
       );
     expect(wordsOf(lines.join('\n'))).toEqual(wordsOf(command));
   }
+});
+
+test('long SQL breaks between its words, but not in a text or a comment; a continued line leaves no gap', () => {
+  const typed = `sql "DELETE FROM a; INSERT INTO b VALUES ('one two three');\n  SELECT 1" \\\n  --hold 1s`;
+  expect(shellLines(readCommandLines('', 1, typed)[0]!.text, 34)).toEqual([
+    'sql "DELETE FROM a;',
+    '  INSERT INTO b VALUES',
+    "  ('one two three');",
+    '  SELECT 1" --hold 1s',
+  ]);
+  expect(shellLines('sql "SELECT 1 -- one two three"', 20).at(-1)).toBe('  "SELECT 1 -- one two three"');
+});
+
+test('the screen cuts off no part of a command, of JSON or of code', () => {
+  const model = modelOf(40);
+  const json = JSON.stringify({ op: 'insert', table: 'guests', old: null, new: { name: 'A'.repeat(50) } });
+  for (const lines of [
+    commandLines(model, json),
+    outputLines(model, { ...steps()[0]!, said: json }),
+    proseLines(`\`\`\`\n${json}\n\`\`\``, 40, false),
+  ].map((shown) => shown.map(lineText))) {
+    expect(lines.filter((line) => line.length > 40)).toEqual([]);
+    expect(lines.join('').replaceAll(' ', '')).toBe(json);
+  }
+});
+
+test('the cluster after a run: a halted node is no follower, and keys are counted only if there are some', () => {
+  const model = modelOf();
+  const snapshot = sample();
+  const nodes = snapshot.nodes.map((node, i) => ({
+    ...node,
+    keys: 0,
+    stopped: i === 1 ? 'halted at 1' : null,
+  }));
+  model.began();
+  model.ended({ verdict: 'passed', right: null, after: [], snapshot: { ...snapshot, nodes } });
+  const shown = observePage(model).map(lineText).join('\n');
+  expect(shown).toContain(`${model.glyphs.down} n2  halted`);
+  expect(shown).not.toContain('keys');
+});
+
+test('output keeps a row with a path in the folder of the run, but not a line that has only the path', () => {
+  const said = 'up\n  state  /a run/replab/c\nn1  4096  /a run/replab/c/n1/disk-1/pages.db';
+  expect(hideFolder(said, '/a run')).toBe('up\nn1  4096  …/n1/disk-1/pages.db');
 });
 
 test('a question that is explained later has no page for it', () => {

@@ -1,13 +1,16 @@
 import type { CommandLine } from '../../lab/lab.ts';
 import type { LabStep } from '../../lab/lab-run.ts';
 import { shellLines } from '../../../lib/shell-lines.ts';
-import { safe, wrapLine, type Line, type Paint, type Span } from '../line.ts';
+import { safe, type Line, type Paint, type Span } from '../line.ts';
 import { indented, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
 import { paragraph } from './prose.ts';
+import { wrapWhole } from './wrap-whole.ts';
 
 /** The largest number of lines from one output, so that a long output does not fill the page. */
 const mostOutput = 12;
+/** The largest number of lines on the screen for one line of output, such as a long value. */
+const mostParts = 8;
 
 /** A command that has not run yet. */
 export function plannedLines(model: LabModel, command: CommandLine): readonly Line[] {
@@ -49,11 +52,9 @@ export function outputLines(model: LabModel, { said, verdict }: LabStep): readon
   const shown = isWhole ? lines : lines.slice(0, mostOutput - 1);
   return [
     ...shown.flatMap((line) => {
-      const text = safe(line, ascii);
-      const whole: Line = verdict === 'passed' ? [text] : [['bad', text]];
-      return wrapLine(whole, widthOfPage(model) - 4, 5, glyphs.more).map((part) =>
-        indented(['    ', ...part]),
-      );
+      const parts = wrapWhole(safe(line, ascii), widthOfPage(model) - 4);
+      const kept = parts.length > mostParts ? [...parts.slice(0, mostParts - 1), `  ${glyphs.more}`] : parts;
+      return kept.map((part) => indented(['    ', verdict === 'passed' ? part : ['bad', part]]));
     }),
     ...(isWhole ? [] : [indented([['dim', `    ${lines.length - shown.length} more lines`]])]),
   ];
@@ -77,8 +78,8 @@ export function commandLines(
   paint?: Paint,
   mark: Span = ' ',
 ): readonly Line[] {
-  return shellLines(text, widthOfPage(model) - 2).map((line, i) => {
-    const shown = safe(line, model.ascii);
-    return indented([i === 0 ? mark : ' ', ' ', paint === undefined ? shown : [paint, shown]]);
-  });
+  const width = widthOfPage(model) - 2;
+  return shellLines(text, width)
+    .flatMap((line) => wrapWhole(safe(line, model.ascii), width))
+    .map((line, i) => indented([i === 0 ? mark : ' ', ' ', paint === undefined ? line : [paint, line]]));
 }

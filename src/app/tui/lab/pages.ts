@@ -137,11 +137,11 @@ export function explainPage(model: LabModel): readonly Line[] {
 
 /** One line about a node: its role and its most important values. */
 function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
-  const { id, state, role, keys } = node;
+  const { id, state, role, keys, stopped } = node;
   const sign: Span =
     state === 'paused'
       ? ['caution', glyphs.paused]
-      : state !== 'running'
+      : state !== 'running' || stopped !== null
         ? ['bad', glyphs.down]
         : leads(node, snapshot)
           ? ['bold', glyphs.writer]
@@ -149,13 +149,14 @@ function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
             ? ['bad', glyphs.writer]
             : glyphs.replica;
   const facts = [
-    state === 'running' ? (role ?? '?') : state,
+    state === 'running' ? (stopped === null ? (role ?? '?') : 'halted') : state,
     ...(role === null
       ? []
       : columnsOf(snapshot.mode)
           .slice(0, 2)
           .map((field) => `${field.title.toLowerCase()} ${textOfCell(field.cell(node))}`)),
-    ...(keys === null ? [] : [count(keys, 'key')]),
+    // A cluster without any keys may have tables, and must not look empty.
+    ...(keys === null || snapshot.nodes.every((one) => (one.keys ?? 0) === 0) ? [] : [count(keys, 'key')]),
   ];
   return [sign, ` ${id}  `, ['dim', facts.join('  ')]];
 }

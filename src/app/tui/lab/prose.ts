@@ -2,6 +2,7 @@ import { fillLines } from '../../../lib/fold.ts';
 import { safe, lineText, widthOf, type Line, type Span } from '../line.ts';
 import { proseTable } from './prose-table.ts';
 import { wordsWithin } from './prose-words.ts';
+import { wrapWhole } from './wrap-whole.ts';
 
 /** A word as pieces with different styles, without blanks between them. */
 type Word = readonly Span[];
@@ -60,7 +61,8 @@ function blockLines(block: string, width: number, ascii: boolean): readonly Line
     return block
       .split('\n')
       .slice(1)
-      .map((line): Line => [['dim', `  ${safe(line, ascii)}`]]);
+      .flatMap((line) => wrapWhole(safe(line, ascii), width - 2))
+      .map((line): Line => [['dim', `  ${line}`]]);
   }
   const heading = /^#+ (.*)$/.exec(block);
   if (heading !== null) return [[['bold', safe(heading[1]!, ascii)]]];
