@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/client/resp-connection.ts';
@@ -96,10 +96,15 @@ test('a rule maps a published subset and resolves conflicts; without one the row
     "update users set name = 'Anne' where id = 1; delete from users where id = 2",
     'alter table users add column city',
   );
-  const broken = join(tempDir(), 'broken.mjs');
+  const broken = join(tempDir(), 'customers.mjs');
   writeFileSync(broken, 'export function resolve() { throw new Error("no idea"); }');
-  const failed = await own.say(['sink', 'json:plain', '--rule', broken]);
-  expect(failed).toMatchObject({ exit: 3, stderr: expect.stringContaining('users/1: Error: no idea') });
+  const failed = await own.say(['sink', 'json:desk', '--rule', broken]);
+  expect(failed).toMatchObject({ exit: 3, stderr: expect.stringContaining('customers/1: Error: no idea') });
+  for (const words of [['json:desk'], ['json:plain', ...rule]])
+    expect(await own.run(['sink', ...words])).toMatchObject({
+      exit: 8,
+      stderr: expect.stringContaining('with the rule customers.mjs'),
+    });
   expect(await own.json('sink', 'json:plain')).toMatchObject({ conflicts: 1 });
   expect(await contents(own, 'json:plain', 'users')).toEqual({
     'users/1': { id: 1, name: 'Anne', city: null },
@@ -110,10 +115,53 @@ test('a rule maps a published subset and resolves conflicts; without one the row
   });
 });
 
-test('sinks that are killed, or run at the same time, apply each change once', async () => {
+test('a store holds nothing that its rule leaves out, and its documents outlast ALTER TABLE', async () => {
   const own = await cluster('--nodes', '1', '--log', 'trigger');
+  const dir = tempDir();
+  const sink = () => own.ok('sink', dir, '--rule', join(root, 'labs/handlers/customers.mjs'));
+  await write(
+    own,
+    "create table users (id, name, password); insert into users values (1, 'Ann', 'secret'), (2, 'Bob', 'secret')",
+    "create table cards (number primary key); insert into cards values ('secret')",
+  );
+  await sink();
+  const files = readdirSync(dir, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+  const texts = files.map(({ parentPath, name }) => name + readFileSync(join(parentPath, name), 'utf8'));
+  expect(texts.join()).toContain('Ann');
+  expect(texts.join()).not.toContain('secret');
+  await write(own, 'alter table users drop column password', 'delete from users where id = 1');
+  await sink();
+  expect(await contents(own, dir)).toEqual({ 'customers/@2': { number: 2, fullName: 'Bob' } });
+});
+
+test('unusual names and defaults do not stop a sink, and a mistyped store is not created', async () => {
+  const own = await cluster('--nodes', '1');
+  const names = ['pragma_table_info', 'я'.repeat(41), ''];
+  await write(
+    own,
+    ...names.flatMap((name) => [
+      `create table "${name}" (id integer primary key); insert into "${name}" values (1)`,
+      `alter table "${name}" add column city text default "New York"`,
+    ]),
+    'create table t (id integer primary key); insert into t values (1)',
+    `alter table t add a "my-int" default '-1'; alter table t add b default -1.5; alter table t add c default x'00'`,
+  );
+  await own.ok('sink', 'json:s');
+  expect(await contents(own, 'json:s')).toEqual({
+    ...Object.fromEntries(names.map((name) => [`${name}/1`, { id: 1, city: 'New York' }])),
+    't/1': { id: 1, a: -1, b: -1.5, c: { blob: 'AA==' } },
+  });
+  expect(await own.run(['sink', 'show'])).toMatchObject({ exit: 3 });
+  expect(await own.run(['sink', 'json:typo', 'show'])).toMatchObject({
+    exit: 4,
+    stderr: expect.stringContaining('There is no store json:typo.'),
+  });
+});
+
+test('sinks that are killed, or run at the same time, apply each change once', async () => {
+  const own = await cluster('--nodes', '1', '--log', 'trigger', '--publish', 'visits');
   const dir = join(tempDir(), 'store');
-  // A row without a key would be there twice if its transaction were applied twice.
+  // Under --publish, a row without a key would be there twice if its transaction were applied twice.
   await write(
     own,
     'create table visits (n)',
@@ -210,7 +258,7 @@ test('a missing psql and a server that is not there are explained', async () => 
     stderr: expect.stringContaining('apt-get install postgresql-client'),
   });
   const { exit, stderr } = await say(['sink', 'redis://:secret@127.0.0.1:1', 'show']);
-  expect({ exit, stderr }).toMatchObject({ exit: 9, stderr: expect.stringContaining('ECONNREFUSED') });
+  expect({ exit, stderr }).toMatchObject({ exit: 8, stderr: expect.stringContaining('ECONNREFUSED') });
   expect(stderr).not.toContain('secret');
 });
 

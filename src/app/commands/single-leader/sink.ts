@@ -16,10 +16,12 @@ export const sinkCommand = defineCommand({
   name: 'sink',
   summary: 'apply the changes of the log to another kind of store: JSON files, Redis or PostgreSQL',
   notes: [
-    'Each row becomes a JSON document. Its collection is the table, and its id is the primary key. Keys are rows of the table kv. A row without a primary key gets a hash of its values as its id. The cluster needs `--log trigger` or `--log logical`.',
+    'Each row becomes a JSON document. Its collection is the table, and its id is the primary key. Keys are rows of the table kv. A row without a primary key gets its rowid as its id, such as @7, or under `--publish` a hash of its values. The cluster needs `--log trigger` or `--log logical`.',
     ...sinkStores.map(({ form, summary }) => `${form} is ${summary}.`),
     'The store keeps its position together with the documents, so the next run goes on from there, also after a crash. A new store needs the log from its beginning.',
     'A conflict is a change of a row whose document another application has changed. Without a rule, the row wins. A rule is an ES module that exports one or both of these functions; null means no document:\n  map({ table, id, row })\n    returns { collection, id, document }, or a part of it;\n    two rows must not get the same collection and id\n  resolve({ collection, id, stored, previous, incoming })\n    returns the document to keep',
+    'A store accepts only a rule with the file name that it was first filled with, or none if it had none. The store does not get the data that `map` leaves out. So with `map`, ALTER TABLE changes no document: a row gets its new form when it next changes. This also holds for a table that is renamed to a name that `map` copies. Only under `--publish` does the log send a changed table again.',
+    'The store also holds this bookkeeping, which `show` prints only if you name the collection:\n  replab_sink\n    the position, the name of the rule, and CREATE TABLE of all tables\n  replab_rows_TABLE\n    the id and the document of each row that gave a document\n  replab_owners_COLLECTION\n    the id of the row of each document that `map` has moved',
     'The epoch of a change is its fencing token. With `--fencing check`, the store refuses a change whose epoch is lower than one that it has seen, and the exit code is 8.',
     '`show` and `edit` use the store as another application would. A VALUE is JSON, or else text.',
   ],

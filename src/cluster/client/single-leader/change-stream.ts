@@ -28,6 +28,7 @@ export interface ChangedRow {
   readonly table: string;
   readonly old: Row | null;
   readonly new: Row | null;
+  readonly rowids?: RowChange['rowids'];
 }
 
 export type DecodedChange = ChangedRow | { readonly op: 'schema'; readonly sql: string };
@@ -113,9 +114,9 @@ function decodeChanges({ body }: Pick<Entry, 'body'>): readonly DecodedChange[] 
   return steps.map((step) => (typeof step === 'string' ? { op: 'schema', sql: step } : decodeRow(step)));
 }
 
-function decodeRow({ table, old, new: now }: RowChange): ChangedRow {
+function decodeRow({ table, old, new: now, rowids }: RowChange): ChangedRow {
   const onOldRow = now === null ? 'delete' : 'update';
-  return { op: old === null ? 'insert' : onOldRow, table, old, new: now };
+  return { op: old === null ? 'insert' : onOldRow, table, old, new: now, ...(rowids && { rowids }) };
 }
 
 interface Batch {

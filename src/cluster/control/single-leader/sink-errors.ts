@@ -3,6 +3,10 @@ import { exitCodes } from '../exit-codes.ts';
 
 const { usage, notFound, notInstalled, refused, unknown } = exitCodes;
 
+function withRule(file: unknown): string {
+  return typeof file === 'string' ? `with the rule ${file}` : 'without `--rule`';
+}
+
 /** Errors of `sink`, which writes to a store outside the cluster. */
 export const sinkErrors = {
   'sink-failed': row(
@@ -11,10 +15,28 @@ export const sinkErrors = {
     (f) => detail(f, 'It did not answer.'),
     'Check the address, and that the store works. Then repeat the command: the store knows which changes it has.',
   ),
+  'sink-not-opened': row(
+    refused,
+    (f) => `The store ${f.target} cannot be opened, so nothing was written to it.`,
+    (f) => detail(f, 'It did not answer.'),
+    'Check the address, and that the store works. Then repeat the command.',
+  ),
+  'no-such-store': row(
+    notFound,
+    (f) => `There is no store ${f.target}.`,
+    'Nothing was copied to a store with this name.',
+    'Check the name. Without `show` or `edit`, the command creates the store and fills it.',
+  ),
+  'sink-other-rule': row(
+    refused,
+    (f) => `The store was filled ${withRule(f.kept)}, and cannot go on ${withRule(f.given)}.`,
+    'Old and new documents would not fit together, and the store could get data that a rule leaves out.',
+    (f) => `Repeat the command ${withRule(f.kept)}, or name a new store.`,
+  ),
   'sink-foreign': row(
     refused,
-    'The store has changes of other data.',
-    'It was filled from another cluster, or before a reset, so its position means nothing in this log.',
+    'The store belongs to another cluster, or to data from before a reset.',
+    'Its position means nothing in this log.',
     'Name another store, or empty this one.',
   ),
   'sink-misfit': row(
@@ -26,7 +48,7 @@ export const sinkErrors = {
   'no-such-document': row(
     notFound,
     (f) => `There is no document ${f.document}.`,
-    'No row has given it, or it was deleted.',
+    'No row was copied to it, or it was deleted.',
     'The action `show` without a name lists all documents.',
   ),
   'bad-rule': row(

@@ -9,6 +9,7 @@ import { hasPostgres, hasRedis, startPostgres, startRedis } from './servers.ts';
 async function open(target: string): Promise<SinkStore> {
   const store = await openSinkStore(target, {
     withinMs: 10_000,
+    creates: true,
     ownFolder: () => Promise.resolve(tempDir()),
   });
   atEnd(() => store.close());
@@ -30,7 +31,7 @@ test.for(kinds)(
     const [store, other] = await Promise.all([open(target), open(target)]);
 
     // Names that a path, a pattern or SQL could misread, and a text that jsonb would change or refuse.
-    const names = ['a', 'A', '+a', '..', '../a', 'a:b', '*', "it's \\q", 'ü😀', '%61'];
+    const names = ['a', 'A', '+a', '..', '../a', 'a:b', '*', "it's \\q", 'ü😀', '%61', '', 'я'.repeat(50)];
     const keys = names.flatMap((collection) => names.map((id) => ({ collection, id })));
     const documents = keys.map((key, i) => ({ ...key, text: `{ "z": ${i},\n "a": "\\u0000'😀" }\n` }));
     expect(
@@ -74,6 +75,6 @@ test('a folder finishes a transaction that was broken off', async () => {
 test('a folder with other files is left alone', async () => {
   const dir = tempDir();
   writeFileSync(join(dir, 'notes.txt'), '');
-  await expect((await open(dir)).list(null)).rejects.toMatchObject({ code: 'usage' });
+  await expect(open(dir)).rejects.toMatchObject({ code: 'usage' });
   expect(readdirSync(dir)).toEqual(['notes.txt']);
 });

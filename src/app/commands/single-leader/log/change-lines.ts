@@ -37,6 +37,8 @@ export async function* listChanges(
         schema: 'replab.change/1',
         // The change comes first, because people read these lines too.
         ...changes[number - 1],
+        // Only `sink` needs them.
+        rowids: undefined,
         // The last cursor names no change, so that it stays valid when the node trims this entry.
         cursor: formatCursor({
           shard: cluster.spec.shards > 1 ? shard : null,

@@ -19,8 +19,9 @@ import type { Context, DocumentResult } from '../../command.ts';
 import { opening } from '../../opening.ts';
 
 /** Only a store inside the cluster needs the cluster. */
-export function openTarget(context: Context, target: string): Promise<SinkStore> {
+export function openTarget(context: Context, target: string, { creates = false } = {}): Promise<SinkStore> {
   return openSinkStore(target, {
+    creates,
     withinMs: context.timeoutMs,
     ownFolder: () =>
       withCluster(opening(context), (cluster) => Promise.resolve(paths.sinks(cluster.dir, cluster.life()))),

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { openCluster } from '../../../../cluster/client/cluster-connection.ts';
 import { openNodeReader } from '../../../../cluster/client/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
@@ -54,8 +55,8 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const seen = ofShard(snapshot, shard);
     const named = asked.from === null ? null : selectNode(asked.from, seen, { chance: context.chance });
     const view = chooseLog(seen, named);
-    store = await openTarget(context, target);
-    const source = { life: cluster.life(), shard };
+    store = await openTarget(context, target, { creates: true });
+    const source = { life: cluster.life(), shard, rule: rule.file && basename(rule.file) };
     const progress = await readSinkProgress(new StoreTransaction(store), source);
     const reader = openNodeReader(view, { cluster: cluster.name, shard });
     const history = await readLogHistory(reader).finally(() => reader.close());
@@ -68,6 +69,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
       source,
       rule,
       checksToken: fencing === 'check',
+      signal: context.signal,
     });
     if (follow) {
       if (abandoned.length > 0) context.announce(describeAbandoned(abandoned, view.id));

@@ -12,6 +12,7 @@ export interface Sink {
   readonly source: SinkSource;
   readonly rule: SinkRule;
   readonly checksToken: boolean;
+  readonly signal: AbortSignal;
 }
 
 export interface SinkStep {
@@ -38,10 +39,10 @@ export async function* applyTransactions(
 
 async function tryTransaction(
   transaction: LoggedTransaction,
-  { store, source, rule, checksToken }: Sink,
+  { store, source, rule, checksToken, signal }: Sink,
 ): Promise<SinkStep | 'again' | 'applied-before'> {
   const { at, changes } = transaction;
-  const pending = new StoreTransaction(store);
+  const pending = new StoreTransaction(store, signal);
   const progress = await readSinkProgress(pending, source);
   if (progress.has(at)) return 'applied-before';
 

@@ -1,10 +1,9 @@
-import { createHash } from 'node:crypto';
 import type { ColumnValue, Row } from '../../../../replication/entry.ts';
 import { ReplabError } from '../../../control/errors.ts';
 import type { DecodedChange } from '../change-stream.ts';
 import { ownPrefix, type SinkDocument, type StoreTransaction } from './store-transaction.ts';
 import type { PlacedDocument, SinkRule } from './rule.ts';
-import type { DocumentKey } from './store.ts';
+import { hashOf, type DocumentKey } from './store.ts';
 import { reshapeTables, type KnownTable } from './table-shapes.ts';
 
 /** The effect of one transaction on one document. Null: no row gives this document. */
@@ -13,10 +12,14 @@ interface DocumentChange extends DocumentKey {
   readonly incoming: SinkDocument | null;
 }
 
-/** The store keeps this for each row, because a trigger log names only the key of a row that it deletes. */
-interface CopiedRow {
-  readonly row: Row;
-  readonly placed: PlacedDocument | null;
+/**
+ * The store keeps this for each row that gave a document, because a trigger log names only the key of a row that it
+ * deletes. It must not keep the row itself: a rule may leave out data that the store is not allowed to have.
+ */
+interface RowNote {
+  readonly placed: PlacedDocument;
+  /** False: the document is the whole row, so `ALTER TABLE` can convert it. */
+  readonly isMapped: boolean;
 }
 
 const tablesKey = { collection: `${ownPrefix}sink`, id: 'tables' };
@@ -41,43 +44,60 @@ export async function changedDocuments(
     const { previous } = changes.get(name) ?? { previous: isRemoved ? document : null };
     changes.set(name, { collection, id, previous, incoming: isRemoved ? null : document });
   };
-  const remove = async (table: string, id: string): Promise<Row | null> => {
-    const copied = await pending.get<CopiedRow>({ collection: rowsOf(table), id });
-    if (copied?.placed) {
-      note(copied.placed, true);
-      await pending.set(ownerKey(copied.placed), null);
-    }
+  const remove = async (table: string, id: string): Promise<RowNote | null> => {
+    const kept = await pending.get<RowNote>({ collection: rowsOf(table), id });
+    if (kept === null) return null;
+    note(kept.placed, true);
+    await pending.set(ownerKey(kept.placed), null);
     await pending.set({ collection: rowsOf(table), id }, null);
-    return copied?.row ?? null;
+    return kept;
   };
-  const insert = async (table: string, row: Row): Promise<void> => {
-    const { free: id } = await findIds(pending, table, keyOf(tables, table), row);
+  const keep = async (table: string, id: string, kept: RowNote): Promise<void> => {
+    await claimDocument(pending, kept.placed, { collection: table, id }, rule);
+    note(kept.placed, false);
+    await pending.set({ collection: rowsOf(table), id }, kept);
+  };
+  const insert = async (table: string, id: string, row: Row): Promise<void> => {
     // After a split brain, two leaders may both have inserted the row.
     await remove(table, id);
     const placed = await rule.map({ table, id, row });
-    if (placed !== null) {
-      await claimDocument(pending, placed, { collection: table, id }, rule);
-      note(placed, false);
-    }
-    await pending.set({ collection: rowsOf(table), id }, { row, placed } satisfies CopiedRow);
+    if (placed !== null) await keep(table, id, { placed, isMapped: rule.hasMap });
   };
+  const idsOf = (table: string, row: Row, rowid: ColumnValue = null) =>
+    findIds(pending, table, keyOf(tables, table), row, rowid);
 
   for (const step of steps) {
     if (step.op !== 'schema') {
-      const { table, old, new: row } = step;
-      if (old !== null) await remove(table, (await findIds(pending, table, keyOf(tables, table), old)).used);
-      if (row !== null) await insert(table, row);
+      const { table, old, new: row, rowids } = step;
+      if (old !== null) await remove(table, (await idsOf(table, old, rowids?.[0])).used);
+      if (row !== null) await insert(table, (await idsOf(table, row, rowids?.[1])).free, row);
       continue;
     }
     const { moved, tables: after } = reshapeTables(tables, step.sql);
     tables = after;
     await pending.set(tablesKey, { tables });
     if (moved === null) continue;
-    const rows: Row[] = [];
-    for (const id of await pending.ids(rowsOf(moved.from))) rows.push((await remove(moved.from, id))!);
-    if (moved.to !== null) for (const row of rows) await insert(moved.to, moved.convert(row));
+    const notes = new Map<string, RowNote>();
+    for (const id of await pending.ids(rowsOf(moved.from))) notes.set(id, (await remove(moved.from, id))!);
+    if (moved.to === null) continue;
+    for (const [id, kept] of notes) {
+      const dependsOnValues = !moved.keepsValues && countedId.test(id);
+      if (kept.isMapped && dependsOnValues) throw lostRows(moved.to);
+      if (kept.isMapped) await keep(moved.to, id, kept);
+      else {
+        const row = moved.convert(kept.placed.document as Row);
+        await insert(moved.to, dependsOnValues ? (await idsOf(moved.to, row)).free : id, row);
+      }
+    }
   }
   return [...changes.values()];
+}
+
+function lostRows(table: string): ReplabError {
+  return new ReplabError('sink-misfit', {
+    detail: `the columns of ${table} have changed, and its rows have neither a key nor a rowid that leads to their documents`,
+    fix: 'Name a new store, with a rule that leaves out this table.',
+  });
 }
 
 /** Two rows must not share a document: deleting one of them would delete the document of the other. */
@@ -89,7 +109,7 @@ async function claimDocument(
 ): Promise<void> {
   const isPlaced = (key?: DocumentKey | null): boolean =>
     key?.collection === placed.collection && key.id === placed.id;
-  const namesake = await pending.get<CopiedRow>({ collection: rowsOf(placed.collection), id: placed.id });
+  const namesake = await pending.get<RowNote>({ collection: rowsOf(placed.collection), id: placed.id });
   const owner = isPlaced(namesake?.placed) ? placed : await pending.get<DocumentKey>(ownerKey(placed));
   if (owner !== null) {
     const [first, second, document] = [owner, row, placed].map(({ collection, id }) => `${collection}/${id}`);
@@ -109,35 +129,44 @@ function keyOf(tables: readonly KnownTable[], table: string): readonly string[] 
   });
 }
 
+/** The form of an id that is made from all values. No id of a key or of a rowid begins with this sign. */
+const countedId = /^=/;
+
 /**
- * The id of a row is its key. A row without a key gets a hash of its values and a number that counts equal rows: `used`
- * is the last of them, and `free` the next.
+ * The id of a row is its key, or else its rowid. If the log has neither, the id is a hash of the values and a number
+ * that counts equal rows: `used` is the last of them, and `free` the next.
  */
 async function findIds(
   pending: StoreTransaction,
   table: string,
   key: readonly string[],
   row: Row,
+  rowid: ColumnValue,
 ): Promise<{ readonly used: string; readonly free: string }> {
   const values = key.map((column) => row[column] ?? null);
   if (values.length > 0 && !values.includes(null)) {
     const whole = values.map(idPart).join(',');
-    // The limit keeps the name of a file below 255 bytes.
+    // A key can be longer than PostgreSQL allows in an index.
     const id = Buffer.byteLength(whole) <= 80 ? whole : `#${hashOf(whole)}`;
     return { used: id, free: id };
   }
-  const hash = hashOf(JSON.stringify(row));
-  let copies = 0;
-  while ((await pending.get({ collection: rowsOf(table), id: `${hash}-${copies + 1}` })) !== null)
-    copies += 1;
-  return { used: `${hash}-${copies}`, free: `${hash}-${copies + 1}` };
+  if (rowid !== null) return { used: `@${idPart(rowid)}`, free: `@${idPart(rowid)}` };
+  const hash = hashOf(JSON.stringify(Object.values(row)));
+  const idOf = (copy: number): string => `=${hash}-${copy}`;
+  const exists = async (copy: number): Promise<boolean> =>
+    (await pending.get({ collection: rowsOf(table), id: idOf(copy) })) !== null;
+  // The numbers have no gaps, so a binary search finds the last one.
+  let [used, free] = [0, 1];
+  while (await exists(free)) [used, free] = [free, 2 * free];
+  while (free - used > 1) {
+    const middle = Math.floor((used + free) / 2);
+    if (await exists(middle)) used = middle;
+    else free = middle;
+  }
+  return { used: idOf(used), free: idOf(free) };
 }
 
 /** A text has quotes only if it could be mistaken for another value, such as the number 12. */
 function idPart(value: ColumnValue): string {
   return typeof value === 'string' && /^\p{L}[^,\p{C}]*$/u.test(value) ? value : JSON.stringify(value);
-}
-
-function hashOf(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 20);
 }

@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { lockFile } from '../../../control/dir-lock.ts';
 import { ReplabError } from '../../../control/errors.ts';
 import {
+  hashOf,
   storeFailure,
   type DocumentKey,
   type DocumentSwap,
@@ -12,27 +13,36 @@ import {
 } from './store.ts';
 
 const lockName = '.replab-lock';
+/** This folder has one file for each name that `fileName` replaces by a hash. The file contains the name. */
+const namesFolder = '.names';
 
 /**
  * A file system cannot change several files at once. So a swap first becomes a journal, by one rename, and after a
  * crash the next user of the store finishes it. Programs that read the files directly can see half of a transaction.
  * Nothing is forced to the disk, so this protects against the death of a process and not against a power failure.
  */
-export function openFolderStore(dir: string, { withinMs }: Pick<StoreOpening, 'withinMs'>): SinkStore {
+export function openFolderStore(dir: string, { withinMs, creates }: StoreOpening, target = dir): SinkStore {
+  if (!creates && !existsSync(dir)) throw new ReplabError('no-such-store', { target });
+  const explain = (error: unknown): ReplabError =>
+    error instanceof ReplabError ? error : storeFailure(dir, (error as Error).message);
+  try {
+    claimFolder(dir);
+  } catch (error) {
+    throw explain(error);
+  }
   const journal = join(dir, '.journal');
 
   const finishJournal = (): void => {
     if (!existsSync(journal)) return;
     for (const swap of JSON.parse(readFileSync(journal, 'utf8')) as DocumentSwap[]) {
       if (swap.after === null) rmSync(pathOf(dir, swap), { force: true });
-      else replaceFile(dir, pathOf(dir, swap), swap.after);
+      else writeDocument(dir, swap, swap.after);
     }
     rmSync(journal);
   };
 
   const locked = async <T>(work: () => T): Promise<T> => {
     try {
-      claimFolder(dir);
       for (const endMs = performance.now() + withinMs; performance.now() < endMs; await pause(5)) {
         const lock = lockFile(join(dir, lockName));
         if (lock === null) continue;
@@ -45,7 +55,7 @@ export function openFolderStore(dir: string, { withinMs }: Pick<StoreOpening, 'w
       }
       throw storeFailure(dir, 'another process does not release its lock');
     } catch (error) {
-      throw error instanceof ReplabError ? error : storeFailure(dir, (error as Error).message);
+      throw explain(error);
     }
   };
 
@@ -53,8 +63,8 @@ export function openFolderStore(dir: string, { withinMs }: Pick<StoreOpening, 'w
     read: (key) => locked(() => readText(pathOf(dir, key))),
     list: (only) =>
       locked(() =>
-        (only === null ? namesIn(dir, '') : [only]).flatMap((collection) =>
-          namesIn(join(dir, fileName(collection)), '.json').flatMap((id) => {
+        (only === null ? namesIn(dir, null) : [only]).flatMap((collection) =>
+          namesIn(dir, collection).flatMap((id) => {
             const text = readText(pathOf(dir, { collection, id }));
             return text === null ? [] : [{ collection, id, text }];
           }),
@@ -82,6 +92,12 @@ function claimFolder(dir: string): void {
   throw new ReplabError('usage', { command: 'sink', message });
 }
 
+function writeDocument(dir: string, key: DocumentKey, text: string): void {
+  for (const name of [key.collection, key.id])
+    if (fileName(name).startsWith('~')) replaceFile(dir, join(dir, namesFolder, fileName(name)), name);
+  replaceFile(dir, pathOf(dir, key), text);
+}
+
 function replaceFile(dir: string, path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(join(dir, '.next'), text);
@@ -103,20 +119,24 @@ function pathOf(dir: string, { collection, id }: DocumentKey): string {
 
 /** A name has no dot and no slash. `Bob` becomes `+bob`, because some file systems ignore the case of letters. */
 function fileName(name: string): string {
-  return name.replaceAll(/[^a-z0-9_,@-]/gu, (sign) =>
+  const encoded = name.replaceAll(/[^a-z0-9_,@-]/gu, (sign) =>
     /[A-Z]/.test(sign)
       ? `+${sign.toLowerCase()}`
       : Buffer.from(sign).toString('hex').replaceAll(/../g, '%$&'),
   );
+  // The name of a file has 1 to 255 bytes, including `.json`.
+  return encoded !== '' && encoded.length <= 250 ? encoded : `~${hashOf(name)}`;
 }
 
-/** The inverse of `fileName`, for the files of a folder. It leaves out files that are not documents. */
-function namesIn(dir: string, ending: string): readonly string[] {
-  return (existsSync(dir) ? readdirSync(dir, { withFileTypes: true }) : [])
+/** The ids in a collection, or the collections. It reverses `fileName`, and leaves out files that are not documents. */
+function namesIn(dir: string, collection: string | null): readonly string[] {
+  const [folder, ending] = collection === null ? [dir, ''] : [join(dir, fileName(collection)), '.json'];
+  return (existsSync(folder) ? readdirSync(folder, { withFileTypes: true }) : [])
     .filter((file) => file.name.endsWith(ending) && file.isDirectory() === (ending === ''))
     .map(({ name }) => name.slice(0, name.length - ending.length))
-    .filter((name) => /^(?:[a-z0-9_,@+-]|%[0-9a-f]{2})+$/.test(name))
-    .map((name) =>
-      decodeURIComponent(name.replaceAll(/\+(.)/g, (_, letter: string) => letter.toUpperCase())),
-    );
+    .flatMap((name) => {
+      if (name.startsWith('~')) return readText(join(dir, namesFolder, name)) ?? [];
+      if (!/^(?:[a-z0-9_,@+-]|%[0-9a-f]{2})+$/.test(name)) return [];
+      return decodeURIComponent(name.replaceAll(/\+(.)/g, (_, letter: string) => letter.toUpperCase()));
+    });
 }

@@ -17,6 +17,8 @@ export interface SinkSource {
   /** Identifies the cluster's data. With other data, the same position means another transaction. */
   readonly life: string;
   readonly shard: number;
+  /** The name of the rule's file, without its folder. */
+  readonly rule: string | null;
 }
 
 /**
@@ -31,8 +33,7 @@ export interface SinkProgress {
   advance(at: Position): Promise<void>;
 }
 
-interface Kept {
-  readonly life: string;
+interface Kept extends Omit<SinkSource, 'shard'> {
   readonly shards: Readonly<Record<number, readonly string[]>>;
 }
 
@@ -40,10 +41,11 @@ const progressKey = { collection: `${ownPrefix}sink`, id: 'progress' };
 
 export async function readSinkProgress(
   pending: StoreTransaction,
-  { life, shard }: SinkSource,
+  { life, shard, rule }: SinkSource,
 ): Promise<SinkProgress> {
-  const kept = (await pending.get<Kept>(progressKey)) ?? { life, shards: {} };
+  const kept = (await pending.get<Kept>(progressKey)) ?? { life, rule, shards: {} };
   if (kept.life !== life) throw new ReplabError('sink-foreign');
+  if (kept.rule !== rule) throw new ReplabError('sink-other-rule', { kept: kept.rule, given: rule });
   const positions = (kept.shards[shard] ?? []).map((text) => parsePosition(text)!);
   return {
     positions,
@@ -52,7 +54,11 @@ export async function readSinkProgress(
     advance(at) {
       const others = positions.filter(({ epoch }) => !sameEpoch(epoch, at.epoch));
       const texts = [...others, at].toSorted((a, b) => compareEpochs(a.epoch, b.epoch)).map(formatPosition);
-      return pending.set(progressKey, { life, shards: { ...kept.shards, [shard]: texts } } satisfies Kept);
+      return pending.set(progressKey, {
+        life,
+        rule,
+        shards: { ...kept.shards, [shard]: texts },
+      } satisfies Kept);
     },
   };
 }

@@ -20,6 +20,8 @@ export interface SinkConflict extends DocumentKey {
 /** The application's own code. Both functions throw ReplabError `bad-rule`. */
 export interface SinkRule {
   readonly file: string | null;
+  /** False: each row is its own document. */
+  readonly hasMap: boolean;
   /** Null leaves the row out. */
   map(source: {
     readonly table: string;
@@ -49,13 +51,21 @@ export async function loadSinkRule(file: string | null): Promise<SinkRule> {
   };
   return {
     file,
+    hasMap: exported.map !== undefined,
     async map(source) {
       const about = `${source.table}/${source.id}`;
       const answer = exported.map === undefined ? {} : await call('map', source, about);
       if (answer === null) return null;
       const { collection = source.table, id = source.id, document = source.row, ...rest } = answer;
       const name = typeof id === 'number' ? String(id) : id;
-      if (!isName(collection) || !isName(name) || !isDocument(document) || Object.keys(rest).length > 0)
+      // SQL allows a table whose name is empty.
+      if (
+        typeof collection !== 'string' ||
+        (collection === '' && source.table !== '') ||
+        !isName(name) ||
+        !isDocument(document) ||
+        Object.keys(rest).length > 0
+      )
         throw fail(
           `its function map must return { collection, id, document } or a part of it, and did not for ${about}`,
         );

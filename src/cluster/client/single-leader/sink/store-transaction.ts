@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ReplabError } from '../../../control/errors.ts';
 import type { DocumentKey, DocumentSwap, SinkStore, StoredText } from './store.ts';
 
@@ -9,10 +10,12 @@ export const ownPrefix = 'replab_';
 /** A transaction on a store. It collects writes, and commits them only if nothing that it has read has changed. */
 export class StoreTransaction {
   readonly #store: SinkStore;
+  readonly #signal: AbortSignal | undefined;
   readonly #swaps = new Map<string, DocumentSwap>();
 
-  constructor(store: SinkStore) {
+  constructor(store: SinkStore, signal?: AbortSignal) {
     this.#store = store;
+    this.#signal = signal;
   }
 
   async get<T = SinkDocument>(key: DocumentKey): Promise<T | null> {
@@ -43,6 +46,9 @@ export class StoreTransaction {
   async #load({ collection, id }: DocumentKey): Promise<DocumentSwap> {
     const name = nameOf({ collection, id });
     if (!this.#swaps.has(name)) {
+      // A folder answers without the event loop, so a long transaction would delay `--timeout` and Ctrl-C.
+      await nextTurn();
+      this.#signal?.throwIfAborted();
       const text = await this.#store.read({ collection, id });
       this.#swaps.set(name, { collection, id, before: text, after: text });
     }

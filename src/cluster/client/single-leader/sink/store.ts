@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { ReplabError, usageError } from '../../../control/errors.ts';
 
 export interface DocumentKey {
@@ -30,6 +31,12 @@ export interface StoreOpening {
   ownFolder(): Promise<string>;
   /** The time that a store has for one answer. */
   readonly withinMs: number;
+  /** False: a folder that does not exist is an error. */
+  readonly creates: boolean;
+}
+
+export function hashOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, 20);
 }
 
 /** The target as output shows it: without a password. */

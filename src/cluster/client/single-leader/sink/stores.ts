@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { usageError } from '../../../control/errors.ts';
+import { ReplabError, usageError } from '../../../control/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { openPostgresStore } from './postgres-store.ts';
 import { openRedisStore } from './redis-store.ts';
@@ -16,8 +16,8 @@ interface StoreRow {
 export const sinkStores: readonly StoreRow[] = [
   {
     form: './FOLDER',
-    pattern: /^(?![a-z]+:)/,
-    summary: 'a folder with one file COLLECTION/ID.json for each row',
+    pattern: /^\.{0,2}\//,
+    summary: 'a folder with one file COLLECTION/ID.json for each row; the path begins with ./, ../ or /',
     open: openFolderStore,
   },
   {
@@ -25,7 +25,7 @@ export const sinkStores: readonly StoreRow[] = [
     pattern: /^json:\w[\w-]*$/,
     summary: 'such a folder inside the cluster; `reset` starts an empty one, and `down` removes it',
     open: async (target, opening) =>
-      openFolderStore(join(await opening.ownFolder(), target.slice('json:'.length)), opening),
+      openFolderStore(join(await opening.ownFolder(), target.slice('json:'.length)), opening, target),
   },
   {
     form: 'redis://HOST:PORT/DB',
@@ -43,8 +43,15 @@ export const sinkStores: readonly StoreRow[] = [
 
 export async function openSinkStore(target: string, opening: StoreOpening): Promise<SinkStore> {
   const row = sinkStores.find(({ pattern }) => pattern.test(target));
-  if (row !== undefined) return await row.open(target, opening);
-  const forms = sinkStores.map(({ form }) => form).join(', ');
-  const message = `${showTarget(target)} is not a store: expected one of ${forms}.`;
-  throw usageError('sink', message);
+  if (row === undefined) {
+    const forms = sinkStores.map(({ form }) => form).join(', ');
+    throw usageError('sink', `${showTarget(target)} is not a store: expected one of ${forms}.`);
+  }
+  try {
+    return await row.open(target, opening);
+  } catch (error) {
+    // No document has been sent yet, so the outcome is certain.
+    const hasFailed = error instanceof ReplabError && error.code === 'sink-failed';
+    throw hasFailed ? new ReplabError('sink-not-opened', error.facts) : error;
+  }
 }

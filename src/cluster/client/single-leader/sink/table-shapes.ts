@@ -1,6 +1,7 @@
 import { DatabaseSync } from 'node:sqlite';
 import type { ColumnValue, Row } from '../../../../replication/entry.ts';
 import { isKeyword, tokenizeSql } from '../../../../replication/sql/sql-tokens.ts';
+import { quoteName } from '../../../../replication/sql/statements.ts';
 import type { TableShape } from '../../../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../../../replication/sql/values.ts';
 import { ReplabError } from '../../../control/errors.ts';
@@ -13,7 +14,13 @@ export interface KnownTable extends TableShape {
 export interface Reshaping {
   readonly tables: readonly KnownTable[];
   /** The table whose rows are affected. `to` is null if the table was dropped. */
-  readonly moved: { readonly from: string; readonly to: string | null; convert(row: Row): Row } | null;
+  readonly moved: {
+    readonly from: string;
+    readonly to: string | null;
+    /** True if only a name has changed. */
+    readonly keepsValues: boolean;
+    convert(row: Row): Row;
+  } | null;
 }
 
 /** Finds the effect of a statement by running it on empty tables, so that only SQLite has to understand SQL. */
@@ -34,50 +41,64 @@ export function reshapeTables(before: readonly KnownTable[], sql: string): Resha
   const now = tables.find((table) => !before.some((other) => isSameShape(table, other)));
   if (old === undefined) return { tables, moved: null };
   const columns = now?.columns ?? [];
-  const isRenamed = columns.length === old.columns.length;
-  const added = columns.length > old.columns.length ? readLastDefault(db, now!.name) : null;
+  const keepsValues = columns.length === old.columns.length;
+  const definition = columns.length > old.columns.length ? readLastColumn(db, now!.name) : null;
+  // SQLite accepts any default for an empty table, so the value is computed only if there is a row.
+  let added: ColumnValue | undefined;
   const convert = (row: Row): Row =>
     Object.fromEntries(
       columns.map((column, i) => {
-        const source = isRenamed ? old.columns[i]! : column;
-        return [column, Object.hasOwn(row, source) ? row[source]! : added];
+        const source = keepsValues ? old.columns[i]! : column;
+        if (Object.hasOwn(row, source)) return [column, row[source]!];
+        if (added === undefined) added = definition === null ? null : computeDefault(definition);
+        return [column, added];
       }),
     );
-  return { tables, moved: { from: old.name, to: now?.name ?? null, convert } };
+  return { tables, moved: { from: old.name, to: now?.name ?? null, keepsValues, convert } };
 }
 
 function isSameShape(a: TableShape, b: TableShape): boolean {
   return JSON.stringify([a.name, a.columns]) === JSON.stringify([b.name, b.columns]);
 }
 
+interface ColumnInfo {
+  readonly name: string;
+  readonly type: string;
+  readonly dflt_value: string | null;
+  readonly pk: number;
+}
+
+/** A user's table can hide the function pragma_table_info, but not the statement. */
+function readColumns(db: DatabaseSync, table: string): readonly ColumnInfo[] {
+  return db.prepare(`PRAGMA table_info(${quoteName(table)})`).all() as unknown as ColumnInfo[];
+}
+
 function readShapes(db: DatabaseSync): readonly KnownTable[] {
-  const names = (table: string, rest: string): string[] =>
-    db
-      .prepare(`SELECT name FROM pragma_table_info(?) ${rest}`)
-      .all(table)
-      .map(({ name }) => name as string);
   const tables = db.prepare(
     "SELECT name, sql FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*'",
   );
-  return (tables.all() as { name: string; sql: string }[]).map(({ name, sql }) => ({
-    name,
-    columns: names(name, 'ORDER BY cid'),
-    key: names(name, 'WHERE pk > 0 ORDER BY pk'),
-    create: sql,
-  }));
+  return (tables.all() as { name: string; sql: string }[]).map(({ name, sql }) => {
+    const columns = readColumns(db, name);
+    const key = columns.filter(({ pk }) => pk > 0).toSorted((a, b) => a.pk - b.pk);
+    return { name, columns: columns.map((one) => one.name), key: key.map((one) => one.name), create: sql };
+  });
+}
+
+/** The type and the default of the last column, as SQL for a table that is not strict. */
+function readLastColumn(db: DatabaseSync, table: string): string {
+  const { type, dflt_value: given } = readColumns(db, table).at(-1)!;
+  const isStrict = db.prepare(`PRAGMA main.table_list(${quoteName(table)})`).get()!['strict'] === 1;
+  // In a strict table, ANY converts nothing. In other tables, only a column without a type does the same.
+  const converts = type !== '' && !(isStrict && type.toUpperCase() === 'ANY');
+  // SQLite reports an expression without its parentheses. A single name stands for a text, but not in parentheses.
+  const fallback = given !== null && tokenizeSql(given).length === 1 ? given : `(${given}\n)`;
+  return `${converts ? quoteName(type) : ''} DEFAULT ${fallback}`;
 }
 
 /** The value that existing rows have in a column that was just added. The column's type may convert the default. */
-function readLastDefault(db: DatabaseSync, table: string): ColumnValue {
-  const last = db.prepare('SELECT type, dflt_value FROM pragma_table_info(?) ORDER BY cid DESC').get(table);
-  const { type: declared, dflt_value: given } = last as { type: string; dflt_value: string | null };
-  const isStrict = db.prepare('SELECT strict FROM pragma_table_list(?)').get(table)!['strict'] === 1;
-  // In a strict table, ANY converts nothing. In other tables, only a column without a type does the same.
-  const type = isStrict && declared.toUpperCase() === 'ANY' ? '' : declared;
-  const fallback = given !== null && /^[\w'"]/.test(given) && !/[\s(]/.test(given) ? given : `(${given})`;
-  db.exec(
-    `CREATE TEMP TABLE replab_added (value ${type} DEFAULT ${fallback}); INSERT INTO replab_added DEFAULT VALUES`,
-  );
-  const { value } = db.prepare('SELECT value FROM replab_added', { readBigInts: true }).get()!;
+function computeDefault(definition: string): ColumnValue {
+  using db = new DatabaseSync(':memory:');
+  db.exec(`CREATE TABLE added (value ${definition}); INSERT INTO added DEFAULT VALUES`);
+  const { value } = db.prepare('SELECT value FROM added', { readBigInts: true }).get()!;
   return ArrayBuffer.isView(value) ? { blob: Buffer.from(value).toString('base64') } : scalarValueOf(value!);
 }
