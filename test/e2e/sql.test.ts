@@ -40,6 +40,9 @@ test('a query shows values without doubt, and a held transaction commits after i
   await ok('wait', 'transactions');
   expect(await ok('sql', 'SELECT v FROM t')).toBe("v\nNULL\n'NULL'\nx'00ff'\n1.0\na\\u001b\n");
   expect(await json('sql', 'SELECT count(*) AS n FROM t')).toMatchObject({ value: 5, rows: [{ n: 5 }] });
+  await ok('sql', 'INSERT INTO t VALUES (6)', '--hold', '10m', '--background');
+  expect((await say(['status'])).stdout).toContain('n1 has 1 open transaction');
+  expect(await json('sql', 'COMMIT')).toMatchObject({ changed: 1 });
   const refused = await say(['sql', 'DELETE FROM t; DELETE FROM u']);
   expect(refused).toMatchObject({ exit: 8, stderr: expect.stringContaining('no such table: u') });
 });

@@ -211,7 +211,7 @@ export class RowTables implements TableStore {
     const { kind, replacesValues } = this.#setting.format;
     const committed = this.#transact(true, (request): Logged => {
       if (schema !== this.#hashDefinitions()) throw new SqlRefusal('sql-error', 'the schema has changed');
-      request.writeRows(changes, 'may-move');
+      request.writeRows(changes);
       if (logKinds[kind].repeatsStatements && !replacesValues)
         return { result, body: describeStatement(op, undefined) };
       return { result, body: changes.length === 0 ? null : this.#describeSteps(request.steps) };

@@ -3,7 +3,7 @@ import type { ColumnValue, Row, RowChange } from '../../../replication/entry.ts'
 import { describeMisfit } from '../../../replication/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import type { ReplicatedTable } from './catalog.ts';
-import { bindValue, columnValueOf, iterateValues, rowOfValues } from './column-values.ts';
+import { bindValue, iterateValues, rowOfValues } from './column-values.ts';
 import { SqlRefusal } from './refusal.ts';
 
 /** A table without a key is searched by its first columns, because an expression has a limited depth. */
@@ -14,7 +14,6 @@ export class RowWriter {
   readonly #table: ReplicatedTable;
   readonly #searched: readonly string[];
   readonly #find: StatementSync;
-  readonly #findFree: StatementSync | null;
   readonly #insert: StatementSync;
   readonly #update: StatementSync;
   readonly #delete: StatementSync;
@@ -30,11 +29,6 @@ export class RowWriter {
     this.#table = table;
     this.#searched = key.length > 0 ? key : columns.slice(0, searchedColumns);
     this.#find = sql.prepare(`${select} ${match(copiesRowids ? handle : this.#searched.map(quoteName))}`);
-    this.#findFree = copiesRowids
-      ? sql.prepare(
-          `select coalesce((select (select max(${rowid}) + 1 from ${name}) from ${name} where ${rowid} = ?1), ?1)`,
-        )
-      : null;
     // OR ABORT overrules the conflict clauses of the table, which would hide a misfit.
     this.#insert = sql.prepare(
       `insert or abort into ${name} (${written.join()}) values (${written.map(() => '?').join()})`,
@@ -56,12 +50,6 @@ export class RowWriter {
     if (handle === null) throw new SqlRefusal('sql-error', describeMisfit(change, this.#table.key));
     if (now === null) this.#delete.run(...handle);
     else this.#update.run(...this.#bindRow(now, bindValue(newRowid)), ...handle);
-  }
-
-  /** `wanted`, unless a row has it. For a table with hidden rowids. */
-  findFreeRowid(wanted: ColumnValue): ColumnValue {
-    const [values] = iterateValues(this.#findFree!, [wanted]);
-    return columnValueOf(values![0]!);
   }
 
   #bindRow(row: Row, rowid: SQLInputValue): readonly SQLInputValue[] {

@@ -1,5 +1,5 @@
 import { addHash, hash48, subtractHash, type Hash48 } from '../../../lib/hash.ts';
-import type { ColumnValue, RowChange } from '../../../replication/entry.ts';
+import type { RowChange } from '../../../replication/entry.ts';
 import { maxEntryBytes } from '../../../replication/limits.ts';
 import { dropOldValues, type LogFormat } from '../../../replication/log-kinds.ts';
 import { digestAfter, rowHash } from '../../../replication/rows.ts';
@@ -49,23 +49,18 @@ export class TableTransaction {
     return capture.during(connection.catalog.tables, this.#noteChange, () => connection.run(statement));
   }
 
-  /**
-   * The rows include those that triggers have written, and have passed their checks. So neither runs again.
-   * `may-move`: a new row gets another hidden rowid if a transaction has taken its own meanwhile.
-   */
-  writeRows(changes: readonly RowChange[], rowids: 'exact' | 'may-move' = 'exact'): void {
+  /** The rows include those that triggers have written, and have passed their checks. So neither runs again. */
+  writeRows(changes: readonly RowChange[]): void {
     const { connection, capture } = this.#parts;
     pauseTriggers(connection);
     connection.setPragma('ignore_check_constraints', true);
     const { tables } = connection.catalog;
-    const moved = rowids === 'exact' ? null : new Map<string, ColumnValue>();
     capture.during(tables, this.#noteChange, () => {
       for (const change of changes) {
         const table = tables.find(({ name }) => name === change.table);
         if (table === undefined) throw new SqlRefusal('sql-error', `no such table: ${change.table}`);
         if (!rowWriters.has(table)) rowWriters.set(table, new RowWriter(connection.sql, table));
-        const writer = rowWriters.get(table)!;
-        writer.write(moved === null ? change : moveRowids(change, writer, moved));
+        rowWriters.get(table)!.write(change);
       }
     });
   }
@@ -109,8 +104,13 @@ export class TableTransaction {
     if (old !== undefined) this.#addStep(`drop table ${quoteName(old.name)}`);
     if (now === undefined) return;
     this.#addStep(now.create);
-    for (const { row } of readTableRows(this.#parts.connection.sql, now))
-      this.#addStep({ table: now.name, old: null, new: row });
+    for (const { rowid, row } of readTableRows(this.#parts.connection.sql, now))
+      this.#addStep({
+        table: now.name,
+        old: null,
+        new: row,
+        ...(now.copiesRowids && { rowids: [null, rowid] }),
+      });
   }
 
   #hashRows(table: ReplicatedTable): Hash48 {
@@ -119,15 +119,6 @@ export class TableTransaction {
       sum = addHash(sum, rowHash(table.name, row));
     return sum;
   }
-}
-
-/** `moved`: the rowids that earlier rows of this transaction have got, by their tables and their first rowids. */
-function moveRowids(change: RowChange, writer: RowWriter, moved: Map<string, ColumnValue>): RowChange {
-  if (change.rowids === undefined) return change;
-  const nameOf = (rowid: ColumnValue): string => JSON.stringify([change.table, rowid]);
-  const [old, now] = change.rowids;
-  if (change.old === null) moved.set(nameOf(now), writer.findFreeRowid(now));
-  return { ...change, rowids: [moved.get(nameOf(old)) ?? old, moved.get(nameOf(now)) ?? now] };
 }
 
 export function tooManyChanges(): SqlRefusal {

@@ -153,6 +153,8 @@ function findingsOf(
     const trouble =
       describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
     if (status.halt !== null) add('caution', id, status.stopped!, adviseOnHalt(id, status.halt));
+    else if (status.openTransactions > 0)
+      add('caution', id, `has ${count(status.openTransactions, 'open transaction')}`, 'sql COMMIT');
     else if (status.keptOut)
       add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
     else if (trouble !== null) add('caution', id, trouble, fence);

@@ -47,8 +47,8 @@ export class OpenTransactions {
     this.#open = [{ ...next!, commitAtMs: this.#core.now }, ...rest];
   }
 
-  takeDue(): readonly OpenTransaction[] {
-    const isDue = ({ commitAtMs }: OpenTransaction): boolean => commitAtMs <= this.#core.now;
+  takeDue(untilMs = this.#core.now): readonly OpenTransaction[] {
+    const isDue = ({ commitAtMs }: OpenTransaction): boolean => commitAtMs <= untilMs;
     const due = this.#open.filter(isDue);
     this.#keep(this.#open.filter((one) => !isDue(one)));
     return due;

@@ -62,6 +62,7 @@ export class SingleLeaderReplica implements Replica {
         unreachable(input);
     }
     this.#candidate.withdrawIfOvertaken();
+    this.#gate.endOpenUnlessLeading();
     if (input.type !== 'appended') this.#gate.serveUnlocked();
     if (this.#gate.held.isOver(this.#roles.current)) this.#gate.serveHeld();
     return this.#core.takeEffects();

@@ -68,6 +68,13 @@ export class RoleGate {
     for (const { id, request } of this.#open.takeDue()) this.serve(id, request, this.#core.now, hasLock);
   }
 
+  /** They must not wait for their time: this node could lead again by then, and commit what its clients have given up. */
+  endOpenUnlessLeading(): void {
+    if (this.#open.count === 0 || this.#roles.leader !== null) return;
+    for (const { id, request } of this.#open.takeDue(Number.POSITIVE_INFINITY))
+      this.serve(id, request, this.#core.now, true);
+  }
+
   serveHeld(): void {
     const { leader } = this.#roles;
     const stillLeads =

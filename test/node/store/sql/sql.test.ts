@@ -164,21 +164,19 @@ describe('transactions that overlap', () => {
     expect([first.audit(), second.audit()]).toEqual([null, null]);
   });
 
-  test('both can insert into a table without a key, but not if the other one changes the schema', () => {
-    const [first, second] = createPair({ 'log-order': 'commit' });
-    first.run('create table t (a)');
-    overlap(first, 'insert into t values (1); update t set a = 2', 'insert into t values (3)');
+  test('a transaction is refused if another one takes its rowid, or changes the schema', () => {
+    const node = new SqlNode('n1', { 'log-order': 'commit' });
+    node.run('create table t (a)');
+    expect(overlap(node, 'insert into t values (1)', 'insert into t values (3)')).toMatchObject({
+      detail: expect.stringContaining('t.rowid'),
+    });
     const refused = overlap(
-      first,
+      node,
       'insert into t values (-1)',
       'alter table t add constraint c check (a > 0)',
     );
     expect(refused).toMatchObject({ detail: expect.stringContaining('the schema has changed') });
-    second.follow(first);
-    expect(second.select('select rowid, a from t')).toEqual([
-      [1, 3],
-      [2, 2],
-    ]);
+    expect(node.select('select rowid, a from t')).toEqual([[1, 3]]);
   });
 
   test('of equal rows, a transaction changes the one that it chose', () => {
@@ -187,7 +185,7 @@ describe('transactions that overlap', () => {
     const book = (name: string, rowid: number): string => `update t set v = '${name}' where rowid = ${rowid}`;
     overlap(node, `${book('ann', 3)}; insert into t (rowid, v) values (77, 'w')`, 'select 1');
     expect(overlap(node, book('alice', 1), book('bob', 1))).toMatchObject({ ok: false });
-    expect(node.select('select rowid, v from t').join(' ')).toBe('1,bob 2,x 3,ann 77,w');
+    expect(node.select('select rowid || v from t').flat()).toEqual(['1bob', '2x', '3ann', '77w']);
   });
 
   test('the second one to commit a change of a row is refused', () => {
@@ -234,6 +232,12 @@ test('data that are not published are in no entry and in no snapshot', () => {
     expect(node.select('select * from users')).toEqual([[1, 'a']]);
     expect(() => node.select('select * from secrets')).toThrow(/no such table.*--publish/);
   }
+});
+
+test('the first rows of a new table have their rowids, as later changes do', () => {
+  const node = new SqlNode('n1', {});
+  node.run('create table t as select 5 as a');
+  expect(node.entries[0]!.body).toMatchObject({ steps: [expect.any(String), { rowids: [null, 1] }] });
 });
 
 test('views of one name differ in the digest if their definitions do', () => {
