@@ -237,6 +237,7 @@ test('only a store that checks the token refuses the old leader of a split brain
     exit: 8,
     document: { applied: 0, refused: 1, fencedBy: { node: 'n2' } },
   });
+  expect(await own.run(['sink', 'json:careful', '--from', 'n1', '--follow'])).toMatchObject({ exit: 8 });
   expect(await seat('json:careful')).toMatchObject({ value: 'Bob' });
 
   await own.ok('sink', 'json:careless', '--from', 'n2');

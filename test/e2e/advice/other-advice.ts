@@ -28,6 +28,7 @@ export const sinkAdvice: Readonly<Record<keyof typeof sinkErrors, Advice>> = {
   'sink-not-opened': { forPeople: 'the address and the state of another server' },
   'no-such-store': { forPeople: 'which store is meant' },
   'sink-other-rule': { forPeople: 'where the file of the rule is' },
+  'sink-fenced': { forPeople: 'when the newest leader can be reached' },
   'sink-foreign': { forPeople: 'whether the documents are still needed' },
   'sink-misfit': { forPeople: 'what the documents should contain' },
   'no-such-document': { forPeople: 'which document is meant' },

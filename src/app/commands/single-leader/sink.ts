@@ -22,7 +22,7 @@ export const sinkCommand = defineCommand({
     'A conflict is a change of a row whose document another application has changed. Without a rule, the row wins. A rule is an ES module that exports one or both of these functions; null means no document:\n  map({ table, id, row })\n    returns { collection, id, document }, or a part of it;\n    two rows must not get the same collection and id\n  resolve({ collection, id, stored, previous, incoming })\n    returns the document to keep',
     'A store accepts only a rule with the file name that it was first filled with, or none if it had none. The store does not get the data that `map` leaves out. So with `map`, ALTER TABLE changes no document: a row gets its new form when it next changes. This also holds for a table that is renamed to a name that `map` copies. Only under `--publish` does the log send a changed table again.',
     'The store also holds this bookkeeping, which `show` prints only if you name the collection:\n  replab_sink\n    the position, the name of the rule, and CREATE TABLE of all tables\n  replab_rows_TABLE\n    the id and the document of each row that gave a document\n  replab_owners_COLLECTION\n    the id of the row of each document that `map` has moved',
-    'The epoch of a change is its fencing token. With `--fencing check`, the store refuses a change whose epoch is lower than one that it has seen, and the exit code is 8.',
+    'The fencing token of a change is the newest epoch in the log that it is read from. With `--fencing check`, the store refuses a token that is lower than one that it has seen. Then the command stops at this change, and the exit code is 8.',
     '`show` and `edit` use the store as another application would. A VALUE is JSON, or else text.',
   ],
   args: {

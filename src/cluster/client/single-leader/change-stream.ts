@@ -12,6 +12,7 @@ import {
   parsePosition,
   sameEpoch,
   samePosition,
+  type Epoch,
   type Position,
 } from '../../../replication/position.ts';
 import { changesOf } from '../../../replication/rows.ts';
@@ -37,6 +38,8 @@ export type DecodedChange = ChangedRow | { readonly op: 'schema'; readonly sql: 
 export interface LoggedTransaction {
   /** The node whose log it was read from. */
   readonly node: NodeId;
+  /** The newest epoch in that log. A leader also passes on the entries of earlier epochs. */
+  readonly sourceEpoch: Epoch;
   readonly at: Position;
   readonly chain: Hash48;
   /** The wall clock of the leader that wrote it, in ms. */
@@ -93,6 +96,7 @@ export async function* streamChanges(
         if (isWriteEntry(entry))
           yield {
             node: batch!.node,
+            sourceEpoch: batch!.last.epoch,
             at: entry.at,
             chain: entry.chain,
             wall: entry.wall,

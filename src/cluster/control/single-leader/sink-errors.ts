@@ -33,6 +33,12 @@ export const sinkErrors = {
     'Old and new documents would not fit together, and the store could get data that a rule leaves out.',
     (f) => `Repeat the command ${withRule(f.kept)}, or name a new store.`,
   ),
+  'sink-fenced': row(
+    refused,
+    (f) => `The store refuses the changes of ${f.node}.`,
+    'It has seen a higher epoch than the newest one in this log.',
+    'Repeat the command with the log of the newest leader: it goes on where it stopped.',
+  ),
   'sink-foreign': row(
     refused,
     'The store belongs to another cluster, or to data from before a reset.',

@@ -103,7 +103,10 @@ export async function copyChanges(context: Context, target: string, asked: Asked
 
 async function* describeSteps(steps: AsyncIterable<SinkStep>, close: () => void): AsyncGenerator<StreamItem> {
   try {
-    for await (const step of steps) yield describeSinkStep(step);
+    for await (const step of steps) {
+      yield describeSinkStep(step);
+      if (step.fencedBy !== null) throw new ReplabError('sink-fenced', { node: step.transaction.node });
+    }
   } finally {
     close();
   }

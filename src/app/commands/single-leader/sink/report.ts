@@ -109,8 +109,8 @@ function describeRemarks(
   ]);
   if (conflicts > firstConflicts.length) lines.push(`and ${conflicts - firstConflicts.length} more`);
   if (firstRefused?.fencedBy) {
-    const { at } = firstRefused.transaction;
-    const tokens = `its fencing token is the epoch ${formatEpoch(at.epoch)}, and the store has already seen ${formatEpoch(firstRefused.fencedBy)}`;
+    const { at, sourceEpoch } = firstRefused.transaction;
+    const tokens = `its fencing token is the epoch ${formatEpoch(sourceEpoch)}, and the store has already seen ${formatEpoch(firstRefused.fencedBy)}`;
     lines.push(style.bad(`The store refused ${formatPosition(at)}: ${tokens}.`));
   }
   return lines;

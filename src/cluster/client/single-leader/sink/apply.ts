@@ -33,7 +33,10 @@ export async function* applyTransactions(
   for await (const transaction of log) {
     let step = await tryTransaction(transaction, sink);
     while (step === 'again') step = await tryTransaction(transaction, sink);
-    if (step !== 'applied-before') yield step;
+    if (step === 'applied-before') continue;
+    yield step;
+    // A later transaction would move the position past the refused one, and no run would return to it.
+    if (step.fencedBy !== null) return;
   }
 }
 
@@ -41,13 +44,13 @@ async function tryTransaction(
   transaction: LoggedTransaction,
   { store, source, rule, checksToken, signal }: Sink,
 ): Promise<SinkStep | 'again' | 'applied-before'> {
-  const { at, changes } = transaction;
+  const { at, sourceEpoch, changes } = transaction;
   const pending = new StoreTransaction(store, signal);
   const progress = await readSinkProgress(pending, source);
   if (progress.has(at)) return 'applied-before';
 
-  // The epoch is the fencing token. A lower one comes from a leader that has been replaced.
-  if (checksToken && compareEpochs(at.epoch, progress.highestEpoch) < 0)
+  // The epoch of the source is the fencing token. A lower one comes from a leader that has been replaced.
+  if (checksToken && compareEpochs(sourceEpoch, progress.highestEpoch) < 0)
     return { transaction, fencedBy: progress.highestEpoch, conflicts: [] };
 
   const conflicts = [];
@@ -65,7 +68,7 @@ async function tryTransaction(
     }
   }
 
-  await progress.advance(at);
+  await progress.advance(at, sourceEpoch);
   // The commit fails if a document, the position or the highest epoch has changed since it was read.
   return (await pending.commit()) ? { transaction, fencedBy: null, conflicts } : 'again';
 }

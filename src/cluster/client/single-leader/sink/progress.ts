@@ -28,13 +28,15 @@ export interface SinkSource {
 export interface SinkProgress {
   /** The oldest epoch first. */
   readonly positions: readonly Position[];
+  /** The highest fencing token that came with an applied transaction. */
   readonly highestEpoch: Epoch;
   has(at: Position): boolean;
-  advance(at: Position): Promise<void>;
+  advance(at: Position, token: Epoch): Promise<void>;
 }
 
 interface Kept extends Omit<SinkSource, 'shard'> {
   readonly shards: Readonly<Record<number, readonly string[]>>;
+  readonly tokens?: Readonly<Record<number, Epoch>>;
 }
 
 const progressKey = { collection: `${ownPrefix}sink`, id: 'progress' };
@@ -43,21 +45,23 @@ export async function readSinkProgress(
   pending: StoreTransaction,
   { life, shard, rule }: SinkSource,
 ): Promise<SinkProgress> {
-  const kept = (await pending.get<Kept>(progressKey)) ?? { life, rule, shards: {} };
+  const kept: Kept = (await pending.get<Kept>(progressKey)) ?? { life, rule, shards: {} };
   if (kept.life !== life) throw new ReplabError('sink-foreign');
   if (kept.rule !== rule) throw new ReplabError('sink-other-rule', { kept: kept.rule, given: rule });
   const positions = (kept.shards[shard] ?? []).map((text) => parsePosition(text)!);
+  const highestEpoch = kept.tokens?.[shard] ?? positions.at(-1)?.epoch ?? zeroEpoch;
   return {
     positions,
-    highestEpoch: positions.at(-1)?.epoch ?? zeroEpoch,
+    highestEpoch,
     has: (at) => positions.some(({ epoch, index }) => sameEpoch(epoch, at.epoch) && index >= at.index),
-    advance(at) {
+    advance(at, token) {
       const others = positions.filter(({ epoch }) => !sameEpoch(epoch, at.epoch));
       const texts = [...others, at].toSorted((a, b) => compareEpochs(a.epoch, b.epoch)).map(formatPosition);
       return pending.set(progressKey, {
         life,
         rule,
         shards: { ...kept.shards, [shard]: texts },
+        tokens: { ...kept.tokens, [shard]: compareEpochs(token, highestEpoch) > 0 ? token : highestEpoch },
       } satisfies Kept);
     },
   };
