@@ -221,6 +221,23 @@ test('a rule may give a document to another row, but not to two rows at once', a
   expect(await sink()).toMatchObject({ exit: 3, stderr: expect.stringContaining('t/b and t/4') });
 });
 
+test('rows may swap their documents, and a table may be rebuilt', async () => {
+  const own = await cluster('--nodes', '1');
+  const rule = join(tempDir(), 'by-seat.mjs');
+  writeFileSync(rule, "export const map = ({ table, row }) => (table === 't' ? { id: row.seat } : null);");
+  const create = 'create table t (id integer primary key, seat)';
+  const rebuild = [
+    'alter table t rename to old',
+    create,
+    'insert into t select * from old',
+    'drop table old',
+  ];
+  await write(own, `${create}; insert into t values (1, 1), (2, 2)`, 'update t set seat = 3 - seat');
+  await write(own, rebuild.join(';'), ...rebuild);
+  expect(await own.json('sink', 'json:s', '--rule', rule)).toMatchObject({ conflicts: 0 });
+  expect(await contents(own, 'json:s')).toEqual({ 't/1': { id: 2, seat: 1 }, 't/2': { id: 1, seat: 2 } });
+});
+
 test('only a store that checks the token refuses the old leader of a split brain', async () => {
   const own = await cluster('--nodes', '2', '--fencing', 'off');
   await own.ok('put', 'seat', 'free');

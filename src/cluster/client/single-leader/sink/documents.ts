@@ -1,34 +1,13 @@
 import type { ColumnValue, Row } from '../../../../replication/entry.ts';
 import { ReplabError } from '../../../control/errors.ts';
 import type { DecodedChange } from '../change-stream.ts';
-import { ownPrefix, type SinkDocument, type StoreTransaction } from './store-transaction.ts';
-import type { PlacedDocument, SinkRule } from './rule.ts';
-import { hashOf, type DocumentKey } from './store.ts';
+import { ownPrefix, type StoreTransaction } from './store-transaction.ts';
+import { RowNotes, rowsOf, type DocumentChange, type RowNote } from './row-notes.ts';
+import type { SinkRule } from './rule.ts';
+import { hashOf } from './store.ts';
 import { reshapeTables, type KnownTable } from './table-shapes.ts';
 
-/** The effect of one transaction on one document. Null: no row gives this document. */
-interface DocumentChange extends DocumentKey {
-  readonly previous: SinkDocument | null;
-  readonly incoming: SinkDocument | null;
-}
-
-/**
- * The store keeps this for each row that gave a document, because a trigger log names only the key of a row that it
- * deletes. It must not keep the row itself: a rule may leave out data that the store is not allowed to have.
- */
-interface RowNote {
-  readonly placed: PlacedDocument;
-  /** False: the document is the whole row, so `ALTER TABLE` can convert it. */
-  readonly isMapped: boolean;
-}
-
 const tablesKey = { collection: `${ownPrefix}sink`, id: 'tables' };
-const rowsOf = (table: string): string => `${ownPrefix}rows_${table}`;
-/** The store notes the row of a document here, but only if the rule has changed the collection or the id. */
-const ownerKey = ({ collection, id }: DocumentKey): DocumentKey => ({
-  collection: `${ownPrefix}owners_${collection}`,
-  id,
-});
 
 /** Turns the steps of a transaction into one change for each document. */
 export async function changedDocuments(
@@ -37,31 +16,12 @@ export async function changedDocuments(
   rule: SinkRule,
 ): Promise<readonly DocumentChange[]> {
   let { tables } = (await pending.get<{ tables: readonly KnownTable[] }>(tablesKey)) ?? { tables: [] };
-  const changes = new Map<string, DocumentChange>();
-
-  const note = ({ collection, id, document }: PlacedDocument, isRemoved: boolean): void => {
-    const name = JSON.stringify([collection, id]);
-    const { previous } = changes.get(name) ?? { previous: isRemoved ? document : null };
-    changes.set(name, { collection, id, previous, incoming: isRemoved ? null : document });
-  };
-  const remove = async (table: string, id: string): Promise<RowNote | null> => {
-    const kept = await pending.get<RowNote>({ collection: rowsOf(table), id });
-    if (kept === null) return null;
-    note(kept.placed, true);
-    await pending.set(ownerKey(kept.placed), null);
-    await pending.set({ collection: rowsOf(table), id }, null);
-    return kept;
-  };
-  const keep = async (table: string, id: string, kept: RowNote): Promise<void> => {
-    await claimDocument(pending, kept.placed, { collection: table, id }, rule);
-    note(kept.placed, false);
-    await pending.set({ collection: rowsOf(table), id }, kept);
-  };
+  const rows = new RowNotes(pending, rule);
   const insert = async (table: string, id: string, row: Row): Promise<void> => {
     // After a split brain, two leaders may both have inserted the row.
-    await remove(table, id);
+    await rows.remove(table, id);
     const placed = await rule.map({ table, id, row });
-    if (placed !== null) await keep(table, id, { placed, isMapped: rule.hasMap });
+    if (placed !== null) await rows.keep(table, id, { placed, isMapped: rule.hasMap });
   };
   const idsOf = (table: string, row: Row, rowid: ColumnValue = null) =>
     findIds(pending, table, keyOf(tables, table), row, rowid);
@@ -69,7 +29,7 @@ export async function changedDocuments(
   for (const step of steps) {
     if (step.op !== 'schema') {
       const { table, old, new: row, rowids } = step;
-      if (old !== null) await remove(table, (await idsOf(table, old, rowids?.[0])).used);
+      if (old !== null) await rows.remove(table, (await idsOf(table, old, rowids?.[0])).used);
       if (row !== null) await insert(table, (await idsOf(table, row, rowids?.[1])).free, row);
       continue;
     }
@@ -78,19 +38,19 @@ export async function changedDocuments(
     await pending.set(tablesKey, { tables });
     if (moved === null) continue;
     const notes = new Map<string, RowNote>();
-    for (const id of await pending.ids(rowsOf(moved.from))) notes.set(id, (await remove(moved.from, id))!);
+    for (const id of await pending.ids(rowsOf(moved.from))) notes.set(id, (await rows.remove(moved.from, id))!);
     if (moved.to === null) continue;
     for (const [id, kept] of notes) {
       const dependsOnValues = !moved.keepsValues && countedId.test(id);
       if (kept.isMapped && dependsOnValues) throw lostRows(moved.to);
-      if (kept.isMapped) await keep(moved.to, id, kept);
+      if (kept.isMapped) await rows.keep(moved.to, id, moved.to === moved.from ? kept : { ...kept, isRenamed: true });
       else {
         const row = moved.convert(kept.placed.document as Row);
         await insert(moved.to, dependsOnValues ? (await idsOf(moved.to, row)).free : id, row);
       }
     }
   }
-  return [...changes.values()];
+  return rows.finish();
 }
 
 function lostRows(table: string): ReplabError {
@@ -98,27 +58,6 @@ function lostRows(table: string): ReplabError {
     detail: `the columns of ${table} have changed, and its rows have neither a key nor a rowid that leads to their documents`,
     fix: 'Name a new store, with a rule that leaves out this table.',
   });
-}
-
-/** Two rows must not share a document: deleting one of them would delete the document of the other. */
-async function claimDocument(
-  pending: StoreTransaction,
-  placed: DocumentKey,
-  row: DocumentKey,
-  { file }: SinkRule,
-): Promise<void> {
-  const isPlaced = (key?: DocumentKey | null): boolean =>
-    key?.collection === placed.collection && key.id === placed.id;
-  const namesake = await pending.get<RowNote>({ collection: rowsOf(placed.collection), id: placed.id });
-  const owner = isPlaced(namesake?.placed) ? placed : await pending.get<DocumentKey>(ownerKey(placed));
-  if (owner !== null) {
-    const [first, second, document] = [owner, row, placed].map(({ collection, id }) => `${collection}/${id}`);
-    throw new ReplabError('bad-rule', {
-      file: file ?? 'of an earlier run',
-      detail: `the rows ${first} and ${second} both give the document ${document}, but each row needs its own id`,
-    });
-  }
-  if (!isPlaced(row)) await pending.set(ownerKey(placed), row);
 }
 
 function keyOf(tables: readonly KnownTable[], table: string): readonly string[] {

@@ -56,7 +56,7 @@ export class StoreTransaction {
   }
 }
 
-function nameOf({ collection, id }: DocumentKey): string {
+export function nameOf({ collection, id }: DocumentKey): string {
   return JSON.stringify([collection, id]);
 }
 
