@@ -291,4 +291,6 @@ test('a password that is not encoded is explained, and no password is an argumen
   writeFileSync(join(PATH, 'psql'), '#!/bin/sh\necho "got $5 and $PGPASSWORD" >&2', { mode: 0o755 });
   const { stderr } = await run(['sink', 'postgres://h/db?password=a%26b&port=1', 'show'], { env: { PATH } });
   expect(stderr).toContain('postgres://h/db?port=1 and a&b');
+  const slash = await run(['sink', 'postgres://u:a/b@h/db', 'show'], { env: { PATH } });
+  expect(slash.stderr).toContain('postgres://u@h/db and a/b');
 });

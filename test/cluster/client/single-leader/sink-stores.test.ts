@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { SinkStore } from '../../../../src/cluster/client/single-leader/sink/store.ts';
+import { showTarget, type SinkStore } from '../../../../src/cluster/client/single-leader/sink/store.ts';
 import { openSinkStore } from '../../../../src/cluster/client/single-leader/sink/stores.ts';
 import { atEnd, tempDir } from '../../../support/until.ts';
 import { hasPostgres, hasRedis, startPostgres, startRedis } from './servers.ts';
 
-async function open(target: string): Promise<SinkStore> {
+async function open(target: string, creates = true): Promise<SinkStore> {
   const store = await openSinkStore(target, {
     withinMs: 10_000,
-    creates: true,
+    creates,
     ownFolder: () => Promise.resolve(tempDir()),
   });
   atEnd(() => store.close());
@@ -28,6 +28,8 @@ test.for(kinds)(
   async ({ name, isThere, start }, { skip }) => {
     if (!isThere) skip(`${name} is not installed`);
     const target = await start();
+    if (name === 'PostgreSQL')
+      await expect(open(target, false)).rejects.toMatchObject({ code: 'no-such-store' });
     const [store, other] = await Promise.all([open(target), open(target)]);
 
     // Names that a path, a pattern or SQL could misread, and a text that jsonb would change or refuse.
@@ -58,6 +60,15 @@ test.for(kinds)(
     }
   },
 );
+
+test.for([
+  ['postgres://ro:se/cret@h:1/i', 'postgres://ro@h:1/i'],
+  ['postgres://ro:1/c@t@h/i?user=a@b', 'postgres://ro@h/i?user=a@b'],
+  ['postgres://ro:s/e?c=t@h/i', 'postgres://ro@h/i'],
+  ['postgres://h:1/i?password=a@b&password=c', 'postgres://h:1/i?password=…&password=…'],
+])('%s is shown without its password', ([target, shown]) => {
+  expect(showTarget(target!)).toBe(shown);
+});
 
 test('a folder finishes a transaction that was broken off', async () => {
   const dir = tempDir();

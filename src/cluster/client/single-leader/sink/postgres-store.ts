@@ -3,7 +3,9 @@ import { createInterface } from 'node:readline';
 import { ReplabError } from '../../../control/errors.ts';
 import {
   decodeCredential,
+  showTarget,
   storeFailure,
+  userAndPassword,
   type SinkStore,
   type StoredText,
   type StoreOpening,
@@ -38,10 +40,17 @@ COMMIT;
 
 export async function openPostgresStore(
   target: string,
-  { withinMs }: Pick<StoreOpening, 'withinMs'>,
+  { withinMs, creates }: StoreOpening,
 ): Promise<SinkStore> {
   const { ask, close } = startPsql(target, withinMs);
-  await ask(createTable);
+  // Even with IF NOT EXISTS, PostgreSQL demands the right to create tables.
+  if (!(await ask<boolean>("SELECT (to_regclass('replab_documents') IS NOT NULL)::text;"))) {
+    if (!creates) {
+      close();
+      throw new ReplabError('no-such-store', { target: showTarget(target) });
+    }
+    await ask(createTable);
+  }
   const select = (where: string): Promise<StoredText[]> =>
     ask(`SELECT coalesce(jsonb_agg(d), '[]') FROM (
       SELECT collection, id, document::text AS text FROM replab_documents WHERE ${where}) d;`);
@@ -61,8 +70,8 @@ function literal(text: string): string {
 
 /** A URL may have a password after the user, and as a parameter. As in psql, the last one counts. */
 function splitPassword(target: string): { readonly url: string; readonly password: string | undefined } {
-  const [, start = '', afterUser, rest = target] = /^(\w+:\/\/[^:@/]*):([^/]*)(@.*)$/.exec(target) ?? [];
-  const [, place, query] = /^([^?]*)\??(.*)$/s.exec(rest)!;
+  const [both = '', start = '', afterUser] = userAndPassword.exec(target) ?? [];
+  const [, place, query] = /^([^?]*)\??(.*)$/s.exec(target.slice(both.length))!;
   const parameters = query!.split('&').filter(Boolean);
   const others = parameters.filter((one) => !one.startsWith('password='));
   const named = parameters.findLast((one) => one.startsWith('password='))?.slice('password='.length);

@@ -31,7 +31,7 @@ export interface StoreOpening {
   ownFolder(): Promise<string>;
   /** The time that a store has for one answer. */
   readonly withinMs: number;
-  /** False: a folder that does not exist is an error. */
+  /** False: a folder or a table that does not exist is an error. */
   readonly creates: boolean;
 }
 
@@ -39,9 +39,15 @@ export function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 20);
 }
 
+/**
+ * Matches the start of a URL with its user, and the password. People forget to encode a / or an @ in a password, so it
+ * ends at the last @ before the parameters. The other two forms are for a password that looks like a parameter.
+ */
+export const userAndPassword = /^(\w+:\/\/[^:@/[]*):((?:(?!\?\w+=).)*|[^/]*|(?!\d+[/?,]).*)(?=@)/s;
+
 /** The target as output shows it: without a password. */
 export function showTarget(target: string): string {
-  return target.replace(/^(\w+:\/\/[^:@/]*):[^/]*@/, '$1@').replace(/([?&]password=)[^&]*/, '$1…');
+  return target.replace(userAndPassword, '$1').replaceAll(/([?&]password=)[^&]*/g, '$1…');
 }
 
 export function storeFailure(target: string, detail: string): ReplabError {
