@@ -3,7 +3,7 @@ import { applyTransactions } from '../../../../src/cluster/client/single-leader/
 import { openFolderStore } from '../../../../src/cluster/client/single-leader/sink/folder-store.ts';
 import { loadSinkRule } from '../../../../src/cluster/client/single-leader/sink/rule.ts';
 import type { Hash48 } from '../../../../src/lib/hash.ts';
-import { parsePosition } from '../../../../src/replication/position.ts';
+import { formatEpoch, parsePosition } from '../../../../src/replication/position.ts';
 import { tempDir } from '../../../support/until.ts';
 
 /** Each pair is the position of a transaction, and the end of the log that it is read from. */
@@ -21,19 +21,27 @@ async function* logOf(pairs: readonly (readonly [string, string])[]) {
 
 test('the token is the epoch of the source, and a refusal leaves no gap', async () => {
   const sink = {
-    store: openFolderStore(tempDir(), { withinMs: 10_000, creates: true, ownFolder: () => Promise.resolve('') }),
+    store: openFolderStore(tempDir(), {
+      withinMs: 10_000,
+      creates: true,
+      ownFolder: () => Promise.resolve(''),
+    }),
     source: { life: 'a', shard: 0, rule: null },
     rule: await loadSinkRule(null),
     checksToken: true,
     signal: new AbortController().signal,
   };
-  const run = async (...pairs: [string, string][]): Promise<readonly string[]> =>
-    (await Array.fromAsync(applyTransactions(logOf(pairs), sink))).map(({ fencedBy }) => fencedBy?.node ?? 'applied');
+  const run = async (...pairs: [string, string][]): Promise<readonly string[]> => {
+    const outcomes = [];
+    for await (const { fencedBy } of applyTransactions(logOf(pairs), sink))
+      outcomes.push(fencedBy === null ? 'applied' : formatEpoch(fencedBy));
+    return outcomes;
+  };
 
   expect(await run(['2@n2/5', '2@n2/5'])).toEqual(['applied']);
-  expect(await run(['1@n1/4', '1@n1/4'], ['3@n3/6', '3@n3/6'])).toEqual(['n2']);
+  expect(await run(['1@n1/4', '1@n1/4'], ['3@n3/6', '3@n3/6'])).toEqual(['2@n2']);
   expect(await run(['1@n1/4', '3@n3/6'])).toEqual(['applied']);
   // The store has no position of the third epoch yet, but it has seen its token.
-  expect(await run(['2@n2/6', '2@n2/6'])).toEqual(['n3']);
+  expect(await run(['2@n2/6', '2@n2/6'])).toEqual(['3@n3']);
   expect(await run(['1@n1/4', '3@n3/6'], ['3@n3/6', '3@n3/6'])).toEqual(['applied']);
 });

@@ -38,12 +38,14 @@ export async function changedDocuments(
     await pending.set(tablesKey, { tables });
     if (moved === null) continue;
     const notes = new Map<string, RowNote>();
-    for (const id of await pending.ids(rowsOf(moved.from))) notes.set(id, (await rows.remove(moved.from, id))!);
+    for (const id of await pending.ids(rowsOf(moved.from)))
+      notes.set(id, (await rows.remove(moved.from, id))!);
     if (moved.to === null) continue;
     for (const [id, kept] of notes) {
       const dependsOnValues = !moved.keepsValues && countedId.test(id);
       if (kept.isMapped && dependsOnValues) throw lostRows(moved.to);
-      if (kept.isMapped) await rows.keep(moved.to, id, moved.to === moved.from ? kept : { ...kept, isRenamed: true });
+      if (kept.isMapped)
+        await rows.keep(moved.to, id, moved.to === moved.from ? kept : { ...kept, isRenamed: true });
       else {
         const row = moved.convert(kept.placed.document as Row);
         await insert(moved.to, dependsOnValues ? (await idsOf(moved.to, row)).free : id, row);

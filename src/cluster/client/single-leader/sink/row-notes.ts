@@ -59,7 +59,9 @@ export class RowNotes {
 
   async finish(): Promise<readonly DocumentChange[]> {
     // The rows of renamed tables come first, so that the others can take their documents.
-    const written = [...this.#written.values()].toSorted((a, b) => Number(!a.kept.isRenamed) - Number(!b.kept.isRenamed));
+    const written = [...this.#written.values()].toSorted(
+      (a, b) => Number(!a.kept.isRenamed) - Number(!b.kept.isRenamed),
+    );
     this.#written.clear();
     // A note counts as a claim, so each row gets its note back only after its check.
     for (const { row } of written) await this.#pending.set(noteKey(row), null);
@@ -79,12 +81,15 @@ export class RowNotes {
   /** Two rows must not share a document: deleting one of them would delete the document of the other. */
   async #claim(row: DocumentKey, { placed, isRenamed }: RowNote): Promise<void> {
     const pending = this.#pending;
-    const isPlaced = (key?: DocumentKey): boolean => key?.collection === placed.collection && key.id === placed.id;
+    const isPlaced = (key?: DocumentKey): boolean =>
+      key?.collection === placed.collection && key.id === placed.id;
     const namesake = await pending.get<RowNote>(noteKey(placed));
     const owner = isPlaced(namesake?.placed) ? placed : await pending.get<DocumentKey>(ownerKey(placed));
     if (owner !== null) {
       if (isRenamed || !(await pending.get<RowNote>(noteKey(owner)))?.isRenamed) {
-        const [first, second, document] = [owner, row, placed].map(({ collection, id }) => `${collection}/${id}`);
+        const [first, second, document] = [owner, row, placed].map(
+          ({ collection, id }) => `${collection}/${id}`,
+        );
         throw new ReplabError('bad-rule', {
           file: this.#rule.file ?? 'of an earlier run',
           detail: `the rows ${first} and ${second} both give the document ${document}, but each row needs its own id`,
