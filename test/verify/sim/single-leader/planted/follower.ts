@@ -11,9 +11,9 @@ export const follower: readonly Planted[] = [
     bug: 'a follower acknowledges one entry more than it has',
     edits: [
       [
-        'replication/single-leader/replica/follower.ts',
-        'received: durable,\n      durable,',
-        'received: durable,\n      durable: { ...durable, index: durable.index + 1 },',
+        'replication/single-leader/replica/follower-messages.ts',
+        'received: durable,\n    durable,',
+        'received: durable,\n    durable: { ...durable, index: durable.index + 1 },',
       ],
     ],
     caughtBy: ["a leader's match is durable on the follower's present disk"],
