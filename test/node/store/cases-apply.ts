@@ -59,7 +59,9 @@ export function applyCases(make: MakeSubject): void {
       expect(store.log.receive(last, chain, [entry])).toBe('ok');
       const applied = store.state.apply(entry);
       expect(applied.ok ? 'applied' : applied.stopped).toMatch(
-        /^kv "[ab]" (already exists|is not as it was)|^no such table: (t|kv)$|has no tables$/,
+        change.table === 'kv'
+          ? /^kv "[ab]" (already exists|is not as it was)/
+          : /^no such table: |has no tables$/,
       );
       expect({ pairs: contents(store), digest: store.state.digest(), size: store.state.size() }).toEqual(
         before,
