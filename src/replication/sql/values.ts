@@ -27,6 +27,7 @@ export function scalarValueOf(value: string | number | bigint | null): ColumnVal
     const integer = Number(value);
     return Number.isSafeInteger(integer) ? integer : { integer: String(value) };
   }
-  // -0.0 counts as 0.0, because SQLite keeps its sign in some columns and not in others.
-  return Number.isFinite(value) && !Number.isInteger(value) ? value : { real: String(value) };
+  return Number.isFinite(value) && !Number.isInteger(value)
+    ? value
+    : { real: Object.is(value, -0) ? '-0' : String(value) };
 }

@@ -19,6 +19,8 @@ export interface SqlSetting {
   readonly node: string;
   /** The node's wall clock, which a fault may have changed. */
   wall(): number;
+  /** The seed of `random()` for a request. Without it, each seed is random. */
+  drawSeed?(): string;
 }
 
 /** With the results of `replacesRows` and `readsWriteCounters` for the whole schema. */
@@ -96,7 +98,10 @@ export class UserConnection {
 
   /** Returns the values with which the statements of the request run: the given ones, or those of this node. */
   beginRequest(statements: readonly BoundStatement[], given?: RequestValues): RequestValues {
-    const values = given ?? { wall: Math.floor(this.#setting.wall()), seed: randomBytes(8).toString('hex') };
+    const values = given ?? {
+      wall: Math.floor(this.#setting.wall()),
+      seed: this.#setting.drawSeed?.() ?? randomBytes(8).toString('hex'),
+    };
     this.functions.begin(values);
     this.#room = { ...maxResult };
     // Otherwise these functions would describe a write of replab, or of another client. The insert sets the first

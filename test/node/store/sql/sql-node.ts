@@ -18,7 +18,9 @@ export class SqlNode {
   readonly #open: () => SqliteStore;
 
   constructor(node: string, options: ModeOptions) {
-    const setting = { format: readLogFormat(options, node), node, wall: () => this.wall };
+    let requests = 0;
+    const drawSeed = (): string => `${node}/${(requests += 1)}`;
+    const setting = { drawSeed, format: readLogFormat(options, node), node, wall: () => this.wall };
     this.#open = () =>
       openStore({ dir: this.dir, cluster: 'c1', disk: diskOf(node), durability: 'normal', setting });
     this.store = this.#open();

@@ -95,6 +95,18 @@ test.each(['logical', 'wal', 'trigger'])(
   },
 );
 
+test.each(['logical', 'trigger'])('-0.0 arrives as the first node has stored it, under a %s log', (log) => {
+  const [first, second] = createPair({ log });
+  first.run('create table t (a, b real, c numeric, d integer, e blob)');
+  first.run('insert into t values (-0.0, -0.0, -0.0, -0.0, -0.0), (1, 1, 1, 1, 1)');
+  first.run('update t set a = -0.0, b = -0.0, c = -0.0 where d = 1');
+  first.run('update t set d = 2');
+  expect(second.follow(first)).toBeNull();
+  expect(second.select('select * from t')).toEqual(first.select('select * from t'));
+  expect(second.select('select atan2(a, -1) < 0 from t')).toEqual([[1], [1]]);
+  expect([first.audit(), second.audit()]).toEqual([null, null]);
+});
+
 test('a result that is too long says so', () => {
   const list = `json_each('${JSON.stringify(Array.from({ length: 101 }, () => 0))}')`;
   const [result] = new SqlNode('n1', {}).run(`select 1 from ${list}, ${list}`).statements;
