@@ -67,6 +67,9 @@ const options = {
   external: ['react-devtools-core'],
   plugins: [builtinsOfCommonJs],
   legalComments: 'eof',
+  // Comments and indentation are a large part of the package. Names stay, so that a stack trace is still readable.
+  minifyWhitespace: true,
+  lineLimit: 200,
   // For errors in tests, which run with --enable-source-maps. The package leaves the maps out.
   sourcemap: 'linked',
   sourcesContent: false,
