@@ -11,7 +11,7 @@ export type Durability = 'normal' | 'full';
 export interface ClusterSpec {
   readonly name: string;
   readonly mode: string;
-  readonly engine: 'replab';
+  readonly engine: string;
   readonly nodes: readonly NodeId[];
   /**
    * The number of parts into which the keys are divided. Every node has a replica of each shard, and in a mode with

@@ -1,4 +1,4 @@
-import type { Mode, OptionSpec } from './mode.ts';
+import type { ModeFace, OptionSpec } from './mode.ts';
 import type { NodeId } from './node-id.ts';
 import type { ModeOptions } from './protocol.ts';
 
@@ -14,7 +14,7 @@ export type OptionsMistake =
  * options can change.
  */
 export function checkOptions(
-  mode: Mode,
+  mode: ModeFace,
   given: ModeOptions,
   members: readonly NodeId[],
   inForce: Readonly<Record<string, string | null>> | null = null,
@@ -39,7 +39,7 @@ export function defaultOf({ fallback, fallbackFor }: OptionSpec, members: readon
 
 /** Adds one or two changes to `given`, so that it fits the options in force. Null: no such changes help. */
 export function completeOptions(
-  mode: Mode,
+  mode: ModeFace,
   given: ModeOptions,
   members: readonly NodeId[],
   inForce: ModeOptions,

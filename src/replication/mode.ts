@@ -95,3 +95,9 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
    */
   chooseReference(answered: readonly { readonly id: NodeId; readonly status: S }[]): NodeId | null;
 }
+
+/** The part of a mode that supervisors and commands need. A real engine has only this part, because it runs the rest. */
+export type ModeFace<S extends ReplicaStatus = ReplicaStatus> = Omit<
+  Mode<S>,
+  'create' | 'factsOf' | 'stoppedStatus'
+>;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { openResp } from '../../src/cluster/client/resp-connection.ts';
+import { openResp } from '../../src/cluster/engines/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';

@@ -18,18 +18,27 @@ const records = ['verify/checkers', 'verify/workloads', 'verify/history'];
  */
 export const folders: Readonly<Record<string, Folder>> = {
   'app/library': {
-    from: ['app/cli', 'app/commands', 'cluster/client', 'cluster/control', 'model', 'replication', 'lib'],
+    from: [
+      'app/cli',
+      'app/commands',
+      'cluster/client',
+      'cluster/engines',
+      'cluster/control',
+      'model',
+      'replication',
+      'lib',
+    ],
   },
   'app/cli': {
     from: ['app/tui', 'app/lab', 'app/commands', 'cluster/control', 'lib'],
     packages: ['commander', 'chalk'],
   },
   'app/tui': {
-    from: ['app/lab', 'app/commands', 'cluster/client', 'cluster/control', ...model],
+    from: ['app/lab', 'app/commands', 'cluster/client', 'cluster/engines', 'cluster/control', ...model],
     packages: ['chalk', 'ink', 'react', 'string-width'],
   },
   'app/lab': {
-    from: ['app/commands', 'cluster/client', 'cluster/control', ...model],
+    from: ['app/commands', 'cluster/client', 'cluster/engines', 'cluster/control', ...model],
     packages: ['marked', 'yaml'],
   },
   'app/commands': {
@@ -37,6 +46,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'cluster/supervisor',
       'cluster/load',
       'cluster/client',
+      'cluster/engines',
       'cluster/control',
       'verify/sim',
       ...records,
@@ -46,11 +56,14 @@ export const folders: Readonly<Record<string, Folder>> = {
   'cluster/supervisor': {
     from: ['cluster/engines', 'cluster/control', 'cluster/proxy', 'node/process', ...model],
   },
-  'cluster/load': { from: ['cluster/client', 'cluster/control', ...records, ...model] },
-  'cluster/engines': { from: ['cluster/control', 'node/process', 'node/store', ...model] },
+  'cluster/load': { from: ['cluster/client', 'cluster/engines', 'cluster/control', ...records, ...model] },
   'cluster/client': {
-    from: ['cluster/control', 'node/process', 'verify/history', ...model],
+    from: ['cluster/engines', 'cluster/control', 'node/process', 'verify/history', ...model],
     packages: ['jsonata'],
+  },
+  'cluster/engines': {
+    from: ['cluster/control', 'node/process', 'node/store', ...model],
+    packages: ['pg', 'mysql2', 'mysql2/promise'],
   },
   'cluster/control': { from: model },
   'cluster/proxy': { from: ['node/process', ...model] },

@@ -11,6 +11,7 @@ import {
 import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
+import type { Unanswered } from '../engines/unanswered.ts';
 import { writerUnknown } from './single-leader/refusals.ts';
 
 /**
@@ -49,17 +50,6 @@ export type Exchange =
       readonly writerAddress: string | null;
     }
   | Unanswered;
-
-/**
- * The reason why there is no answer. After `unreachable` and `late` it is certain that the node did not get the
- * request.
- */
-export type Unanswered =
-  | { readonly type: 'unreachable'; readonly detail: string }
-  /** No time was left to send the request. */
-  | { readonly type: 'late' }
-  | { readonly type: 'silent' }
-  | { readonly type: 'lost'; readonly detail: string };
 
 export type OkAnswer = Extract<Outcome, { readonly type: 'ok' }>;
 

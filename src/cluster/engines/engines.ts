@@ -1,6 +1,32 @@
-import type { Engine } from './engine.ts';
-import { replabEngine } from './replab/replab.ts';
+import type { ModeFace } from '../../replication/mode.ts';
+import { findMode, type ModeName } from '../../replication/modes.ts';
+import type { RealEngine, RealMode } from './real/real-engine.ts';
 
-export const engines = {
-  replab: replabEngine,
-} as const satisfies Record<string, Engine>;
+/** The engine of the nodes that come with replab. It has every mode. */
+export const builtInEngine = 'replab';
+
+/** One row for each real engine. README.md says what a new one needs. */
+export const realEngines: readonly RealEngine[] = [];
+
+export const engineNames: readonly string[] = [builtInEngine, ...realEngines.map(({ name }) => name)];
+
+/** A specification and a snapshot both have these fields. */
+export interface EngineAndMode {
+  readonly engine: string;
+  readonly mode: string;
+}
+
+/** Null for the built-in engine. */
+export function findRealEngine(name: string): RealEngine | null {
+  return realEngines.find((engine) => engine.name === name) ?? null;
+}
+
+export function findRealMode({ engine, mode }: EngineAndMode): RealMode | null {
+  const modes = findRealEngine(engine)?.modes ?? {};
+  return Object.hasOwn(modes, mode) ? modes[mode as ModeName]! : null;
+}
+
+/** A mode as an engine has it: with the options, operations and fields of that engine. Null: it has no such mode. */
+export function findModeOf(cluster: EngineAndMode): ModeFace | null {
+  return cluster.engine === builtInEngine ? findMode(cluster.mode) : (findRealMode(cluster)?.face ?? null);
+}

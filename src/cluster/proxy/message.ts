@@ -14,6 +14,10 @@ export interface UpstreamPorts {
   readonly clientPort: number;
   /** The ports for clients in a region, by region. Clients of other regions use `clientPort`. */
   readonly listenerPorts?: Readonly<Record<string, number>>;
+  /** The ports that the hubs of the node lead to, by service. */
+  readonly servicePorts?: Readonly<Record<string, number>>;
+  /** The process of the node. A hub knows the caller by it, or by one of its descendants. */
+  readonly pid?: number;
 }
 
 /** How many links a fault acts on, and how many open connections they have. */

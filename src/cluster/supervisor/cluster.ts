@@ -4,7 +4,7 @@ import type { AddressView } from '../../model/snapshot.ts';
 import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
-import { engines } from '../engines/engines.ts';
+import { replabEngine } from '../engines/replab/replab.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { findMode } from '../../replication/modes.ts';
@@ -63,7 +63,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     dir,
     durability: record.now.spec.durability,
     hits,
-    engine: engines[record.now.spec.engine],
+    engine: replabEngine,
     proxy,
     events,
     record,

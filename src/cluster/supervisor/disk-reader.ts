@@ -4,7 +4,7 @@ import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { LogHistory } from '../../replication/survival.ts';
 import { paths } from '../control/state-dir.ts';
 import type { InspectedLog } from '../engines/engine.ts';
-import { engines } from '../engines/engines.ts';
+import { replabEngine } from '../engines/replab/replab.ts';
 
 export interface DiskReader {
   log(other: LogHistory | null): InspectedLog | null;
@@ -17,7 +17,7 @@ export function openDiskReader(
   node: Pick<NodeView, 'id' | 'disk'>,
   shard: number,
 ): DiskReader {
-  const { disk } = engines[cluster.spec.engine];
+  const { disk } = replabEngine;
   const dir = paths.nodeData(cluster.dir, node.id, node.disk);
   return {
     log: (other) => disk.inspectLog(dir, shard, other),

@@ -1,7 +1,7 @@
 import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts';
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
-import { engines } from '../engines/engines.ts';
+import { engineNames } from '../engines/engines.ts';
 import {
   checkOptions,
   completeOptions,
@@ -23,7 +23,7 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
   if (!clusterNamePattern.test(spec.name))
     throw usage(`${JSON.stringify(spec.name)} is not a valid cluster name.`);
   if (mode === null) throw usage(`There is no mode ${JSON.stringify(spec.mode)}.`);
-  if (!Object.hasOwn(engines, spec.engine)) throw usage(`There is no engine ${JSON.stringify(spec.engine)}.`);
+  if (!engineNames.includes(spec.engine)) throw usage(`There is no engine ${JSON.stringify(spec.engine)}.`);
   if (spec.durability !== 'normal' && spec.durability !== 'full')
     throw usage('Durability is normal or full.');
   const { nodes, shards } = spec;

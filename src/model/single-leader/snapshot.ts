@@ -6,6 +6,7 @@ import type {
   LostView,
 } from '../../replication/single-leader/observer/view.ts';
 import type { NodeView, Snapshot } from '../snapshot.ts';
+import type { Lineage } from '../../replication/single-leader/engines/lineage.ts';
 
 /** A snapshot of a cluster with one leader for each shard. */
 export interface SingleLeaderSnapshot extends Snapshot {
@@ -15,6 +16,9 @@ export interface SingleLeaderSnapshot extends Snapshot {
   readonly failovers: FailoversView;
   /** The votes that an election needs; 0 without quorum failover. */
   readonly votesNeeded: number;
+  /** Only on real engines: the epoch of each branch of their logs, and the thing that the index of a position counts. */
+  readonly branches?: Lineage;
+  readonly unit?: string;
   readonly nodes: readonly SingleLeaderNode[];
 }
 

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { isAlive, listMarked } from '../../../src/cluster/control/process-identity.ts';
 import type { NodeProcess } from '../../../src/cluster/engines/engine.ts';
 import { entryFile } from '../../../src/cluster/engines/entries.ts';
-import { engines } from '../../../src/cluster/engines/engines.ts';
+import { replabEngine } from '../../../src/cluster/engines/replab/replab.ts';
 import { parentDeathCommand } from '../../../src/cluster/engines/parent-death.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import type { NodeInit } from '../../../src/node/process/ipc.ts';
@@ -28,7 +28,7 @@ function start(over: Partial<NodeInit> = {}): Started {
   const traced: string[] = [];
   const onTrace = (events: readonly { readonly name: string }[]): void =>
     void traced.push(...events.map(({ name }) => name));
-  const node = engines.replab.start({ node: 'n1', logFile, mark, onTrace, onShutDown: () => {} });
+  const node = replabEngine.start({ node: 'n1', logFile, mark, onTrace, onShutDown: () => {} });
   onTestFinished(async () => {
     node.kill();
     await node.exited;

@@ -1,5 +1,5 @@
 import type { RespValue } from '../../../../node/process/resp-value.ts';
-import { openResp } from '../../resp-connection.ts';
+import { openResp } from '../../../engines/resp-connection.ts';
 import {
   decodeCredential,
   storeFailure,

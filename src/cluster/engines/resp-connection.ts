@@ -2,7 +2,7 @@ import { createConnection, type Socket } from 'node:net';
 import { RespReplyDecoder } from '../../node/process/resp-reply.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { encodeCommand } from '../../node/process/resp-writer.ts';
-import type { Unanswered } from './speech.ts';
+import type { Unanswered } from './unanswered.ts';
 
 export type RespExchange = { readonly type: 'reply'; readonly value: RespValue } | Unanswered;
 

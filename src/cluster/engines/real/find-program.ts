@@ -1,0 +1,41 @@
+import { execFile } from 'node:child_process';
+import { accessSync, constants, statSync } from 'node:fs';
+import { delimiter, isAbsolute, join } from 'node:path';
+
+/** Packages install servers in these directories, but not every user has them on the path. */
+const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
+
+/**
+ * Looks for a program with one of these names on the path, and then in the usual directories of servers and in `more`.
+ * If `REPLAB_ENGINE_PATH` is set, it looks only there.
+ */
+export function findProgram(
+  names: readonly string[],
+  env: NodeJS.ProcessEnv,
+  more: readonly string[] = [],
+): string | null {
+  const only = env['REPLAB_ENGINE_PATH'];
+  const dirs = only
+    ? only.split(delimiter)
+    : [...(env['PATH'] ?? '').split(delimiter), ...serverDirs, ...more];
+  const paths = dirs.filter((dir) => isAbsolute(dir)).flatMap((dir) => names.map((name) => join(dir, name)));
+  return paths.find(isProgram) ?? null;
+}
+
+export function isProgram(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/** The first version number in the output of `PROGRAM --version`; null if the program does not run. */
+export function readProgramVersion(path: string): Promise<string | null> {
+  return new Promise((resolve) => {
+    execFile(path, ['--version'], { timeout: 20_000 }, (error, output) =>
+      resolve(error === null ? (/\d+(?:\.\d+)+/.exec(output.replace(path, ''))?.[0] ?? null) : null),
+    );
+  });
+}

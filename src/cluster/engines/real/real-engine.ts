@@ -1,0 +1,54 @@
+import type { ModeFace } from '../../../replication/mode.ts';
+import type { ModeName } from '../../../replication/modes.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { OpenDriver } from './driver.ts';
+import type { ServerRecipe } from './server.ts';
+
+/**
+ * A database that replab did not write. Every command imports the row of each engine, so a row loads the code that
+ * needs a client library only on demand.
+ */
+export interface RealEngine {
+  /** The word for `--engine`. */
+  readonly name: string;
+  /** The name of the product, such as `PostgreSQL`. */
+  readonly title: string;
+  /** The names of its packages, for the advice to install it. */
+  readonly packages: { readonly debian: string; readonly brew: string };
+  /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
+  readonly schemes: readonly [string, ...string[]];
+  /** The user and the database with which clients log in to a cluster of replab. */
+  readonly login: Pick<Endpoint, 'user' | 'database'>;
+  readonly modes: Readonly<Partial<Record<ModeName, RealMode>>>;
+  /** Null if the engine is not installed. It never talks to a server that runs on the machine. */
+  find(env: NodeJS.ProcessEnv): Promise<Installation | null>;
+  loadDriver(): Promise<OpenDriver>;
+}
+
+export interface RealMode {
+  readonly face: ModeFace;
+  /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */
+  findMisfit?(installation: Installation, options: ModeOptions): string | null;
+  loadRecipe(options: ModeOptions): Promise<ServerRecipe>;
+}
+
+export interface Installation {
+  /** Such as `15.20`. */
+  readonly version: string;
+  /** The path of the server program. */
+  readonly server: string;
+  /** The paths of the other programs that were found, by name. */
+  readonly programs: Readonly<Record<string, string>>;
+}
+
+/** The way to one server. */
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+  readonly user: string | null;
+  /** Other users of the machine can reach every port, so servers that can ask for a password do. */
+  readonly password: string | null;
+  readonly database: string | null;
+  /** Only for clusters that replab did not start. `name`: the host in the certificate. */
+  readonly tls?: { readonly name: string; readonly verifies: boolean };
+}

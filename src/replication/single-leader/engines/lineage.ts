@@ -1,0 +1,63 @@
+import type { EpochView } from '../../position-view.ts';
+import { sameEpoch, type Containment, type Position } from '../../position.ts';
+import type { LogPlace } from './status.ts';
+
+/** The epoch that the supervisor has given to a branch of a real engine's log. */
+export interface BranchView {
+  readonly branch: string;
+  readonly epoch: EpochView;
+  /** The branch from which it forked, and the last offset that both have; null if it is the first, or not known. */
+  readonly parent: LogPlace | null;
+}
+
+/** All branches that the supervisor has seen, the oldest first. Snapshots have them as `branches`. */
+export type Lineage = readonly BranchView[];
+
+/** The position of a place; null if the lineage does not have its branch yet. */
+export function findPosition(lineage: Lineage, { branch, offset }: LogPlace): Position | null {
+  const known = lineage.find((one) => one.branch === branch);
+  if (known === undefined) return null;
+  return { epoch: { number: known.epoch.number, disk: known.epoch.disk }, index: offset };
+}
+
+export function findPlace(lineage: Lineage, { epoch, index }: Position): LogPlace | null {
+  const known = lineage.find((one) => sameEpoch(one.epoch, epoch));
+  return known === undefined ? null : { branch: known.branch, offset: index };
+}
+
+/** The end of a log, and then the last place that it has of each earlier branch, the newest first. */
+function listEnds(lineage: Lineage, end: LogPlace): readonly LogPlace[] {
+  const ends = [end];
+  for (;;) {
+    const last = ends.at(-1)!;
+    const parent = lineage.find(({ branch }) => branch === last.branch)?.parent ?? null;
+    if (parent === null || ends.some(({ branch }) => branch === parent.branch)) return ends;
+    ends.push({ branch: parent.branch, offset: Math.min(parent.offset, last.offset) });
+  }
+}
+
+/** The offset up to which two logs are the same; null if they have no known branch in common. */
+export function findCommonOffset(lineage: Lineage, a: LogPlace, b: LogPlace): number | null {
+  const others = listEnds(lineage, b);
+  for (const end of listEnds(lineage, a)) {
+    const other = others.find(({ branch }) => branch === end.branch);
+    if (other !== undefined) return Math.min(end.offset, other.offset);
+  }
+  return null;
+}
+
+/**
+ * Whether the log that ends at `end` contains `place`. `unrelated`: the two have no known branch in common, as after
+ * a restart of a Redis master. The log may or may not have the data then.
+ */
+export function judgePlace(
+  lineage: Lineage,
+  end: LogPlace,
+  place: LogPlace,
+): Exclude<Containment, 'trimmed'> | 'unrelated' {
+  const common = findCommonOffset(lineage, end, place);
+  if (common === null) return 'unrelated';
+  if (common >= place.offset) return 'yes';
+  const canFollow = listEnds(lineage, place).some(({ branch }) => branch === end.branch);
+  return common === end.offset && canFollow ? 'not-yet' : 'forked';
+}

@@ -1,0 +1,39 @@
+import type { NodeId } from '../../node-id.ts';
+import type { ReplicaStatus } from '../../protocol.ts';
+
+/**
+ * A place in the log of a real engine. `branch` names one leadership in the engine's own way: a timeline, a
+ * replication id, a term. Offsets grow along a branch, and a new branch continues the offsets of its parent.
+ */
+export interface LogPlace {
+  readonly branch: string;
+  readonly offset: number;
+}
+
+/** The status of one database server, from a direct probe. */
+export interface ServerStatus extends ReplicaStatus {
+  /** The server takes writes as a leader. */
+  readonly leads: boolean;
+  /** The branch on which its log ends; null while it has no data. */
+  readonly branch: string | null;
+  /**
+   * The earlier branches of its log, the oldest first, each with the last offset that the log has of it. The list may
+   * begin late. It is empty for the first branch, and if the server does not know where its data came from.
+   */
+  readonly ancestors: readonly LogPlace[];
+  /** The engine's own number for the epoch of `branch`, such as a term; null if it has none. */
+  readonly epochNumber: number | null;
+  readonly received: number;
+  /** Reads at the server show the log up to this offset. */
+  readonly applied: number;
+  /** The node from which it is set up to copy. Null for a leader, and for a follower without a known source. */
+  readonly source: NodeId | null;
+  /** Its connection to `source` works. The engine must notice a silence within about `election-timeout`. */
+  readonly hearsSource: boolean;
+  /** The progress of a full copy of the data; null if there is none. */
+  readonly copy: { readonly bytes: number; readonly totalBytes: number } | null;
+  /** A leader acknowledges writes although fewer followers have them than `sync` asks for. */
+  readonly degraded: boolean;
+  /** A hash of all data at `applied`; null if it is not known. The host of the server fills it in. */
+  readonly digest: string | null;
+}
