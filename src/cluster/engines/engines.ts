@@ -1,12 +1,13 @@
 import type { ModeFace } from '../../replication/mode.ts';
 import { findMode, type ModeName } from '../../replication/modes.ts';
+import { etcdEngine } from './etcd/etcd.ts';
 import type { RealEngine, RealMode } from './real/real-engine.ts';
 
 /** The engine of the nodes that come with replab. It has every mode. */
 export const builtInEngine = 'replab';
 
 /** One row for each real engine. README.md says what a new one needs. */
-export const realEngines: readonly RealEngine[] = [];
+export const realEngines: readonly RealEngine[] = [etcdEngine];
 
 export const engineNames: readonly string[] = [builtInEngine, ...realEngines.map(({ name }) => name)];
 

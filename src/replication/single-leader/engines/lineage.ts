@@ -25,6 +25,19 @@ export function findPlace(lineage: Lineage, { epoch, index }: Position): LogPlac
   return known === undefined ? null : { branch: known.branch, offset: index };
 }
 
+/**
+ * The branch of one term of a consensus log. Its offsets must count only committed entries. These are never cut, so
+ * all terms of one `log` are parts of the same history, and they need no ancestors.
+ */
+export function nameTermBranch(log: string, term: number): string {
+  return `${log}#${term}`;
+}
+
+function areTermsOfOneLog(a: LogPlace, b: LogPlace): boolean {
+  const log = a.branch.slice(0, a.branch.indexOf('#') + 1);
+  return log !== '' && b.branch.startsWith(log);
+}
+
 /** The end of a log, and then the last place that it has of each earlier branch, the newest first. */
 function listEnds(lineage: Lineage, end: LogPlace): readonly LogPlace[] {
   const ends = [end];
@@ -38,6 +51,7 @@ function listEnds(lineage: Lineage, end: LogPlace): readonly LogPlace[] {
 
 /** The offset up to which two logs are the same; null if they have no known branch in common. */
 export function findCommonOffset(lineage: Lineage, a: LogPlace, b: LogPlace): number | null {
+  if (areTermsOfOneLog(a, b)) return Math.min(a.offset, b.offset);
   const others = listEnds(lineage, b);
   for (const end of listEnds(lineage, a)) {
     const other = others.find(({ branch }) => branch === end.branch);
@@ -58,6 +72,7 @@ export function judgePlace(
   const common = findCommonOffset(lineage, end, place);
   if (common === null) return 'unrelated';
   if (common >= place.offset) return 'yes';
+  if (areTermsOfOneLog(end, place)) return 'not-yet';
   const canFollow = listEnds(lineage, place).some(({ branch }) => branch === end.branch);
   return common === end.offset && canFollow ? 'not-yet' : 'forked';
 }

@@ -1,0 +1,18 @@
+import { findProgram, readProgramVersion } from '../real/find-program.ts';
+import type { RealEngine } from '../real/real-engine.ts';
+import { etcdLeaderMode } from './single-leader/mode.ts';
+
+export const etcdEngine: RealEngine = {
+  name: 'etcd',
+  title: 'etcd',
+  packages: { debian: 'etcd-server', brew: 'etcd' },
+  schemes: ['http', 'https', 'etcd', 'etcds'],
+  login: { user: null, database: null },
+  modes: { 'single-leader': etcdLeaderMode },
+  async find(env) {
+    const server = findProgram(['etcd'], env);
+    const version = server === null ? null : await readProgramVersion(server);
+    return server === null || version === null ? null : { version, server, programs: {} };
+  },
+  loadDriver: async () => (await import('./single-leader/driver.ts')).openEtcdDriver,
+};
