@@ -2,6 +2,7 @@ import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { builtInEngine } from '../../cluster/engines/engines.ts';
 import { chaosProfiles, planChaos, type ChaosRequest } from '../../faults/chaos-plan.ts';
 import { exactDuration } from '../../lib/duration.ts';
 import { maxNodes, type ClusterSpec } from '../../model/spec.ts';
@@ -62,7 +63,7 @@ export const chaosCommand = defineCommand({
         ? withCluster(opening(context), async ({ spec }) => showPlan(asked, spec))
         : runOn(context, asked);
     const nodes = Array.from({ length: options.nodes ?? 3 }, (_, i) => `n${i + 1}`);
-    if (options.plan) return showPlan(asked, { mode, nodes });
+    if (options.plan) return showPlan(asked, { engine: builtInEngine, mode, nodes });
     return withOwnCluster(context, {
       prefix: 'chaos',
       options: { mode, nodes: String(nodes.length) },
@@ -72,14 +73,15 @@ export const chaosCommand = defineCommand({
   },
 });
 
-function makePlan(asked: Asked, { mode, nodes }: Pick<ClusterSpec, 'mode' | 'nodes'>) {
+function makePlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>) {
+  const { mode, nodes } = spec;
   if (nodes.length < 2) throw usage('Faults of the network need a cluster of two nodes or more.');
-  const steps = planChaos({ ...asked, nodes, operations: clientRules(mode).chaosCommands });
+  const steps = planChaos({ ...asked, nodes, operations: clientRules(spec).chaosCommands });
   const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${mode}, ${nodes.length} nodes`;
   return { steps, title, listing: [title, ...listSteps(steps)].join('\n') };
 }
 
-function showPlan(asked: Asked, spec: Pick<ClusterSpec, 'mode' | 'nodes'>): DocumentResult {
+function showPlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>): DocumentResult {
   const { steps, listing } = makePlan(asked, spec);
   const json = { schema: 'replab.chaos-plan/1', ...asked, mode: spec.mode, steps };
   return { kind: 'document', json, text: () => listing };

@@ -11,9 +11,9 @@ import {
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { LoadPlan } from '../../cluster/control/load-plan.ts';
+import { findModeOf } from '../../cluster/engines/engines.ts';
 import type { Workload } from '../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../verify/workloads/workloads.ts';
-import { findMode } from '../../replication/modes.ts';
 import type { Option } from './command.ts';
 import { completesRead } from './completes.ts';
 import { regionOption } from './key-value.ts';
@@ -122,14 +122,18 @@ export async function planFor(
 function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
   if (levels === undefined) return;
   refuseReplicaOptions(levels, cluster);
-  const { mode, options, nodes, regions } = cluster.spec;
-  const message = findMode(mode)!.findOptionsMistake({ ...options, ...levels }, nodes, regions?.of ?? {});
+  const { options, nodes, regions } = cluster.spec;
+  const message = findModeOf(cluster.spec)!.findOptionsMistake(
+    { ...options, ...levels },
+    nodes,
+    regions?.of ?? {},
+  );
   if (message !== null) throw new ReplabError('usage', { command: 'load', message });
 }
 
 /** Throws `unsupported` if the mode lacks an operation that the workload is made of. */
 function refuseWorkload({ name, needs }: Workload, { name: cluster, spec }: ClusterConnection): void {
-  const { operations = needs, without = {} } = findMode(spec.mode)?.accepted ?? {};
+  const { operations = needs, without = {} } = findModeOf(spec)?.accepted ?? {};
   const missing = needs.find((one) => !operations.includes(one));
   if (missing === undefined) return;
   const possible = workloadNames.filter((one) => workloads[one].needs.every((op) => operations.includes(op)));

@@ -33,9 +33,9 @@ export function loadText(report: LoadReport, style: Style): string {
 }
 
 /** Suggests commands to look at a load's results. */
-export function afterLoad(cluster: string, { id, mode, lostWrites }: LoadReport): readonly string[] {
+export function afterLoad(cluster: string, { id, engine, mode, lostWrites }: LoadReport): readonly string[] {
   const check = `replab check -c ${cluster} ${id}`;
-  const { losses } = clientRules(mode);
+  const { losses } = clientRules({ engine, mode });
   return (lostWrites ?? 0) === 0 || losses === null ? [check] : [check, losses.list(cluster)];
 }
 
@@ -47,11 +47,12 @@ function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side,
 /** The cost of the guarantees: waits, changes to another replica, and losses. */
 function costLines({
   plan,
+  engine,
   mode,
   sessions: { waits, waitedMs, moves, losses },
 }: LoadReport): readonly string[] {
   // Without a log, a session asks more replicas instead. That shows in the latency of reads.
-  if (plan.guarantee === '' || !clientRules(mode).hasCommonLog) return [];
+  if (plan.guarantee === '' || !clientRules({ engine, mode }).hasCommonLog) return [];
   const lost = losses === 0 ? '' : `, ${count(losses, 'loss')} reported`;
   return [
     `  ${plan.guarantee}: ${count(waits, 'wait')} (${formatDuration(waitedMs)} in total), ${count(moves, 'change')} to another replica${lost}`,

@@ -1,5 +1,5 @@
 import { ReplabError } from '../../cluster/control/errors.ts';
-import type { Mode, ModePreset } from '../../replication/mode.ts';
+import type { ModeFace, ModePreset } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { fixed } from './completes.ts';
@@ -30,7 +30,7 @@ export function formatPreset({ settings }: ModePreset): string {
 }
 
 /** The settings of the mode's preset with this name; none without a name. */
-export function expandPreset(name: string | null, mode: Mode, command: string): ModeOptions {
+export function expandPreset(name: string | null, mode: ModeFace, command: string): ModeOptions {
   if (name === null) return {};
   const preset = mode.presets.find((one) => one.name === name);
   if (preset !== undefined) return preset.settings;

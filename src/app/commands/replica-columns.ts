@@ -1,5 +1,5 @@
+import { type EngineAndMode, findModeOf } from '../../cluster/engines/engines.ts';
 import type { NodeView } from '../../model/snapshot.ts';
-import { findMode } from '../../replication/modes.ts';
 import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../replication/observer.ts';
 
 export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaField, 'lasts'> {
@@ -8,28 +8,28 @@ export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaF
 }
 
 /** The columns that tables of a mode's replicas have. */
-export function columnsOf(mode: string): readonly ReplicaColumn[] {
-  return fieldsOf(mode).flatMap(inTables);
+export function columnsOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
+  return fieldsOf(cluster).flatMap(inTables);
 }
 
 /** The columns of the live screen. */
-export function screenColumnsOf(mode: string): readonly ReplicaColumn[] {
-  return fieldsOf(mode).flatMap((field) => {
+export function screenColumnsOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
+  return fieldsOf(cluster).flatMap((field) => {
     const { screen } = field;
     return screen === undefined ? inTables(field) : screen.map((column) => columnOf(field, column));
   });
 }
 
 /** All fields that can be shown for one replica. */
-export function shownReplicaOf(mode: string): readonly ReplicaColumn[] {
-  return fieldsOf(mode).flatMap((field) => {
+export function shownReplicaOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
+  return fieldsOf(cluster).flatMap((field) => {
     const { cell, name, title = name } = field;
     return cell === undefined ? [] : [columnOf(field, { title: title.toLowerCase(), cell })];
   });
 }
 
-function fieldsOf(mode: string): readonly ReplicaField[] {
-  return findMode(mode)?.fields.replica ?? [];
+function fieldsOf(cluster: EngineAndMode): readonly ReplicaField[] {
+  return findModeOf(cluster)?.fields.replica ?? [];
 }
 
 function inTables(field: ReplicaField): readonly ReplicaColumn[] {

@@ -1,7 +1,8 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { findModeOf } from '../../cluster/engines/engines.ts';
 import { levelForm, levelOf, levelsText, levelWords } from '../../replication/levels.ts';
-import { findMode, replicationModes } from '../../replication/modes.ts';
+import { replicationModes } from '../../replication/modes.ts';
 import type { Accepted } from '../../replication/accepted.ts';
 import type { Option } from './command.ts';
 import { nodeWords, ofPlaceholder } from './completes.ts';
@@ -50,8 +51,8 @@ export function refuseReplicaOptions(
 ): void {
   const isLeftOut = (value: unknown): boolean => value === undefined || value === null || value === false;
   const option = Object.keys(given).find((name) => !isLeftOut(given[name]));
-  if (option === undefined || findMode(spec.mode)?.accepted.parts.includes('level') === true) return;
-  const hasSync = findMode(spec.mode)!.options.some(({ name }) => name === 'sync');
+  if (option === undefined || findModeOf(spec)?.accepted.parts.includes('level') === true) return;
+  const hasSync = findModeOf(spec)!.options.some(({ name }) => name === 'sync');
   const instead =
     option === 'w'
       ? `${hasSync ? 'the setting `sync`' : 'the mode'} says how many nodes a write waits for`

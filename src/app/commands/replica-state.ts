@@ -5,9 +5,10 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
  * True for the node that takes the writes and that other nodes follow. In a mode without a leader, it is false for all
  * nodes.
  */
-export function leads({ id }: NodeView, { mode, health }: Snapshot): boolean {
+export function leads({ id }: NodeView, { engine, mode, health }: Snapshot): boolean {
   return (
-    (hasOneWriter(mode) || clientRules(mode).regional !== undefined) && health.shards[0]!.writers.includes(id)
+    (hasOneWriter(mode) || clientRules({ engine, mode }).regional !== undefined) &&
+    health.shards[0]!.writers.includes(id)
   );
 }
 

@@ -83,7 +83,7 @@ export async function tokenIn(
 ): Promise<SessionToken> {
   const shards = parseShards(word);
   if (shards !== null) {
-    if (!clientRules(spec.mode).hasCommonLog)
+    if (!clientRules(spec).hasCommonLog)
       throw badToken(word, `A position says nothing about the order of writes in the mode ${spec.mode}`);
     if (spec.shards > 1 && !word.includes('='))
       throw badToken(word, `The cluster has ${spec.shards} shards: add the shard, such as 1=${word}`);

@@ -1,7 +1,7 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { findModeOf } from '../../cluster/engines/engines.ts';
 import { formatRegions, type Regions } from '../../model/regions.ts';
-import { findMode } from '../../replication/modes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { OptionSpec } from '../../replication/mode.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
@@ -41,7 +41,7 @@ export const setCommand = defineCommand({
   async run(context, { args, options }) {
     return await withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
       if (args.settings.length === 0 && options.preset === null) return await listSettings(cluster);
-      const mode = findMode(cluster.spec.mode)!;
+      const mode = findModeOf(cluster.spec)!;
       refusePair(args.settings, mode.options);
       // Every other option of `up` has the form NAME=VALUE here, so the preset may have it too.
       const { presets = [], single = [] } = Object.groupBy(args.settings, (word) =>
@@ -93,8 +93,9 @@ function refusePair([name = '', value, ...more]: readonly string[], known: reado
 function parseSetting(
   word: string,
   known: readonly OptionSpec[],
-  { name: cluster, spec: { mode, nodes, regions, options } }: Pick<ClusterConnection, 'name' | 'spec'>,
+  { name: cluster, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
 ): readonly [string, string] {
+  const { mode, nodes, regions, options } = spec;
   const split = word.indexOf('=');
   if (split < 1)
     throw new ReplabError('usage', {
@@ -120,14 +121,17 @@ function parseSetting(
   if (expected !== null) throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${expected}` });
   if (option.live) return [name, value];
   // The advice removes the data, so it must lead to a cluster that can start.
-  const detail = findMode(mode)!.findOptionsMistake({ [name]: value }, nodes, {});
+  const detail = findModeOf(spec)!.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);
   const needed = known.find(
     (other) =>
       !other.live &&
       options[other.name] !== undefined &&
-      findMode(mode)!.findOptionsMistake({ [other.name]: options[other.name]!, [name]: value }, nodes, {}) ===
-        null,
+      findModeOf(spec)!.findOptionsMistake(
+        { [other.name]: options[other.name]!, [name]: value },
+        nodes,
+        {},
+      ) === null,
   );
   if (needed !== undefined)
     throw new ReplabError('setting-fixed', { ...facts, needed: `--${needed.name} ${options[needed.name]}` });

@@ -1,10 +1,10 @@
+import { findModeOf } from '../../cluster/engines/engines.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { clientAt } from '../../model/place.ts';
 import { eachShard, shardCount } from '../../model/shard-view.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
-import { findMode } from '../../replication/modes.ts';
 import { faultTable } from './fault-text.ts';
 import { columnsOf } from './replica-columns.ts';
 import { isReplaced, leads } from './replica-state.ts';
@@ -20,7 +20,7 @@ export function statusText(snapshot: Snapshot, style: Style, columns = Infinity)
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
     nodeTable(snapshot, style),
   ];
-  const past = findMode(snapshot.mode)?.fields.recount?.(snapshot) ?? [];
+  const past = findModeOf(snapshot)?.fields.recount?.(snapshot) ?? [];
   if (past.length > 0) parts.push(past.map(folded).join('\n'));
   const { notes } = snapshot.health;
   if (notes.length > 0) parts.push(notes.map((line) => style.caution(folded(line))).join('\n'));
@@ -51,7 +51,7 @@ function aboutLine(snapshot: Snapshot): string {
     mode,
     count(nodes.length, 'node'),
     ...(shards === 1 ? [] : [count(shards, 'shard')]),
-    ...(findMode(mode)?.fields.briefOptions?.(options) ?? []),
+    ...(findModeOf(snapshot)?.fields.briefOptions?.(options) ?? []),
     `up ${upTime(tMs)}`,
     // The verdict already names the nodes that are behind.
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
@@ -96,7 +96,7 @@ function nodeTable(snapshot: Snapshot, style: Style): string {
   const replicas = snapshot.nodes.flatMap((_, i) =>
     shards.map((shard) => ({ shard, node: shard.nodes[i]! })),
   );
-  const columns = columnsOf(snapshot.mode);
+  const columns = columnsOf(snapshot);
   const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
   const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), 'KEYS', 'PORT'];
   const rows = replicas.map(({ shard, node }, i): TableCell[] => [

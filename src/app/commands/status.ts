@@ -25,7 +25,7 @@ export const statusCommand = defineCommand({
   run: (context) =>
     withCluster(opening(context), async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
-      const { losses } = clientRules(snapshot.mode);
+      const { losses } = clientRules(snapshot);
       const { notes } = snapshot.health;
       const listing = notes.length === 0 || losses === null ? [] : [losses.list(cluster.name)];
       const remedies = listRemedies(

@@ -50,7 +50,7 @@ export const waitCommand = defineCommand({
         args.nodes.length === 0
           ? []
           : selectNodes(args.nodes, await cluster.freshSnapshot(), { chance: context.chance });
-      const condition = conditionIn(cluster.spec.mode, args.condition).create(nodes);
+      const condition = conditionIn(cluster.spec, args.condition).create(nodes);
       const seen = (snapshot: Snapshot): Snapshot =>
         options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
       const waited = await waitFor(
@@ -94,7 +94,7 @@ export const waitCommand = defineCommand({
 });
 
 function describeResult(name: ConditionName, snapshot: Snapshot): string {
-  const condition = conditionIn(snapshot.mode, name);
+  const condition = conditionIn(snapshot, name);
   return name === 'suspects' ? suspectsText(snapshot) : (condition.describe?.(snapshot) ?? name);
 }
 
@@ -123,16 +123,16 @@ function wayOut(
   snapshot: Snapshot,
   missing: string,
 ): Facts {
-  const condition = conditionIn(snapshot.mode, name);
+  const condition = conditionIn(snapshot, name);
   if (condition.remedy !== undefined) {
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
-  if (name === 'converged' && clientRules(snapshot.mode).needsRepair?.(missing) === true)
+  if (name === 'converged' && clientRules(snapshot).needsRepair?.(missing) === true)
     return { remedy: `replab repair -c ${asked.cluster}` };
   // With several writers, the cause is often not at the node that lacks something.
   const { next } =
-    clientRules(snapshot.mode).regional === undefined
+    clientRules(snapshot).regional === undefined
       ? {}
       : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
   if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };

@@ -1,6 +1,6 @@
+import { findModeOf } from '../../cluster/engines/engines.ts';
 import { screenColumnsOf } from '../commands/replica-columns.ts';
 import { viewNames } from '../commands/watch.ts';
-import { findMode } from '../../replication/modes.ts';
 import { count } from '../../lib/text.ts';
 import { headline } from './headline.ts';
 import { writesPerSecond } from './history.ts';
@@ -77,7 +77,7 @@ function banner(line: Line, columns: number, { glyphs }: Scene): Line {
 
 function about(scene: Scene, columns: number): Line {
   const { snapshot, nowMs, history, glyphs } = scene;
-  const options = findMode(snapshot.mode)?.fields.briefOptions?.(snapshot.options) ?? [];
+  const options = findModeOf(snapshot)?.fields.briefOptions?.(snapshot.options) ?? [];
   const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
   const facts = [
@@ -203,7 +203,7 @@ const nodeLines: View = (scene, { rows }) => {
   return body(
     shown.items.map((node): Line => {
       const mark: Span = node.id === state.selected ? ['bold', glyphs.selected] : ' ';
-      const last = screenColumnsOf(snapshot.mode).filter(({ lasts }) => lasts);
+      const last = screenColumnsOf(snapshot).filter(({ lasts }) => lasts);
       const facts = last.flatMap((column): readonly Span[] => ['  ', cellOf(column, node, scene)]);
       return [
         mark,

@@ -23,7 +23,7 @@ export async function awaitWriter<T>(
   end: number,
   attempt: (state: Attempt) => Promise<T>,
 ): Promise<T> {
-  const succession = clientRules(cluster.spec.mode).writer?.succession;
+  const succession = clientRules(cluster.spec).writer?.succession;
   for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
     try {
       return await attempt({ end, isFirst: pauseMs === firstPauseMs });

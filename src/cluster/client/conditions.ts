@@ -1,6 +1,7 @@
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { EngineAndMode } from '../engines/engines.ts';
 import { isDown } from './cluster-view.ts';
 import {
   chosen,
@@ -31,8 +32,8 @@ export const conditions = {
 
 export type ConditionName = keyof typeof conditions;
 
-export function conditionIn(mode: string, name: ConditionName): Omit<ConditionRow, 'summary'> {
-  return clientRules(mode).conditions?.[name] ?? conditions[name];
+export function conditionIn(cluster: EngineAndMode, name: ConditionName): Omit<ConditionRow, 'summary'> {
+  return clientRules(cluster).conditions?.[name] ?? conditions[name];
 }
 
 function running(nodes: readonly NodeId[]): Condition {
@@ -88,7 +89,7 @@ function isUp(up: readonly NodeView[], place: string): boolean {
 function suspects(snapshot: Snapshot): Missing {
   const { losesHeartbeats } = connectivityOf(snapshot);
   const { writers } = snapshot.health.shards[0]!;
-  const { regional } = clientRules(snapshot.mode);
+  const { regional } = clientRules(snapshot);
   const isAsleep = (node: NodeView): boolean => isDown(node) || node.state === 'paused';
   const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || losesHeartbeats(from.id, to);
   return firstMissing(

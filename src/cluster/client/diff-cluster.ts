@@ -97,5 +97,5 @@ export async function diffShards(snapshot: Snapshot): Promise<readonly ClusterDi
 
 /** Reads every node past the proxy, and compares the contents in the way that the mode defines. */
 export async function diffCluster(whole: Snapshot, shard = 0): Promise<ClusterDiff> {
-  return await clientRules(whole.mode).diff(ofShard(whole, shard), shard);
+  return await clientRules(whole).diff(ofShard(whole, shard), shard);
 }

@@ -58,8 +58,7 @@ export async function explained(
   try {
     const whole = await (late.includes(code) ? cluster.recentSnapshot() : cluster.freshSnapshot());
     const shard = typeof facts['shard'] === 'number' ? facts['shard'] : 0;
-    const found =
-      clientRules(whole.mode).regional?.explain(whole, thrown) ?? find(ofShard(whole, shard), from);
+    const found = clientRules(whole).regional?.explain(whole, thrown) ?? find(ofShard(whole, shard), from);
     return new ReplabError(code, { ...facts, ...found }, { cause: thrown });
   } catch {
     // The supervisor is gone or silent, but the caller still gets the original error.

@@ -9,10 +9,10 @@ import { openNodeReader, type ReaderOf } from './node-reader.ts';
  * result is empty in a mode without logs.
  */
 export async function readLogRecords(
-  { nodes, mode }: Pick<Snapshot, 'nodes' | 'mode'>,
+  { nodes, engine, mode }: Pick<Snapshot, 'nodes' | 'engine' | 'mode'>,
   cluster: string,
 ): Promise<readonly LogRecord[]> {
-  if (!clientRules(mode).hasCommonLog) return [];
+  if (!clientRules({ engine, mode }).hasCommonLog) return [];
   const replicas = nodes.flatMap((view) => view.replicas.map(({ shard, role }) => ({ view, shard, role })));
   return Promise.all(
     replicas.map(async ({ view, shard, role }) => ({

@@ -1,6 +1,7 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
+import { findModeOf } from '../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { clientRules, type ClientRules, type Losses } from './modes.ts';
 
@@ -18,9 +19,10 @@ export interface ModeRules extends ClientRules {
   readRole(takesWrites: boolean): string;
 }
 
-export function modeRules({ mode: name, options, nodes }: ClusterSpec): ModeRules {
-  const rules = clientRules(name);
-  const { accepted, readRoles, replicasOfKey, hasSiblings } = findMode(name)!;
+export function modeRules(spec: ClusterSpec): ModeRules {
+  const { options, nodes } = spec;
+  const rules = clientRules(spec);
+  const { accepted, readRoles, replicasOfKey, hasSiblings } = findModeOf(spec)!;
   return {
     ...rules,
     hasContexts: accepted.parts.includes('context'),
@@ -42,11 +44,11 @@ export function readPlaces(mode: string, readsAt: Readonly<Record<string, number
 
 /** The command line that waits until nodes that were down or cut off take part again. */
 export function waitUntilBack({ name, spec }: { readonly name: string; readonly spec: ClusterSpec }): string {
-  return `replab wait -c ${name} ${clientRules(spec.mode).back}`;
+  return `replab wait -c ${name} ${clientRules(spec).back}`;
 }
 
 /** Finds the writes that nodes have discarded since `before`, the snapshot from when a command began. */
 export async function findLosses(cluster: ClusterConnection, before: Snapshot): Promise<Losses> {
-  const { losses } = clientRules(before.mode);
+  const { losses } = clientRules(before);
   return losses === null ? { lost: null, lines: [], next: [] } : await losses.since(cluster, before);
 }

@@ -7,6 +7,7 @@ import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import type { ErrorCode } from '../control/error-table.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
+import { builtInEngine, type EngineAndMode } from '../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
@@ -110,12 +111,20 @@ const modes: Readonly<Record<ModeName, ClientRules>> = {
   leaderless: leaderlessClient,
 };
 
-export function clientRules(mode: string): ClientRules {
+/** The rules that differ on a real engine. */
+const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = {};
+
+export function clientRules({ engine, mode }: EngineAndMode): ClientRules {
+  const rules = findRules(mode);
+  return engine === builtInEngine ? rules : (onRealEngines[mode as ModeName] ?? rules);
+}
+
+function findRules(mode: string): ClientRules {
   if (Object.hasOwn(modes, mode)) return modes[mode as ModeName];
   throw new ReplabError('internal', { message: `there is no mode ${JSON.stringify(mode)}` });
 }
 
 /** One node takes the writes of a shard, and the others follow it. */
 export function hasOneWriter(mode: string): boolean {
-  return clientRules(mode).writer !== null;
+  return findRules(mode).writer !== null;
 }

@@ -58,7 +58,8 @@ export interface LoadReport extends LoadTally, Anomalies {
   readonly id: string;
   readonly workload: string;
   readonly plan: LoadPlan;
-  /** The mode of the cluster. */
+  /** The engine and the mode of the cluster. */
+  readonly engine: string;
   readonly mode: string;
   /** The start of the load, on the clock of the cluster's events. */
   readonly startTMs: number;
@@ -102,6 +103,7 @@ export interface LoadReport extends LoadTally, Anomalies {
 export interface Measured {
   readonly id: string;
   readonly plan: LoadPlan;
+  readonly engine: string;
   readonly mode: string;
   readonly startTMs: number;
   readonly tookMs: number;
@@ -116,13 +118,14 @@ export interface Measured {
 }
 
 export function reportOf(measured: Measured): LoadReport {
-  const { id, plan, mode, startTMs, tookMs, recorded, found, finals, doubt, history } = measured;
+  const { id, plan, engine, mode, startTMs, tookMs, recorded, found, finals, doubt, history } = measured;
   const { true: reads = [], false: writes = [] } = Object.groupBy(recorded, ({ isRead }) => `${isRead}`);
   const all = tally(recorded);
   return {
     id,
     workload: plan.workload,
     plan,
+    engine,
     mode,
     startTMs,
     tookMs: Math.round(tookMs),

@@ -87,6 +87,7 @@ export async function runLoad(
     return reportOf({
       id,
       plan,
+      engine: opening.engine,
       mode: opening.mode,
       startTMs,
       tookMs,

@@ -49,6 +49,7 @@ function reportOn(done: readonly Done[], tookMs: number): LoadReport {
   return reportOf({
     id: 'l1',
     plan,
+    engine: 'replab',
     mode: 'single-leader',
     startTMs: 0,
     tookMs,

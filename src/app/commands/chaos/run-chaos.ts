@@ -2,9 +2,9 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { clientRules } from '../../../cluster/client/modes.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
+import { findModeOf } from '../../../cluster/engines/engines.ts';
 import type { ChaosStep } from '../../../faults/chaos-plan.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { findMode } from '../../../replication/modes.ts';
 import { workloadNames, workloads } from '../../../verify/workloads/workloads.ts';
 import type { CheckReport } from '../check-report.ts';
 import { checkCommand } from '../check.ts';
@@ -88,8 +88,9 @@ export async function runChaos(
 }
 
 /** Each workload lets other checkers apply. */
-function chooseWorkloads({ mode, shards }: ClusterSpec): readonly string[] {
-  const { operations } = findMode(mode)!.accepted;
+function chooseWorkloads(spec: ClusterSpec): readonly string[] {
+  const { shards } = spec;
+  const { operations } = findModeOf(spec)!.accepted;
   return workloadNames.filter((name) =>
     workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
   );
@@ -139,9 +140,9 @@ async function healAll(cluster: ClusterConnection, signal: AbortSignal): Promise
     await cluster.request('node', { action, nodes: nodes.map(({ id }) => id) }, { signal });
 }
 
-async function awaitRecovery(context: Context, { mode }: ClusterSpec): Promise<string | null> {
+async function awaitRecovery(context: Context, spec: ClusterSpec): Promise<string | null> {
   try {
-    for (const condition of ['running', clientRules(mode).back])
+    for (const condition of ['running', clientRules(spec).back])
       await callCommand(waitCommand, { ...context, timeoutMs: recoveryMs }, [condition]);
     return null;
   } catch (error) {

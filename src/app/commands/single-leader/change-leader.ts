@@ -24,7 +24,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       { onItem: ({ progress }) => context.progress(progress) },
     );
     const losses = await findLosses(cluster, snapshot);
-    const discards = clientRules(snapshot.mode).losses !== null;
+    const discards = clientRules(snapshot).losses !== null;
     const risks = describeRisks(
       answer,
       discards,

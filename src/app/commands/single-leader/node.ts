@@ -100,7 +100,7 @@ async function add(
     onItem: ({ progress }) => context.progress(progress),
   });
   const { node, nodes, region, fault, event } = answer;
-  const { hasCommonLog } = clientRules(spec.mode);
+  const { hasCommonLog } = clientRules(spec);
   const { moved } = waits
     ? await cluster.request('node-keys', { node }, { onItem: ({ progress }) => context.progress(progress) })
     : { moved: null };

@@ -152,7 +152,7 @@ function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
     state === 'running' ? (stopped === null ? (role ?? '?') : 'halted') : state,
     ...(role === null
       ? []
-      : columnsOf(snapshot.mode)
+      : columnsOf(snapshot)
           .slice(0, 2)
           .map((field) => `${field.title.toLowerCase()} ${textOfCell(field.cell(node))}`)),
     // A cluster without any keys may have tables, and must not look empty.

@@ -1,3 +1,4 @@
+import type { EngineAndMode } from '../../../cluster/engines/engines.ts';
 import { fold } from '../../../lib/fold.ts';
 import { hasOneWriter } from '../../../cluster/client/modes.ts';
 import { screenColumnsOf } from '../../commands/replica-columns.ts';
@@ -17,7 +18,7 @@ export const helpView: View = (scene, { columns, rows }) => {
       .flatMap(({ keys: names, does }) => explained(names.map(keyLabel).join(' '), does, columns)),
     [],
   ]);
-  const titles = columnWords(mode, scene.glyphs).flatMap(([title, means]) =>
+  const titles = columnWords(scene.snapshot, scene.glyphs).flatMap(([title, means]) =>
     explained(title, means, columns),
   );
   return scrolled([...lines, [['bold', 'The columns']], ...titles], rows, scene.state.scroll);
@@ -26,13 +27,16 @@ export const helpView: View = (scene, { columns, rows }) => {
 const linkMeans =
   'the link to the node that takes the writes: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';
 
-function columnWords(mode: string, { writer }: Glyphs): readonly (readonly [title: string, means: string])[] {
+function columnWords(
+  cluster: EngineAndMode,
+  { writer }: Glyphs,
+): readonly (readonly [title: string, means: string])[] {
   return [
-    ...(hasOneWriter(mode) ? [[writer, 'the node takes the writes'] as const] : []),
-    ...screenColumnsOf(mode).flatMap(({ title, means }) =>
+    ...(hasOneWriter(cluster.mode) ? [[writer, 'the node takes the writes'] as const] : []),
+    ...screenColumnsOf(cluster).flatMap(({ title, means }) =>
       means === undefined ? [] : [[title.toLowerCase(), means] as const],
     ),
-    ...(hasOneWriter(mode) ? [['link', linkMeans] as const] : []),
+    ...(hasOneWriter(cluster.mode) ? [['link', linkMeans] as const] : []),
     ['waiting', 'operations that wait for other nodes'],
     ['?', 'not known, because the node does not answer'],
   ];

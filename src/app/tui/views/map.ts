@@ -76,7 +76,7 @@ function inParts(scene: Scene, { columns, rows }: Size): readonly Line[] {
 function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size): readonly Line[] {
   const { glyphs, snapshot } = scene;
   const { writers } = snapshot.health.shards[0]!;
-  const { regional } = clientRules(snapshot.mode);
+  const { regional } = clientRules(snapshot);
   const canvas = new Canvas(columns, rows);
   const labels = nodes.map((node) => labelOf(node, scene));
   const widest = Math.max(...labels.map(({ text }) => text.length));
@@ -140,7 +140,7 @@ function labelOf(node: NodeView, scene: Scene): { readonly text: string; readonl
   const isSelected = node.id === scene.state.selected;
   const mark = isSelected ? scene.glyphs.selected : '';
   const region =
-    node.region !== null && clientRules(scene.snapshot.mode).regional !== undefined ? ` ${node.region}` : '';
+    node.region !== null && clientRules(scene.snapshot).regional !== undefined ? ` ${node.region}` : '';
   const text = `${mark}[${typeof sign === 'string' ? sign : sign[1]} ${node.id}${region}${lateWord(node)}]`;
   return { text, paint: isSelected ? 'bold' : typeof sign === 'string' ? null : sign[0] };
 }

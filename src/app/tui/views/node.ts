@@ -66,7 +66,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
   const last = scene.history.seen.get(node.id);
   const seen =
     node.role === null && last !== undefined ? [['dim', `  last seen ${sinceUp(last.tMs)}`] as const] : [];
-  const facts = shownReplicaOf(scene.snapshot.mode);
+  const facts = shownReplicaOf(scene.snapshot);
   return [
     [
       'node',

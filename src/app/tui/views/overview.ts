@@ -85,7 +85,7 @@ function sparkTitle(seconds: number, peak: number, width: number): string {
  */
 function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): readonly Column<NodeView>[] {
   const text = (value: number | null): Span => (value === null ? ['dim', '?'] : String(value));
-  const ofMode = screenColumnsOf(scene.snapshot.mode).map((column) => ({
+  const ofMode = screenColumnsOf(scene.snapshot).map((column) => ({
     ...column,
     title: column.title.toLowerCase(),
     cell: (node: NodeView) => cellOf(column, node, scene),

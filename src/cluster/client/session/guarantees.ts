@@ -39,7 +39,7 @@ export function keptGuarantees(
   { name: cluster, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
   asMuchAsPossible = false,
 ): readonly Guarantee[] {
-  const { whyNotKept } = clientRules(spec.mode);
+  const { whyNotKept } = clientRules(spec);
   const kept = asked.filter((one) => whyNotKept(one, spec.options) === null);
   const broken = asked.find((one) => !kept.includes(one));
   if (broken === undefined || asMuchAsPossible) return kept;

@@ -69,7 +69,7 @@ function needsLeader({ kind }: ReadPolicy): boolean {
 /** Throws `unsupported` for a policy that needs a leader, if the cluster has none. */
 export function refusePolicy(policy: ReadPolicy, { name: cluster, spec }: TokenCluster): void {
   if (!needsLeader(policy) || hasOneWriter(spec.mode)) return;
-  const detail = `\`--read ${policy.kind}\` needs ${clientRules(spec.mode).regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
+  const detail = `\`--read ${policy.kind}\` needs ${clientRules(spec).regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
   throw new ReplabError('unsupported', {
     cluster,
     detail,
