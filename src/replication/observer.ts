@@ -58,6 +58,8 @@ export interface ObservedCluster {
   readonly options: ModeOptions;
   /** The settings and the layout in force, in modes whose host keeps them. */
   readConfiguration?(): Configuration | undefined;
+  /** The node that the supervisor has chosen to take the writes of a real engine; null if its servers choose. */
+  readWriter?(): NodeId | null;
   /** Disks that nodes lost before `up`, and that other disks replaced. */
   readonly replaced: readonly DiskId[];
 }

@@ -1,21 +1,34 @@
 import { resolve } from 'node:path';
 import { assert } from '../../lib/assert.ts';
 import { replicationModes } from '../../replication/modes.ts';
-import type { Mode, OptionSpec } from '../../replication/mode.ts';
+import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
 import { checkOptions, defaultOf } from '../../replication/check-options.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { Option } from './command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
+import { builtInEngine, realEngines } from '../../cluster/engines/engines.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
-const modeOptions: readonly OptionSpec[] = [
+const builtInOptions: readonly OptionSpec[] = [
   ...Map.groupBy(
     replicationModes.flatMap((mode) => mode.options.map((option) => ({ mode: mode.name, option }))),
     ({ option }) => option.name,
   ).values(),
 ].map(togetherAs);
+
+/** The options that only real engines have. The others keep the description of the built-in nodes. */
+const engineOptions: readonly OptionSpec[] = realEngines.flatMap(({ name: engine, modes }) =>
+  Object.values(modes)
+    .flatMap(({ face }) => face.options)
+    .filter(({ name }) => !builtInOptions.some((one) => one.name === name))
+    .map((option) => ({ ...option, summary: `${option.summary} (--engine ${engine})` })),
+);
+
+const modeOptions = [
+  ...new Map([...builtInOptions, ...engineOptions].map((one) => [one.name, one])).values(),
+];
 
 /**
  * Merges the options with the same name. If only some modes have the option, its summary names them. If its meaning
@@ -87,23 +100,29 @@ export function settingsNote(of: (option: OptionSpec) => boolean): readonly stri
 
 export interface OptionsFor {
   readonly cluster: string;
-  readonly mode: Mode;
+  readonly engine: string;
+  readonly mode: ModeFace;
   readonly nodes: readonly NodeId[];
   /** The options of the kept data. Only live ones can change. */
   readonly kept: ModeOptions | null;
 }
 
 /** Checks the options of `up`. The errors name the flag. */
-export function checkGivenOptions({ cluster, mode, nodes, kept }: OptionsFor, given: ModeOptions): void {
+export function checkGivenOptions(
+  { cluster, engine, mode, nodes, kept }: OptionsFor,
+  given: ModeOptions,
+): void {
   const usage = (message: string): ReplabError => new ReplabError('usage', { command: 'up', message });
   const mistake = checkOptions(mode, given, nodes, kept);
   switch (mistake?.kind) {
     case undefined:
       return;
     case 'unknown': {
-      const other = replicationModes.find(({ options }) =>
-        options.some(({ name }) => name === mistake.name),
-      )!;
+      const other = replicationModes.find(({ options }) => options.some(({ name }) => name === mistake.name));
+      if (engine !== builtInEngine || other === undefined)
+        throw usage(
+          `The engine ${engine} has no option --${mistake.name} in the mode ${mode.name}. It has ${mode.options.map(({ name }) => `--${name}`).join(', ')}.`,
+        );
       throw usage(
         `The mode ${mode.name} has no option --${mistake.name}. It belongs to --mode ${other.name}.`,
       );

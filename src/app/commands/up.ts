@@ -6,8 +6,8 @@ import { takeDownCluster } from '../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability } from '../../model/spec.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { Mode } from '../../replication/mode.ts';
-import { findMode, replicationModes } from '../../replication/modes.ts';
+import { findModeOf, type EngineAndMode } from '../../cluster/engines/engines.ts';
+import { replicationModes } from '../../replication/modes.ts';
 import { maxShards } from '../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../cluster/supervisor/launch.ts';
 import { defineCommand, type Context, type Option, type CommandResult, type StreamItem } from './command.ts';
@@ -21,6 +21,7 @@ import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from './status-text.ts';
 import { pushed } from './streams.ts';
 import type { Style } from './style.ts';
+import { chooseEngineAndMode, engineOption } from './engine-option.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -68,6 +69,7 @@ export const upCommand = defineCommand({
       fixed(...modeNames),
       orAsKept('MODE', 'the replication protocol', modeNames[0]!, parseWordOf(...modeNames)),
     ),
+    engine: engineOption,
     preset: presetOption,
     durability: completing(
       fixed('normal', 'full'),
@@ -103,6 +105,7 @@ export const upCommand = defineCommand({
       run: 'replab up -c t6 --mode multi-leader --regions eu:n1,n2/us:n3',
       does: 'start a leader in each region',
     },
+    { run: 'replab up -c p1 --engine postgres --sync 1', does: 'start three real PostgreSQL servers' },
     { run: 'replab up -c t4 --shards 2', does: 'start two shards, led by n1 and n2' },
     { run: 'replab up -c t2 --sync majority --write-timeout 2s --json', does: 'use it in a script' },
   ],
@@ -118,11 +121,12 @@ export const upCommand = defineCommand({
       throw new ReplabError('cluster-exists', { cluster: name, mode: running.spec?.mode ?? null });
     const read = readRecord(clusterDir(context.root, name));
     const kept = read.type === 'record' ? read.record : null;
-    const preset = expandPreset(options.preset, chooseMode(options.mode, kept), 'up');
+    const chosen = await chooseEngineAndMode(name, options, kept?.spec ?? null);
+    const preset = expandPreset(options.preset, findModeOf(chosen)!, 'up');
     const given = { ...preset, ...pickModeOptions(options) };
-    const { nodes, mode, durability, shards, regions, latency } = options;
-    const asked = { nodes, mode, durability, shards, regions, latency };
-    const spec = await specOf(context, name, kept, asked, given);
+    const { nodes, durability, shards, regions, latency } = options;
+    const asked = { nodes, durability, shards, regions, latency };
+    const spec = await specOf(context, { name, ...chosen }, kept, asked, given);
     const launched = await launchCluster({
       root: context.root,
       name,
@@ -141,7 +145,7 @@ export const upCommand = defineCommand({
       text: (style) => upText(launched, snapshot, style),
       next: [
         `replab put -c ${name} x 1`,
-        `replab get -c ${name} x ${findMode(launched.spec.mode)!.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
+        `replab get -c ${name} x ${findModeOf(launched.spec)!.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
         `replab isolate -c ${name} ${last}`,
       ],
     };
@@ -150,7 +154,6 @@ export const upCommand = defineCommand({
 
 interface Asked {
   readonly nodes: number | null;
-  readonly mode: string | null;
   readonly durability: Durability | null;
   readonly shards: number | null;
   readonly regions: string | null;
@@ -159,42 +162,33 @@ interface Asked {
 
 type Texts = Readonly<Record<string, string>>;
 
-function chooseMode(asked: string | null, kept: ClusterRecord | null): Mode {
-  return findMode(asked ?? kept?.spec.mode ?? modeNames[0]!)!;
-}
-
 /**
  * The specification of the cluster; null if kept data are used without changes. The options are checked here, because
  * the error can name the flag here.
  */
 async function specOf(
   context: Context,
-  name: string,
+  { name, ...chosen }: EngineAndMode & { readonly name: string },
   kept: ClusterRecord | null,
   asked: Asked,
   given: Texts,
 ): Promise<ClusterSpec | null> {
-  const mode = chooseMode(asked.mode, kept);
-  if (kept !== null && mode.name !== kept.spec.mode)
-    throw new ReplabError('kept-differs', {
-      cluster: name,
-      field: 'mode',
-      kept: kept.spec.mode,
-      asked: mode.name,
-    });
+  const mode = findModeOf(chosen)!;
   const size = asked.nodes ?? kept?.spec.nodes.length ?? null;
   // After `node rm`, the names of kept nodes have gaps.
   const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
   const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, defaultNodes);
   const nodes = counted ?? dealt?.nodes ?? nodesUpTo(defaultNodes);
-  checkGivenOptions({ cluster: name, mode, nodes, kept: kept?.spec.options ?? null }, given);
+  checkGivenOptions(
+    { cluster: name, engine: chosen.engine, mode, nodes, kept: kept?.spec.options ?? null },
+    given,
+  );
   if (kept !== null && Object.values(asked).every((one) => one === null)) return null;
   const regions = await regionsFor(context, dealt, asked.latency, kept?.spec.regions);
   const durability = asked.durability ?? kept?.spec.durability ?? defaultDurability;
   return {
     name,
-    mode: mode.name,
-    engine: 'replab',
+    ...chosen,
     nodes,
     shards: asked.shards ?? kept?.spec.shards ?? defaultShards,
     options: kept === null ? given : kept.spec.options,
@@ -240,7 +234,7 @@ function jsonOf({ dir, kept, reaped, spec, event }: Launched, snapshot: Snapshot
 }
 
 function upText({ kept, reaped }: Launched, snapshot: Snapshot, style: Style): string {
-  const warnings = findMode(snapshot.mode)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
+  const warnings = findModeOf(snapshot)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
   const notes = [
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),

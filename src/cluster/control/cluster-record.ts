@@ -39,8 +39,22 @@ export interface ClusterRecord {
   readonly removed?: readonly NodeId[];
   /** The settings and the layout in force, in modes that have no log for them. */
   readonly configuration?: Configuration;
+  /** The `life` in which the nodes have served. While it differs, the servers of a real engine start for the first time. */
+  readonly servedLife?: string;
+  readonly writers?: WriterRecord;
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
+}
+
+/** The server of a real engine that should take the writes. It counts only for the data of `life`. */
+export interface WriterRecord {
+  readonly life: string;
+  readonly node: NodeId;
+  readonly disk: DiskId;
+  /** The servers have chosen it, and not the supervisor. */
+  readonly isElected: boolean;
+  /** The disks that took writes earlier, and that have not been told to follow since. */
+  readonly former: readonly DiskId[];
 }
 
 export interface NodeRecord {
@@ -184,6 +198,9 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
   removed: (value) => value === undefined || isList(value, isText),
   configuration: (value) =>
     value === undefined || (isObject(value) && isObject(value.options) && isObject(value.layout)),
+  servedLife: (value) => value === undefined || isText(value),
+  writers: (value) =>
+    value === undefined || (isObject(value) && isText(value.node) && isList(value.former, isCount)),
   loads: (value) => value === undefined || isList(value, isIdentity),
 };
 

@@ -7,16 +7,14 @@ import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replicati
 import type { Outcome } from '../../replication/request.ts';
 import type { StoreErrorCode } from '../../node/store/store-error.ts';
 import { nothingSynced, type LostUnsynced, type Synced } from '../../node/store/disk-files.ts';
-import type { InspectedLog } from '../../node/store/inspect-disk.ts';
-import type { DiscardedEntry } from '../../replication/discarded.ts';
-import type { LogHistory } from '../../replication/survival.ts';
+import type { ServerControl } from './real/server.ts';
 
-export { nothingSynced, type InspectedLog, type LostUnsynced, type Synced };
+export { nothingSynced, type LostUnsynced, type Synced };
 
-/** A program that can serve as the nodes of a cluster. Each engine has a row in `engines.ts`. */
+/** The way in which the supervisor runs nodes: the built-in ones, or the servers of a real engine. */
 export interface Engine {
-  readonly name: string;
-  readonly summary: string;
+  /** A node has this long from the start of its process until it serves. */
+  readonly bootMs: number;
   readonly disk: EngineDisk;
   /**
    * Starts the process of a node. Where the system can do it, the process dies with its parent. Throws `node-failed`.
@@ -40,9 +38,6 @@ export interface EngineDisk {
     what: { readonly from: string; readonly synced: Synced },
     copy: { readonly to: string; readonly as: DiskId },
   ): Promise<LostUnsynced>;
-  /** Reads a log, even while a process writes, with the entries that `other` lacks. Null: the disk is empty. */
-  inspectLog(dir: string, shard: number, other: LogHistory | null): InspectedLog | null;
-  inspectDiscarded(dir: string, shard: number): readonly DiscardedEntry[];
 }
 
 export interface NodeStart {
@@ -51,7 +46,7 @@ export interface NodeStart {
   readonly logFile: string;
   /** Set in the environment of the process, so that leftover processes can be found (`markVariable`). */
   readonly mark: string;
-  onTrace(events: readonly TraceEvent[]): void;
+  onEvent(name: string, fields: TraceEvent['fields']): void;
   /** The node asks for the end of a node: of another one, or of itself. */
   onShutDown(order: ShutDownOrder): void;
 }
@@ -64,12 +59,14 @@ export interface NodeProcess {
   readonly identity: ProcessIdentity;
   /** Resolves when the process has ended, for whatever reason. Never rejects. */
   readonly exited: Promise<NodeExit>;
+  /** The connection to the server of a real engine; null while it does not serve. */
+  readonly control?: ServerControl | null;
   /**
    * Gives the process its role as a node, and resolves when it serves. Rejects with the reason if it fails before that.
    */
   boot(init: NodeInit): Promise<NodeReady>;
   /** Null when the node has not answered within the deadline. */
-  probe(deadlineMs: number): Promise<NodeReport | null>;
+  probe(deadlineMs: number): Promise<ProbeReport | null>;
   /** The time when the oldest unanswered probe was sent (`performance.now`); null when the node has answered all. */
   silentSince(): number | null;
   /** Null when the node has not answered within the deadline. The outcome is unknown then. */
@@ -97,6 +94,13 @@ export interface NodeProcess {
   resume(): void;
 }
 
+type OfBuiltInNodes = 'memory' | 'clockErrorMs' | 'waiting' | 'dropped';
+
+/** The answer to a probe. Some facts are not known of a real engine. */
+export type ProbeReport = Omit<NodeReport, OfBuiltInNodes> & {
+  readonly [K in OfBuiltInNodes]: NodeReport[K] | null;
+};
+
 /** The reason why a node could not start. */
 export class BootError extends Error {
   override name = 'BootError';
@@ -115,6 +119,8 @@ export interface NodeReady {
   readonly clientPort: number;
   /** The ports of the requested `listeners`, by name. */
   readonly listenerPorts: Readonly<Record<string, number>>;
+  /** The ports of a real engine's services, by name. */
+  readonly servicePorts?: Readonly<Record<string, number>>;
 }
 
 export interface NodeExit {

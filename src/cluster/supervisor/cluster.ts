@@ -4,10 +4,9 @@ import type { AddressView } from '../../model/snapshot.ts';
 import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
-import { replabEngine } from '../engines/replab/replab.ts';
+import { findModeOf } from '../engines/engines.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import { findMode } from '../../replication/modes.ts';
 import type { Observer } from '../../replication/observer.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
@@ -25,6 +24,7 @@ import type { RecordFile } from './record-file.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
+import { loadEngine } from './real-servers.ts';
 
 /** The parts of a running cluster. */
 export interface RunningCluster {
@@ -51,6 +51,7 @@ export interface RunningCluster {
 /** Creates all parts and opens every link, but starts no node. */
 export async function createCluster(dir: string, record: RecordFile, proxy: Proxy): Promise<RunningCluster> {
   const { token } = record.now;
+  const { engine, services } = await loadEngine(record, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
@@ -63,7 +64,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     dir,
     durability: record.now.spec.durability,
     hits,
-    engine: replabEngine,
+    engine,
     proxy,
     events,
     record,
@@ -79,14 +80,14 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     record,
     proxy,
     ports: opened,
+    services,
     createNode: (id) => new ManagedNode(id, world),
   });
   const { spec, nodes, ports } = roster;
-  const mode = findMode(spec.mode)!;
-  const { shards } = spec;
+  await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
   const observer = observeCluster(record, replacedDisks(events.after(0), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
-  const sampler = new Sampler({ nodes, hits, shards, mode, observer });
+  const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: findModeOf(spec)!, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
   const faults = createFaultControl({
     cluster: spec.name,
@@ -98,9 +99,9 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     events,
     nowMs,
   });
-  const operator = createOperator({ spec, nodes, roster, sampler, record, events, faults });
+  const operator = createOperator({ spec, nodes, roster, sampler, record, events, faults, observer });
   const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(token) });
-  return {
+  const cluster: RunningCluster = {
     spec,
     dir,
     record,
@@ -118,15 +119,17 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     loads,
     nowMs,
   };
+  return cluster;
 }
 
 function observeCluster(record: RecordFile, replaced: readonly DiskId[]): Observer {
-  const { mode, shards, options } = record.now.spec;
-  return findMode(mode)!.observe({
+  const { shards, options } = record.now.spec;
+  return findModeOf(record.now.spec)!.observe({
     shards,
     options,
     replaced,
     readConfiguration: () => record.now.configuration,
+    readWriter: () => (record.now.writers?.isElected === false ? record.now.writers.node : null),
   });
 }
 

@@ -45,6 +45,7 @@ export async function addNode(
     makePrivateDir(paths.nodeData(dir, id, diskOf(id)));
     await faults.fitToNodes(source);
     const fault = limit === null ? null : (await faults.inject({ fault: limit })).id;
+    await members.admit?.(id);
     await node.start();
     roster.announce(null);
     await cluster.sampler.fresh();

@@ -2,17 +2,11 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeState } from '../../replication/observer.ts';
 import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../engines/engine.ts';
 import { diskName, type NodeId } from '../../replication/node-id.ts';
-import type { TraceEvent } from '../../replication/protocol.ts';
 import type { EventLog } from './event-log.ts';
 import type { NodeDisk } from './node-disk.ts';
 import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
 import type { SerialQueue } from './serial-queue.ts';
 
-/**
- * A node has this long from the start of its process until it serves. Fifty nodes at once on two cores take several
- * seconds.
- */
-const bootMs = 30_000;
 /** A node has this long to finish its turn and close its store. */
 const haltMs = 5000;
 
@@ -68,14 +62,11 @@ export class NodeLife {
   async start(): Promise<Acted> {
     this.#turns.refuseIfClosed();
     const { engine, events, mark, reaper } = this.#world;
-    const onTrace = (traced: readonly TraceEvent[]): void => {
-      for (const { name, fields } of traced) events.append(this.#id, name, fields);
-    };
     const process = engine.start({
       node: this.#id,
       logFile: this.#world.logFile(this.#id),
       mark,
-      onTrace,
+      onEvent: (name, fields) => void events.append(this.#id, name, fields),
       onShutDown: (order) => this.#world.shutDown(order, this.#id),
     });
     this.#process = process;
@@ -131,7 +122,10 @@ export class NodeLife {
 
   async #boot(process: NodeProcess): Promise<NodeReady> {
     const late = Promise.withResolvers<never>();
-    const timer = setTimeout(() => late.reject(new Error('it did not get ready in time')), bootMs);
+    const timer = setTimeout(
+      () => late.reject(new Error('it did not get ready in time')),
+      this.#world.engine.bootMs,
+    );
     try {
       await this.#world.record.started(this.#id, process.identity);
       const ready = await Promise.race([

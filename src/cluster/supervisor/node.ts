@@ -111,8 +111,10 @@ export class ManagedNode {
     );
   }
 
-  restart(): Promise<Acted> {
+  /** `only`: do nothing unless this process still runs. A user may have killed or paused it meanwhile. */
+  restart(only?: NodeProcess): Promise<Acted> {
     return this.#turns.run(async () => {
+      if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
       const first = this.process === null ? null : await this.#life.stop(this.process);
       const { event } = await this.#life.start();
       return { ...unchanged, changed: true, event: first?.event ?? event };

@@ -12,6 +12,10 @@ import type { RecordFile } from './record-file.ts';
 import type { Roster } from './roster.ts';
 import type { Round, Sampler } from './sampler.ts';
 import { createLeadership } from './single-leader/leadership.ts';
+import type { Observer } from '../../replication/observer.ts';
+import { builtInEngine } from '../engines/engines.ts';
+import type { ServerControl, ServerNode } from '../engines/real/server.ts';
+import { createServerOperator } from './single-leader/engines/operator.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
@@ -28,6 +32,8 @@ export interface ClusterOperator {
   repair?(nodes: readonly NodeId[], call: ChangeCall): Promise<Methods['repair']['result']>;
   /** For modes whose followers halt at an entry that they cannot apply. */
   skip?(node: NodeId): Promise<Methods['skip']['result']>;
+  /** For real engines: the role in which the server of a node starts. Throws if it must not start now. */
+  planStart?(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads'>;
   readonly members: MemberOperator;
 }
 
@@ -35,6 +41,8 @@ export interface ClusterOperator {
 export interface MemberOperator {
   /** The node from which a new node gets its data. Throws if there is none now. */
   findSource(): Promise<NodeId>;
+  /** For engines whose servers must know a new node before it starts. */
+  admit?(node: NodeId): Promise<void>;
   /** For modes in which a new node takes over some keys. Throws if it cannot get them now. */
   awaitKeys?(node: NodeId, call: ChangeCall): Promise<MovedKeys>;
   /** Returns when the replicas no longer count on this node. Throws if they cannot do without it. */
@@ -70,6 +78,7 @@ export interface OperatorDependencies {
   readonly nodes: readonly ManagedNode[];
   readonly roster: Pick<Roster, 'announce' | 'changes'>;
   readonly sampler: Sampler;
+  readonly observer: Observer;
   readonly record: RecordFile;
   readonly events: EventLog;
   readonly faults: Pick<FaultControl, 'views'>;
@@ -81,6 +90,20 @@ const operators: Readonly<Record<ModeName, (dependencies: OperatorDependencies) 
   leaderless: createLeaderlessOperator,
 };
 
+const serverOperators: Readonly<Partial<typeof operators>> = {
+  'single-leader': createServerOperator,
+};
+
 export function createOperator(dependencies: OperatorDependencies): ClusterOperator {
-  return operators[dependencies.spec.mode as ModeName](dependencies);
+  const { spec, record } = dependencies;
+  if (spec.engine === builtInEngine) return operators[spec.mode as ModeName](dependencies);
+  const operator = serverOperators[spec.mode as ModeName]!(dependencies);
+  return {
+    ...operator,
+    async setUp(kept) {
+      const led = await operator.setUp(kept);
+      record.change({ servedLife: record.now.life });
+      return led;
+    },
+  };
 }

@@ -9,10 +9,15 @@ import type { OpenLink } from '../proxy/message.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from './serial-queue.ts';
+import { builtInEngine } from '../engines/engines.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;
-  readonly proxy: Pick<Proxy, 'open' | 'closeLinks'>;
+  readonly proxy: Pick<Proxy, 'open' | 'closeLinks'> & {
+    openHubs?(node: NodeId, services: readonly string[]): Promise<Readonly<Record<string, number>>>;
+  };
+  /** The services of a real engine that need a hub. */
+  readonly services: readonly string[];
   /** The ports of the links that are open. */
   readonly ports: Readonly<Record<string, number>>;
   createNode(id: NodeId): ManagedNode;
@@ -26,6 +31,8 @@ export class Roster {
   readonly spec: ClusterSpec;
   readonly nodes: ManagedNode[];
   readonly ports: Record<string, number>;
+  /** The ports of the hubs, by node and service. */
+  readonly hubs: Record<NodeId, Readonly<Record<string, number>>> = {};
   /** Runs `node add`, `node rm` and `reset` one after the other. */
   readonly changes: SerialQueue;
   readonly #world: RosterDependencies;
@@ -56,12 +63,27 @@ export class Roster {
     };
   }
 
+  async openHubs(node: NodeId): Promise<void> {
+    const { proxy, services } = this.#world;
+    this.hubs[node] = services.length === 0 ? {} : await proxy.openHubs!(node, services);
+  }
+
+  /** The node to which a link or a hub with this port leads. */
+  findNodeAt(port: number): NodeId | null {
+    const { nodes } = this.spec;
+    const leadsTo = (to: NodeId): boolean =>
+      nodes.some((from) => this.ports[linkName({ from, to })] === port) ||
+      Object.values(this.hubs[to] ?? {}).includes(port);
+    return nodes.find(leadsTo) ?? null;
+  }
+
   /** Adds a node without a process. If this throws, nothing has changed. */
   async add(id: NodeId, region: string | null): Promise<ManagedNode> {
     const { record, proxy } = this.#world;
     const spec = withNodes(this.spec, [...this.spec.nodes, id], region);
     try {
       const ports = await proxy.open(listLinks(spec).filter(({ from, to }) => from === id || to === id));
+      await this.openHubs(id);
       record.change({ spec, nodes: [...record.now.nodes, { id, disk: diskOf(id), process: null }] });
       Object.assign(this.ports, ports);
     } catch (error) {
@@ -102,10 +124,11 @@ export class Roster {
 }
 
 /** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
-export function listLinks({ nodes, regions }: ClusterSpec): readonly OpenLink[] {
+export function listLinks({ nodes, regions, engine }: ClusterSpec): readonly OpenLink[] {
   return linksOf(nodes, clientPlaces(regions)).map(({ from, to }) => ({
     from,
     to,
+    ...(engine !== builtInEngine && { isStream: true }),
     latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
   }));
 }

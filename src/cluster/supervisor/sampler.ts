@@ -1,5 +1,5 @@
-import type { NodeReport } from '../../node/process/ipc.ts';
-import type { Mode } from '../../replication/mode.ts';
+import type { ProbeReport } from '../engines/engine.ts';
+import type { ModeFace } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ProbeAnswer, Observer } from '../../replication/observer.ts';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
@@ -12,7 +12,7 @@ export interface Round {
   /** The number of the round, from 1. */
   readonly seq: number;
   /** The reports by node. A node that did not answer is missing. */
-  readonly reports: ReadonlyMap<NodeId, NodeReport>;
+  readonly reports: ReadonlyMap<NodeId, ProbeReport>;
 }
 
 /** A node that takes longer to answer counts as silent. */
@@ -29,7 +29,7 @@ export interface SamplerOptions {
   readonly nodes: readonly ManagedNode[];
   readonly hits: NodeHits;
   readonly shards: number;
-  readonly mode: Mode;
+  readonly mode: ModeFace;
   readonly observer: Observer;
 }
 
@@ -192,7 +192,7 @@ export class Sampler {
 type Takes = (node: NodeId, shard: number) => boolean;
 
 interface TimedReport {
-  readonly report: NodeReport;
+  readonly report: ProbeReport;
   /** The time of the answer, for each replica. */
   readonly atMs: readonly number[];
 }
@@ -220,7 +220,7 @@ function mergeAnswers(
 
 /** The replica that each node has of one shard. */
 export function answersOf(
-  reports: ReadonlyMap<NodeId, NodeReport>,
+  reports: ReadonlyMap<NodeId, ProbeReport>,
   shard: number,
 ): readonly { readonly id: NodeId; readonly status: ReplicaStatus }[] {
   return [...reports].map(([id, { replicas }]) => ({ id, status: replicas[shard]! }));

@@ -1,5 +1,5 @@
 import type { FaultView, LinkView, NodeView, ReplicaView, Snapshot } from '../../model/snapshot.ts';
-import type { NodeReport } from '../../node/process/ipc.ts';
+import type { ProbeReport } from '../engines/engine.ts';
 import { compareNodes, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import type { ClusterReport, ModeFields, NodeState, ShardReport } from '../../replication/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
@@ -40,7 +40,7 @@ export interface NodeObservation {
   /** The client port of the node itself, behind the proxy. */
   readonly directPort: number | null;
   /** The answer in this round; null if the node did not answer. */
-  readonly report: NodeReport | null;
+  readonly report: ProbeReport | null;
   /** The time of the last answer, in this round or before. */
   readonly seenAt: number | null;
   /** Since when the process has not answered; null if it answered in this round, or if there is none. */
@@ -127,10 +127,10 @@ function nodeView(
     memory: report?.memory ?? null,
     clockErrorMs: report?.clockErrorMs ?? null,
     waiting: {
-      requests: report?.waiting.requests ?? null,
-      oldestMs: report === null ? null : Math.round(report.waiting.oldestMs),
+      requests: report?.waiting?.requests ?? null,
+      oldestMs: report?.waiting ? Math.round(report.waiting.oldestMs) : null,
     },
-    dropped: report === null ? null : Object.values(report.dropped).reduce((sum, count) => sum + count, 0),
+    dropped: report?.dropped ? Object.values(report.dropped).reduce((sum, count) => sum + count, 0) : null,
     replicas,
   };
 }

@@ -1,15 +1,14 @@
 import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts';
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
-import { engineNames } from '../engines/engines.ts';
+import { engineNames, findModeOf } from '../engines/engines.ts';
 import {
   checkOptions,
   completeOptions,
   defaultOf,
   type OptionsMistake,
 } from '../../replication/check-options.ts';
-import type { Mode } from '../../replication/mode.ts';
-import { findMode } from '../../replication/modes.ts';
+import type { ModeFace } from '../../replication/mode.ts';
 import { isNodeId } from '../../replication/node-id.ts';
 import { maxShards } from '../../replication/shard.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -19,11 +18,11 @@ import type { ModeOptions } from '../../replication/protocol.ts';
  * valid.
  */
 export function completeSpec(spec: ClusterSpec): ClusterSpec {
-  const mode = findMode(spec.mode);
+  const mode = findModeOf(spec);
   if (!clusterNamePattern.test(spec.name))
     throw usage(`${JSON.stringify(spec.name)} is not a valid cluster name.`);
-  if (mode === null) throw usage(`There is no mode ${JSON.stringify(spec.mode)}.`);
   if (!engineNames.includes(spec.engine)) throw usage(`There is no engine ${JSON.stringify(spec.engine)}.`);
+  if (mode === null) throw usage(`There is no mode ${JSON.stringify(spec.mode)}.`);
   if (spec.durability !== 'normal' && spec.durability !== 'full')
     throw usage('Durability is normal or full.');
   const { nodes, shards } = spec;
@@ -50,7 +49,7 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
  * settings.
  */
 export function refuseSettings(spec: ClusterSpec, settings: ModeOptions, inForce: ModeOptions): void {
-  const mode = findMode(spec.mode)!;
+  const mode = findModeOf(spec)!;
   const current = { ...spec.options, ...inForce };
   const mistake = checkOptions(mode, settings, spec.nodes, current);
   if (mistake?.kind === 'together') {
@@ -63,7 +62,7 @@ export function refuseSettings(spec: ClusterSpec, settings: ModeOptions, inForce
   if (detail !== null) throwMistake({ kind: 'together', detail }, mode, spec);
 }
 
-function throwMistake(mistake: OptionsMistake | null, { options }: Mode, running?: ClusterSpec): void {
+function throwMistake(mistake: OptionsMistake | null, { options }: ModeFace, running?: ClusterSpec): void {
   if (mistake === null) return;
   const names = options.filter(({ live }) => live || running === undefined).map(({ name }) => name);
   const about =
@@ -102,7 +101,7 @@ function regionsFault({ nodes, regions }: ClusterSpec): string | null {
 
 /** The options that can change while the cluster runs. After the start, their values are in the log. */
 export function liveOptions(spec: ClusterSpec): ModeOptions {
-  const live = findMode(spec.mode)?.options.filter((option) => option.live) ?? [];
+  const live = findModeOf(spec)?.options.filter((option) => option.live) ?? [];
   return Object.fromEntries(live.map(({ name, fallback }) => [name, spec.options[name] ?? fallback]));
 }
 

@@ -2,8 +2,8 @@ import { clientAt, clientPlace, linkName } from '../../model/place.ts';
 import { regionNames, regionOf } from '../../model/regions.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { NodeReport } from '../../node/process/ipc.ts';
-import { findMode } from '../../replication/modes.ts';
+import type { ProbeReport } from '../engines/engine.ts';
+import { findModeOf } from '../engines/engines.ts';
 import type { ClusterReport, Observer, SeenNode } from '../../replication/observer.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { EventLog } from './event-log.ts';
@@ -46,7 +46,7 @@ export async function takeSnapshot(world: StatusDependencies, fresh: boolean): P
     events: world.events.last,
     nodes: world.nodes.map((node) => observe(node, round, world)),
     report: judgeRound(world, round),
-    fields: findMode(spec.mode)!.fields,
+    fields: findModeOf(spec)!.fields,
     addresses: world.addresses,
     links: counters.links,
     faults: world.faults.views(counters.hits),
@@ -68,7 +68,7 @@ export function judgeRound(
  */
 export function seenNode(
   { id, disk, state }: Pick<NodeObservation, 'id' | 'disk' | 'state'>,
-  report: NodeReport | null,
+  report: ProbeReport | null,
 ): SeenNode {
   return {
     id,
@@ -80,7 +80,7 @@ export function seenNode(
 }
 
 /** The answer of a node in this round; null if it did not answer or has died since. */
-function reportOf({ id, process }: ManagedNode, { reports }: Round): NodeReport | null {
+function reportOf({ id, process }: ManagedNode, { reports }: Round): ProbeReport | null {
   return process === null ? null : (reports.get(id) ?? null);
 }
 

@@ -13,7 +13,7 @@ function posing(script: string): ReplabProcess {
   const options = {
     logFile: join(tempDir(), 'log'),
     logStart: 0,
-    onTrace: (events: readonly unknown[]) => void [...events],
+    onEvent: () => {},
     onShutDown: () => {},
   };
   return new ReplabProcess(child, identify(child.pid!)!, options);

@@ -26,9 +26,8 @@ function start(over: Partial<NodeInit> = {}): Started {
   const logFile = join(dir, 'n1.log');
   const mark = `engine-${process.pid}-${performance.now()}`;
   const traced: string[] = [];
-  const onTrace = (events: readonly { readonly name: string }[]): void =>
-    void traced.push(...events.map(({ name }) => name));
-  const node = replabEngine.start({ node: 'n1', logFile, mark, onTrace, onShutDown: () => {} });
+  const onEvent = (name: string): void => void traced.push(name);
+  const node = replabEngine.start({ node: 'n1', logFile, mark, onEvent, onShutDown: () => {} });
   onTestFinished(async () => {
     node.kill();
     await node.exited;

@@ -36,6 +36,8 @@ function inShard({ shard }: Facts): string {
 }
 
 function entries(missing: Facts[string] | undefined): string {
+  // A real engine may count in another unit.
+  if (typeof missing === 'string') return missing;
   return missing === 1 ? '1 entry' : `${missing} entries`;
 }
 

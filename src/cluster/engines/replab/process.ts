@@ -16,7 +16,7 @@ export interface ReplabProcessOptions {
   readonly logFile: string;
   /** The position in the log where the output of this process begins. */
   readonly logStart: number;
-  onTrace(events: readonly TraceEvent[]): void;
+  onEvent(name: string, fields: TraceEvent['fields']): void;
   onShutDown(order: ShutDownOrder): void;
 }
 
@@ -156,7 +156,8 @@ export class ReplabProcess implements NodeProcess {
       case 'halted':
         return this.#halts.settle(message.id, true);
       case 'trace':
-        return this.#options.onTrace(message.events);
+        for (const { name, fields } of message.events) this.#options.onEvent(name, fields);
+        return;
       case 'shut-down':
         return this.#options.onShutDown(message);
       case 'fatal':

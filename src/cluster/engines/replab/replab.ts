@@ -3,7 +3,6 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../control/errors.ts';
 import { identify, markVariable } from '../../control/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../node/store/disk-files.ts';
-import { inspectDiscarded, inspectLog } from '../../../node/store/inspect-disk.ts';
 import type { Engine } from '../engine.ts';
 import { entryFile } from '../entries.ts';
 import { parentDeathCommand } from '../parent-death.ts';
@@ -14,10 +13,10 @@ const nodeFlags = ['--max-semi-space-size=4'];
 
 /** The built-in nodes: each is a Node.js process, connected to the supervisor by its IPC channel. */
 export const replabEngine: Engine = {
-  name: 'replab',
-  summary: 'built in: a process and an SQLite store per node',
-  disk: { copy: copyDisk, sync: syncDisk, loseUnsynced, inspectLog, inspectDiscarded },
-  start({ node, logFile, mark, onTrace, onShutDown }) {
+  // Fifty nodes at once on two cores take several seconds.
+  bootMs: 30_000,
+  disk: { copy: copyDisk, sync: syncDisk, loseUnsynced },
+  start({ node, logFile, mark, onEvent, onShutDown }) {
     const log = openSync(logFile, 'a', 0o600);
     try {
       const logStart = fstatSync(log).size;
@@ -37,7 +36,7 @@ export const replabEngine: Engine = {
         child.kill('SIGKILL');
         throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
       }
-      return new ReplabProcess(child, identity, { logFile, logStart, onTrace, onShutDown });
+      return new ReplabProcess(child, identity, { logFile, logStart, onEvent, onShutDown });
     } finally {
       closeSync(log);
     }

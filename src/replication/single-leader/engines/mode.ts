@@ -1,17 +1,45 @@
 import type { ModeFace, OptionSpec } from '../../mode.ts';
 import type { Op } from '../../request.ts';
 import { singleLeader } from '../mode.ts';
+import { createServerFields } from './fields.ts';
+import { ServerObserver } from './observer.ts';
+import type { ServerStatus } from './status.ts';
 
 /** The facts in which real engines with a single leader differ. */
-export interface LeaderEngineFacts extends Partial<Pick<ModeFace, 'findOptionsMistake' | 'listWarnings'>> {
+export interface LeaderEngineFacts extends Partial<
+  Pick<ModeFace, 'findOptionsMistake' | 'listWarnings' | 'presets'>
+> {
   readonly summary: string;
   readonly options: readonly OptionSpec[];
   readonly operations: readonly Op['kind'][];
   /** The thing that offsets count, in the singular: `byte`, `transaction` or `entry`. */
   readonly unit: string;
+  /** True if the engine's elections keep every acknowledged write, as those of Raft do. */
+  readonly electsSafely?: true;
 }
 
 /** The mode `single-leader` on a real engine. */
 export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeFace {
-  return { ...singleLeader, ...facts };
+  const { operations, unit, electsSafely = false, ...own } = facts;
+  const { name, roles, readRoles, replicasOfKey, hasSiblings } = singleLeader;
+  const face: ModeFace<ServerStatus> = {
+    name,
+    roles,
+    readRoles,
+    replicasOfKey,
+    hasSiblings,
+    presets: [],
+    accepted: { operations, parts: ['after', 'waitMs', 'local'] },
+    keepsOrder: true,
+    hasShards: false,
+    fields: createServerFields(unit, facts.options),
+    findOptionsMistake: () => null,
+    observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),
+    chooseReference: (answered) =>
+      answered
+        .filter(({ status }) => status.leads)
+        .toSorted((a, b) => b.status.received - a.status.received)[0]?.id ?? null,
+    ...own,
+  };
+  return face;
 }

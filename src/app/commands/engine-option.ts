@@ -1,0 +1,46 @@
+import { ReplabError } from '../../cluster/control/errors.ts';
+import {
+  builtInEngine,
+  engineNames,
+  findModeOf,
+  findRealEngine,
+  type EngineAndMode,
+} from '../../cluster/engines/engines.ts';
+import { requireInstallation } from '../../cluster/engines/real/require-engine.ts';
+import { replicationModes } from '../../replication/modes.ts';
+import { fixed } from './completes.ts';
+import { completing, parseWordOf, text } from './params.ts';
+
+/** `--engine`, an option of `up`. */
+export const engineOption = completing(
+  fixed(...engineNames),
+  text(
+    'ENGINE',
+    `the program that runs on the nodes: ${engineNames.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
+    parseWordOf(...engineNames),
+  ),
+);
+
+/** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
+export async function chooseEngineAndMode(
+  cluster: string,
+  asked: Readonly<Record<keyof EngineAndMode, string | null>>,
+  kept: EngineAndMode | null,
+): Promise<EngineAndMode> {
+  const chosen = {
+    mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
+    engine: asked.engine ?? kept?.engine ?? builtInEngine,
+  };
+  for (const field of ['mode', 'engine'] as const) {
+    if (kept !== null && kept[field] !== chosen[field])
+      throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
+  }
+  const engine = findRealEngine(chosen.engine);
+  if (engine === null) return chosen;
+  if (findModeOf(chosen) === null) {
+    const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
+    throw new ReplabError('usage', { command: 'up', message });
+  }
+  await requireInstallation(engine, process.env);
+  return chosen;
+}

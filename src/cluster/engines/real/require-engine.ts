@@ -1,0 +1,20 @@
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { ReplabError } from '../../control/errors.ts';
+import { findRealMode } from '../engines.ts';
+import type { Installation, RealEngine } from './real-engine.ts';
+
+/** Throws `not-installed` if the machine lacks the engine. */
+export async function requireInstallation(engine: RealEngine, env: NodeJS.ProcessEnv): Promise<Installation> {
+  const installation = await engine.find(env);
+  if (installation !== null) return installation;
+  throw new ReplabError('not-installed', { program: engine.title, ...engine.packages });
+}
+
+/** Like `requireInstallation`, and also throws `unsupported` if the installed version cannot run this cluster. */
+export async function requireFit(engine: RealEngine, spec: ClusterSpec): Promise<Installation> {
+  const installation = await requireInstallation(engine, process.env);
+  const misfit = findRealMode(spec)!.findMisfit?.(installation, spec.options) ?? null;
+  if (misfit === null) return installation;
+  const advice = `replab has found ${installation.server}. To use another installation, set REPLAB_ENGINE_PATH to the folder of its programs.`;
+  throw new ReplabError('unsupported', { detail: misfit.replace(/\.$/, ''), advice });
+}

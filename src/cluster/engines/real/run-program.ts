@@ -1,0 +1,64 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
+import { basename } from 'node:path';
+import {
+  descendantsOf,
+  identify,
+  killIdentity,
+  markVariable,
+  type ProcessIdentity,
+} from '../../control/process-identity.ts';
+import type { RunOptions } from './server.ts';
+
+/** The environment of an engine's programs. Variables such as `PGPORT` would point them at the user's own database. */
+export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
+  const passed = ['PATH', 'LD_LIBRARY_PATH', 'DYLD_LIBRARY_PATH'].flatMap((name) =>
+    process.env[name] === undefined ? [] : [[name, process.env[name]] as const],
+  );
+  return { ...Object.fromEntries(passed), LC_ALL: 'C', [markVariable]: mark };
+}
+
+/** Sends SIGKILL to a process and its descendants, and returns them. A stopped process cannot start one more meanwhile. */
+export function killTree(root: ProcessIdentity): readonly ProcessIdentity[] {
+  killIdentity(root, 'SIGSTOP');
+  const tree = [root, ...descendantsOf(root)];
+  for (const one of tree) killIdentity(one, 'SIGKILL');
+  return tree;
+}
+
+interface Surroundings extends RunOptions {
+  readonly prefix: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+/** Returns the output of a program. If it fails, the error has the end of its messages. */
+export async function runProgram(
+  command: readonly string[],
+  { prefix, signal, env, input = '' }: Surroundings,
+): Promise<string> {
+  signal.throwIfAborted();
+  const [program, ...args] = [...prefix, ...command];
+  const child = spawn(program!, args, { cwd: '/', env: { ...env } });
+  const identity = child.pid === undefined ? null : identify(child.pid);
+  const kill = (): void => void (identity !== null && killTree(identity));
+  signal.addEventListener('abort', kill);
+  let [output, messages] = ['', ''];
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (messages += text));
+  // A program that fails does not read its input.
+  child.stdin.on('error', () => {}).end(input);
+  const [code] = await once(child, 'close').finally(() => signal.removeEventListener('abort', kill));
+  if (code === 0) return output;
+  const last = (messages.trim() || output.trim()).split('\n').slice(-3).join(' ');
+  throw new Error(`${basename(command[0]!)} failed: ${last || `exit code ${code}`}`);
+}
+
+/** Lets the kernel choose ports for a program that cannot report its own choice. Another process may still take one. */
+export async function findFreePorts(count: number): Promise<readonly number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen({ host: '127.0.0.1', port: 0 }));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}

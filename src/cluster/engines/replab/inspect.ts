@@ -1,0 +1,1 @@
+export { inspectDiscarded, inspectLog, type InspectedLog } from '../../../node/store/inspect-disk.ts';

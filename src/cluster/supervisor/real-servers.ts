@@ -1,0 +1,77 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { connectivityAmong } from '../../faults/connectivity.ts';
+import { regionNames } from '../../model/regions.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Engine } from '../engines/engine.ts';
+import { findRealEngine, findRealMode } from '../engines/engines.ts';
+import { buildEndpoint } from '../engines/real/login.ts';
+import { requireFit } from '../engines/real/require-engine.ts';
+import { createServerEngine } from '../engines/real/server-engine.ts';
+import { chooseServerUser } from '../engines/real/server-user.ts';
+import { replabEngine } from '../engines/replab/replab.ts';
+import type { RunningCluster } from './cluster.ts';
+import type { RecordFile } from './record-file.ts';
+
+export interface ClusterEngine {
+  readonly engine: Engine;
+  /** The services of each node that need a hub. */
+  readonly services: readonly string[];
+}
+
+/** `cluster` is called only when nodes start, because it needs the engine itself. */
+export async function loadEngine(record: RecordFile, cluster: () => RunningCluster): Promise<ClusterEngine> {
+  const { spec } = record.now;
+  const real = findRealEngine(spec.engine);
+  if (real === null) return { engine: replabEngine, services: [] };
+  const installation = await requireFit(real, spec);
+  const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
+  const engine = createServerEngine({
+    recipe,
+    installation,
+    user: chooseServerUser(recipe),
+    buildEndpoint: (port) => buildEndpoint(real, record.now, `127.0.0.1:${port}`),
+    readSetting(node) {
+      const { roster } = cluster();
+      const { members, peers, configuration } = roster.addressesFor(node);
+      return { members, peers, hubs: roster.hubs, options: configuration?.options ?? spec.options };
+    },
+    findNode: (_host, port) => cluster().roster.findNodeAt(port),
+    reaches: (a, b) => isRunning(cluster(), b) && linksPass(cluster(), a, b),
+    awaitNode: (id) => awaitNode(cluster(), id),
+    planStart: (node, control) => ({
+      ...(cluster().operator.planStart?.(node, control) ?? { source: null, leads: false }),
+      isFirstStart: record.now.servedLife !== record.now.life,
+    }),
+  });
+  return { engine, services: recipe.services ?? [] };
+}
+
+function isRunning({ nodes }: RunningCluster, id: NodeId): boolean {
+  return nodes.some((node) => node.id === id && ['running', 'starting'].includes(node.state));
+}
+
+/** True if no fault cuts the way between two nodes in either direction. */
+export function linksPass(
+  {
+    spec,
+    faults,
+  }: Pick<RunningCluster, 'spec'> & { readonly faults: Pick<RunningCluster['faults'], 'views'> },
+  a: NodeId,
+  b: NodeId,
+): boolean {
+  const { cutBy } = connectivityAmong(spec.nodes, regionNames(spec.regions), faults.views({}));
+  return cutBy(a, b).length + cutBy(b, a).length === 0;
+}
+
+/** Nodes that start together get their processes one after the other, so a missing one may come within this time. */
+const spawnMs = 2000;
+
+async function awaitNode({ nodes }: RunningCluster, id: NodeId): Promise<void> {
+  for (let seenMs = performance.now(); ; await wait(10)) {
+    const node = nodes.find((one) => one.id === id);
+    if (node?.state === 'running') return;
+    if (node?.state === 'starting') seenMs = performance.now();
+    if (performance.now() - seenMs > spawnMs)
+      throw new Error(`it needs the data of ${id}, which is ${node?.state ?? 'removed'}`);
+  }
+}

@@ -1,0 +1,70 @@
+import { checkOptions } from '../../../../replication/check-options.ts';
+import { ReplabError } from '../../../control/errors.ts';
+import { findModeOf } from '../../../engines/engines.ts';
+import type { ClusterOperator, Led, MemberOperator, OperatorDependencies } from '../../operator.ts';
+import { finishStep } from './change-leader.ts';
+import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
+import { readWriters } from './writers.ts';
+
+/** `node add` and `node rm` on a real engine with one leader. */
+export function createServerMembers(
+  dependencies: OperatorDependencies,
+  promote: ClusterOperator['promote'],
+): MemberOperator {
+  const { spec } = dependencies;
+  const cluster = spec.name;
+  const lookAtLeader = async (): Promise<ServersLook & { readonly leader: LiveServer }> => {
+    const look = await lookAtAll(dependencies);
+    const { leader } = look;
+    // An old leader is no source: it lacks the writes of the chosen one.
+    if (
+      leader === null ||
+      (leader.control.elect === undefined && leader.id !== readWriters(dependencies).node)
+    )
+      throw new ReplabError('no-leader', { cluster });
+    return { ...look, leader };
+  };
+  return {
+    findSource: async () => (await lookAtLeader()).leader.id,
+    async admit(node) {
+      await finishStep((await lookAtLeader()).leader.control.admit?.(node) ?? Promise.resolve());
+    },
+    async release(node, removal) {
+      const { leader, options } = await lookAtLeader();
+      const remaining = spec.nodes.filter((id) => id !== node);
+      const mode = findModeOf(spec)!;
+      const mistake = remaining.length === 0 ? null : checkOptions(mode, options, remaining);
+      if (remaining.length === 0)
+        throw new ReplabError('unsupported', {
+          cluster,
+          detail: `${node} is its last node`,
+          advice: `End the cluster: \`replab down -c ${cluster}\`.`,
+        });
+      if (mistake !== null) {
+        const name = 'name' in mistake ? mistake.name : 'sync';
+        throw new ReplabError('unsupported', {
+          cluster,
+          detail: `The setting ${name}=${options[name]} needs ${node}`,
+          advice: `Change it first: \`replab set -c ${cluster} ${name}=${mode.options.find((one) => one.name === name)?.fallback}\`.`,
+        });
+      }
+      const handedOver: Led[] = [];
+      if (leader.id === node) {
+        removal.item({ progress: `${node} hands over` });
+        const {
+          shard,
+          epoch,
+          node: heir,
+        } = await promote({ node: null, force: false, way: 'switchover' }, removal);
+        handedOver.push({ shard, node: heir, epoch });
+      }
+      removal.refuseIfEnded();
+      await finishStep((await lookAtLeader()).leader.control.dismiss?.(node) ?? Promise.resolve());
+      removal.announce();
+      return {
+        handedOver,
+        options: checkOptions(mode, spec.options, remaining) === null ? spec.options : options,
+      };
+    },
+  };
+}

@@ -1,0 +1,57 @@
+import type { NodeId } from '../../../../replication/node-id.ts';
+import type { WriterRecord } from '../../../control/cluster-record.ts';
+import { ReplabError } from '../../../control/errors.ts';
+import type { ServerNode } from '../../../engines/real/server.ts';
+import type { LeaderControl } from '../../../engines/single-leader/control.ts';
+import { readConfiguration } from '../../configuration.ts';
+import type { OperatorDependencies } from '../../operator.ts';
+
+/** With new data, the first node leads. */
+export function readWriters({ record }: OperatorDependencies): WriterRecord {
+  const { writers, life, nodes } = record.now;
+  if (writers?.life === life) return writers;
+  return { life, node: nodes[0]!.id, disk: nodes[0]!.disk, isElected: false, former: [] };
+}
+
+/** The previous leader stays among the former ones until it follows. */
+export function recordWriter(dependencies: OperatorDependencies, node: NodeId, isElected: boolean): void {
+  const { record, nodes } = dependencies;
+  const before = readWriters(dependencies);
+  const { disk } = nodes.find(({ id }) => id === node)!;
+  const former = isElected ? [] : [...before.former, before.disk].filter((one) => one !== disk);
+  record.change({ writers: { ...before, node, disk, isElected, former } });
+}
+
+export function recordFollower(dependencies: OperatorDependencies, disk: number): void {
+  const before = readWriters(dependencies);
+  if (!before.former.includes(disk)) return;
+  dependencies.record.change({ writers: { ...before, former: before.former.filter((one) => one !== disk) } });
+}
+
+/** Decides the role in which a server starts. */
+export function planServerStart(
+  dependencies: OperatorDependencies,
+  id: NodeId,
+  control: LeaderControl,
+): Pick<ServerNode, 'source' | 'leads'> {
+  const { nodes, spec } = dependencies;
+  const writers = readWriters(dependencies);
+  const { disk } = nodes.find((node) => node.id === id)!;
+  const asLeader = { source: null, leads: true };
+  if (id !== writers.node) {
+    const isUnfenced = readConfiguration(dependencies).options['fencing'] === 'off';
+    if (isUnfenced && writers.former.includes(disk)) return asLeader;
+    recordFollower(dependencies, disk);
+    return { source: writers.node, leads: false };
+  }
+  if (disk === writers.disk || control.elect !== undefined) return asLeader;
+  if (nodes.length === 1) {
+    recordWriter(dependencies, id, false);
+    return asLeader;
+  }
+  throw new ReplabError('unsupported', {
+    cluster: spec.name,
+    detail: `${id} was the leader, and has another disk now. If it led again, its followers would discard their data`,
+    advice: `Choose a new leader first: \`replab failover -c ${spec.name}\`, then \`replab start -c ${spec.name} ${id}\`.`,
+  });
+}

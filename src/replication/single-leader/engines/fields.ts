@@ -1,0 +1,57 @@
+import { formatDuration } from '../../../lib/duration.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
+import type { OptionSpec } from '../../mode.ts';
+import type { Cell, ModeFields, ReplicaField, ShownReplica } from '../../observer.ts';
+import { singleLeaderFields } from '../observer/fields.ts';
+import { formatCopied } from '../observer/join-view.ts';
+import type { LogReplicaReport } from '../observer/replica-view.ts';
+
+/** `3 transactions`, or `1.2 kB` where offsets count bytes. */
+export function formatDistance(distance: number, unit: string): string {
+  return unit === 'byte' ? describeBytes(distance) : count(distance, unit);
+}
+
+/** The fields of the built-in nodes, with the lag in the unit of the engine, and with the engine's own options. */
+export function createServerFields(unit: string, options: readonly OptionSpec[]): ModeFields {
+  const withUnit = (field: ReplicaField): ReplicaField => {
+    const [behind, since] = field.screen!;
+    return {
+      ...field,
+      cell: (replica) => describeLag(replica, unit, true),
+      screen: [
+        {
+          ...behind!,
+          means: `how many ${unit === 'entry' ? 'entries' : `${unit}s`} of the leader's log the node lacks`,
+          width: 8,
+          cell: (replica) => describeLag(replica, unit, false),
+        },
+        since!,
+      ],
+    };
+  };
+  return {
+    ...singleLeaderFields,
+    replica: singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
+    briefOptions: (inForce) =>
+      options.flatMap(({ name, fallback }) =>
+        name === 'sync' || (inForce[name] ?? fallback) !== fallback
+          ? [`${name} ${inForce[name] ?? '?'}`]
+          : [],
+      ),
+  };
+}
+
+function describeLag(replica: ShownReplica, unit: string, isLong: boolean): Cell {
+  const { lag, role, behind, copy } = replica as unknown as LogReplicaReport;
+  if (copy?.phase === 'copying') return { text: `has ${formatCopied(copy)}`, paint: 'caution' };
+  if (lag.forked === true) return { text: 'forked', paint: 'bad' };
+  if (behind === null) return { text: '?', paint: 'dim' };
+  if (behind === 0) {
+    if (role === 'leader' || lag.forked === null) return { text: '-', paint: 'dim' };
+    return isLong ? { text: 'no', paint: 'good' } : '0';
+  }
+  const distance = isLong || unit === 'byte' ? formatDistance(behind, unit) : String(behind);
+  const since = isLong && lag.appliedMs ? `, ${formatDuration(lag.appliedMs)}` : '';
+  return { text: `${distance}${since}`, paint: 'caution' };
+}

@@ -1,0 +1,168 @@
+import { noDisk, type DiskId, type NodeId } from '../../node-id.ts';
+import type {
+  ClusterReport,
+  ObservedCluster,
+  Observer,
+  ProbeAnswer,
+  SeenEvent,
+  SeenNode,
+} from '../../observer.ts';
+import { epochView } from '../../position-view.ts';
+import { FailoverLog } from '../observer/failover-log.ts';
+import type { FailoversView, LostView } from '../observer/view.ts';
+import { judgePlace, type Lineage } from './lineage.ts';
+import { reportServers, type LogSample } from './report.ts';
+import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
+import type { LogPlace, ServerStatus } from './status.ts';
+
+interface Remembered {
+  readonly lineage: Lineage;
+  readonly uncertain: readonly string[];
+  readonly failovers: FailoversView;
+}
+
+/** With one sample for each round, the lag is known for about a quarter of an hour. After that it is too short. */
+const maxSamples = 4096;
+
+/**
+ * Judges the servers of a real engine by the newest leader, and gives an epoch to each branch of their logs. It sees
+ * offsets and no writes, so it never counts lost writes. It only knows whether any can be lost.
+ */
+export class ServerObserver implements Observer<ServerStatus> {
+  readonly #cluster: ObservedCluster;
+  readonly #engine: { readonly unit: string; readonly electsSafely: boolean };
+  #lineage: Lineage = [];
+  /** The epochs that did not begin with a handover, so that their leaders may lack acknowledged writes. */
+  #uncertain: readonly string[] = [];
+  #samples: readonly LogSample[] = [];
+  #lastWriter: NodeId | null = null;
+  #isMoving = false;
+  readonly #failovers = new FailoverLog();
+
+  readonly memory = {
+    dump: (): Remembered => ({
+      lineage: this.#lineage,
+      uncertain: this.#uncertain,
+      failovers: this.#failovers.view,
+    }),
+    load: (dumped: unknown): void => {
+      const { lineage, uncertain, failovers } = dumped as Remembered;
+      [this.#lineage, this.#uncertain, this.#failovers.view] = [lineage, uncertain, failovers];
+    },
+  };
+
+  constructor(cluster: ObservedCluster, engine: { readonly unit: string; readonly electsSafely: boolean }) {
+    this.#cluster = cluster;
+    this.#engine = engine;
+  }
+
+  note(answers: readonly ProbeAnswer<ServerStatus>[]): void {
+    const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
+    const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
+    for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
+    for (const { status } of answered)
+      if (status.hearsSource && !this.#knows(status.branch))
+        this.#learnBranch(status, diskOfNode(status.source));
+    const [leader] = this.#listLeading(answered);
+    const end = leader === undefined ? null : endOfServer(leader.status);
+    const hasGrown =
+      end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);
+    this.#lastWriter = leader?.id ?? this.#lastWriter;
+    this.#isMoving =
+      end === null ||
+      hasGrown ||
+      answered.some(
+        ({ id, status }) => id !== leader!.id && (!status.hearsSource || status.applied < end.offset),
+      );
+  }
+
+  noteEvent(event: SeenEvent): void {
+    this.#failovers.note(event);
+    if (event.name === 'promoted' && event.fields['handover'] === true)
+      this.#uncertain = this.#uncertain.filter((epoch) => epoch !== event.fields['epoch']);
+  }
+
+  isMoving(): boolean {
+    return this.#isMoving;
+  }
+
+  forget(): void {
+    [this.#lineage, this.#uncertain, this.#samples, this.#lastWriter] = [[], [], [], null];
+    this.#failovers.forget();
+  }
+
+  report(nodes: readonly SeenNode<ServerStatus>[], nowMs: number): ClusterReport {
+    const answered = nodes.flatMap(({ id, replicas }) =>
+      replicas === null ? [] : [{ id, status: replicas[0]! }],
+    );
+    const options = this.#cluster.readConfiguration?.()?.options ?? this.#cluster.options;
+    const [lineage, { unit }] = [this.#lineage, this.#engine];
+    const leading = this.#listLeading(answered);
+    const seen = { nodes, answered, leading, lineage, unit, options, nowMs, samples: this.#samples };
+    const { shard, leaders } = reportServers(seen);
+    const failovers = this.#failovers.view;
+    const votesNeeded = options['failover'] === 'quorum' ? Math.floor(nodes.length / 2) + 1 : 0;
+    const unsure = `epoch ${this.#uncertain.at(-1)} began without a handover and may lack acknowledged writes; \`replab lost\` looks for them`;
+    return {
+      cluster: { leaders, lost: this.#viewLost(leading), failovers, votesNeeded, branches: lineage, unit },
+      facts: {
+        epoch: leaders[0]?.epoch.text ?? '-',
+        ...(failovers.count > 0 && { failovers: String(failovers.count) }),
+      },
+      notes: this.#uncertain.length === 0 ? [] : [unsure],
+      options,
+      summary: shard.summary,
+      shards: [{ ...shard, lastWriter: leading.length === 0 ? this.#lastWriter : null }],
+    };
+  }
+
+  #listLeading(answered: readonly AnsweredServer[]): readonly AnsweredServer[] {
+    return listLeading(answered, this.#lineage, this.#cluster.readWriter?.() ?? null);
+  }
+
+  #viewLost(leading: readonly AnsweredServer[]): LostView {
+    const unseen = leading.length > 0 || this.#lastWriter === null ? [] : [this.#lastWriter];
+    const complete = this.#uncertain.length === 0 && leading.length > 0;
+    const total = complete ? 0 : null;
+    const lists = { former: [], atRisk: [], unreadable: [], timedOut: [], upTo: [] };
+    return { acknowledged: total, perhaps: total, complete, unseen, ...lists };
+  }
+
+  #knows(branch: string | null): boolean {
+    return this.#lineage.some((one) => one.branch === branch);
+  }
+
+  /** Also learns the ancestors, whose leaders may have come and gone between two probes. */
+  #learnBranch({ branch, ancestors, epochNumber }: ServerStatus, disk: DiskId): void {
+    if (branch === null) return;
+    const isFirstLook = this.#lineage.length === 0;
+    const chain = [...ancestors, { branch, offset: 0 }];
+    for (const [i, place] of chain.entries()) {
+      const parent = chain[i - 1] ?? null;
+      if (this.#knows(place.branch)) {
+        this.#lineage = this.#lineage.map((one) =>
+          one.branch === place.branch && parent !== null ? { ...one, parent } : one,
+        );
+        continue;
+      }
+      const next = Math.max(0, ...this.#lineage.map(({ epoch }) => epoch.number)) + 1;
+      const epoch = epochView(
+        place.branch === branch ? { number: epochNumber ?? next, disk } : { number: next, disk: noDisk },
+      );
+      this.#lineage = [...this.#lineage, { branch: place.branch, epoch, parent }];
+      if (!isFirstLook && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
+    }
+  }
+
+  /** Returns whether the leader's log has grown. */
+  #addSample(end: LogPlace, atMs: number): boolean {
+    const last = this.#samples.at(-1)?.end;
+    if (last?.branch === end.branch && last.offset >= end.offset) return false;
+    const kept =
+      last?.branch === end.branch
+        ? this.#samples.slice(-maxSamples)
+        : this.#samples.filter((one) => judgePlace(this.#lineage, end, one.end) === 'yes');
+    this.#samples = [...kept, { atMs, end }];
+    return true;
+  }
+}

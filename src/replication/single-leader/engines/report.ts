@@ -1,0 +1,265 @@
+import { compareNodes, type NodeId } from '../../node-id.ts';
+import type { Agreement, HealthFinding, SeenNode, ShardReport } from '../../observer.ts';
+import { epochView, positionView } from '../../position-view.ts';
+import { zeroPosition } from '../../position.ts';
+import type { ModeOptions } from '../../protocol.ts';
+import { describeJoin } from '../observer/join-view.ts';
+import { unknownLag, type LogReplicaReport } from '../observer/replica-view.ts';
+import { followersText } from '../observer/shard-report.ts';
+import type { LagView, LeaderView } from '../observer/view.ts';
+import { formatDistance } from './fields.ts';
+import { findCommonOffset, type Lineage } from './lineage.ts';
+import {
+  endOfServer,
+  judgeServer,
+  listHeirs,
+  positionOfServer,
+  sortByLog,
+  type AnsweredServer,
+} from './servers.ts';
+import type { LogPlace } from './status.ts';
+
+/** An end of the leader's log, and the time at which it was first seen. */
+export interface LogSample {
+  readonly atMs: number;
+  readonly end: LogPlace;
+}
+
+export interface SeenServers {
+  readonly nodes: readonly SeenNode[];
+  readonly answered: readonly AnsweredServer[];
+  /** The newest first. */
+  readonly leading: readonly AnsweredServer[];
+  readonly lineage: Lineage;
+  readonly unit: string;
+  readonly options: ModeOptions;
+  readonly samples: readonly LogSample[];
+  readonly nowMs: number;
+}
+
+type Views = ReadonlyMap<NodeId, LogReplicaReport>;
+
+export function reportServers(seen: SeenServers): {
+  readonly shard: Omit<ShardReport, 'lastWriter'>;
+  readonly leaders: readonly LeaderView[];
+} {
+  const { nodes, answered, leading } = seen;
+  const views: Views = new Map(answered.map((one) => [one.id, viewServer(one, seen)]));
+  const leaders = leading.map(({ id }, i) => ({
+    id,
+    shard: 0,
+    epoch: views.get(id)!.epoch,
+    newest: i === 0,
+  }));
+  const newest = leaders.slice(0, 1).map(({ id }) => id);
+  const leads = leaders.length === 0 ? 'no leader' : `${newest[0]} leads epoch ${leaders[0]!.epoch.text}`;
+  const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
+  const followers = ids.filter((id) => views.get(id)?.role === 'follower');
+  const leaderFirst = [...new Set([...newest, ...ids])];
+  const minority = Math.floor((ids.length - 1) / 2);
+  const contents = judgeContents(views, nodes.length);
+  const shard = {
+    summary: `${leads}, ${followersText(ids.length, contents === 'behind')}`,
+    findings: [
+      ...judgeLeaders(seen, leaders),
+      ...(contents === 'diverged' ? [finding('bad', null, 'diverged', 'diff')] : []),
+      ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
+      ...(leaders.length === 0 ? [] : [finding('good', null, leads)]),
+    ],
+    missing: findMissing(seen, views),
+    contents,
+    difference: describeDifference(views),
+    fingerprint: [...views].map(([id, { digest }]) => `${id} ${digest?.value}`).join(),
+    writers: newest,
+    // Offsets in bytes say nothing about the number of writes.
+    writes: seen.unit === 'byte' ? null : (leading[0]?.status.received ?? null),
+    roles: {
+      leader: newest,
+      'leader.old': leaders.slice(1).map(({ id }) => id),
+      followers,
+      follower: followers,
+      lagging: leaders.length === 0 ? [] : ids.filter((id) => (views.get(id)?.behind ?? 0) > 0),
+      minority: leaderFirst.slice(0, minority),
+      majority: leaderFirst.slice(minority),
+    },
+    replicas: Object.fromEntries(views),
+  };
+  return { shard, leaders };
+}
+
+function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport {
+  const { id, status } = server;
+  const { lineage, options, leading } = seen;
+  const at = (offset: number) => positionOfServer(lineage, status, offset);
+  const { lag, behind } = measureLag(server, seen);
+  const [received, applied] = [positionView(at(status.received)), positionView(at(status.applied))];
+  const keptOut = lag.forked === true && options['rejoin'] === 'refuse';
+  const isOld = status.leads && id !== leading[0]?.id;
+  const from = status.source ?? leading[0]?.id ?? id;
+  const troubles = {
+    'kept-out': keptOut,
+    copying: status.copy !== null,
+    forked: lag.forked,
+    degraded: status.degraded,
+  };
+  return {
+    role: status.leads ? 'leader' : 'follower',
+    behind,
+    member: 'full',
+    copy: status.copy && { ...status.copy, phase: 'copying', from, at: received.text },
+    troubles: Object.entries(troubles).flatMap(([word, holds]) => (holds === true ? [word] : [])),
+    epoch: epochView(at(0).epoch),
+    leader: status.leads ? id : status.hearsSource ? status.source : null,
+    base: positionView(zeroPosition),
+    received,
+    durable: applied,
+    applied,
+    committed: applied,
+    lag,
+    digest: status.digest === null ? null : { kind: 'rows', at: applied.text, value: status.digest },
+    keys: status.keys,
+    suspects: status.suspects,
+    stopped: status.stopped,
+    pending: status.pending,
+    candidate: false,
+    established: status.leads,
+    lease: null,
+    rival:
+      isOld && options['fencing'] === 'off'
+        ? epochView(positionOfServer(lineage, leading[0]!.status, 0).epoch).text
+        : null,
+    keptOut,
+    hasSubset: false,
+    skippable: null,
+    openTransactions: 0,
+    rewinding: false,
+    degraded: status.degraded,
+  };
+}
+
+/** Without a leader, `behind` compares the server with the furthest log. */
+function measureLag(
+  { status }: AnsweredServer,
+  { lineage, leading, answered, unit, samples, nowMs }: SeenServers,
+): { readonly lag: LagView; readonly behind: number | null } {
+  const standard = (leading[0] ?? sortByLog(answered, lineage)[0]!).status;
+  const [own, end] = [endOfServer(status), endOfServer(standard)];
+  const common = own === null || end === null ? null : findCommonOffset(lineage, own, end);
+  if (common === null) return { lag: unknownLag, behind: null };
+  const applied = Math.min(common, status.applied);
+  const behind = standard === status ? 0 : standard.received - applied;
+  if (leading.length === 0) return { lag: unknownLag, behind };
+  const sinceMs = (offset: number): number => {
+    const first = standard === status ? undefined : samples.find((one) => one.end.offset > offset);
+    return first === undefined ? 0 : Math.max(1, Math.round(nowMs - first.atMs));
+  };
+  const lacks = standard.received - common;
+  const lag = {
+    entries: unit === 'byte' && lacks > 0 ? null : lacks,
+    bytes: unit === 'byte' || lacks === 0 ? lacks : null,
+    receivedMs: sinceMs(common),
+    appliedMs: sinceMs(applied),
+    forked: judgeServer(lineage, standard, status) === 'forked',
+  };
+  return { lag, behind };
+}
+
+/** Logs also grow without writes, so equal digests count even at different offsets, unless a node lacks entries. */
+function judgeContents(views: Views, nodes: number): Agreement {
+  const all = [...views.values()];
+  const digests = all.flatMap(({ digest }) => digest ?? []);
+  if (digests.some((a) => digests.some((b) => a.at === b.at && a.value !== b.value))) return 'diverged';
+  if (all.some(({ lag }) => lag.forked === true)) return 'forked';
+  if (all.length < nodes || all.length === 0) return 'unknown';
+  if (all.some(({ behind }) => (behind ?? 0) > 0)) return 'behind';
+  return describeDifference(views) === '' ? 'equal' : 'unknown';
+}
+
+function describeDifference(views: Views): string {
+  const [first, ...others] = [...views];
+  if (first === undefined) return '';
+  const [firstId, { applied, digest }] = first;
+  for (const [id, view] of others) {
+    if ((view.behind ?? 0) > 0 || (first[1].behind ?? 0) > 0 || view.lag.forked === true)
+      return `${id} is at ${view.applied.text}, ${firstId} at ${applied.text}`;
+    if (view.digest === null || digest === null)
+      return `${digest === null ? firstId : id} has yet to check its data`;
+    if (view.digest.value !== digest.value) return `${id} differs from ${firstId} at ${applied.text}`;
+  }
+  return '';
+}
+
+function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readonly HealthFinding[] {
+  const [newest, ...old] = leaders.map(({ id, epoch }) => `${id} (${epoch.text})`);
+  if (newest === undefined) return [describeVacancy(seen)];
+  if (old.length === 0) return [];
+  const names = `${leaders.length} leaders: ${old.join(', ')}`;
+  if (seen.options['fencing'] !== 'off')
+    return [
+      finding('bad', null, `${names} ${old.length === 1 ? 'has' : 'have'} not stepped down for ${newest}`),
+    ];
+  const text = `${names} and ${newest}, a split brain with fencing off`;
+  return [{ ...finding('bad', null, text, 'set fencing=on'), kind: 'needs-fencing' }];
+}
+
+function describeVacancy({ nodes, answered, lineage, options }: SeenServers): HealthFinding {
+  const heirs = listHeirs(answered, lineage);
+  const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
+  const start = down.length === 0 ? null : `start ${down.join()}`;
+  const { failover } = options;
+  if (failover === undefined || heirs.length === 0)
+    return finding('bad', null, 'no leader: writes are refused', start);
+  if (failover === 'manual')
+    return finding('bad', null, 'no leader: writes are refused', `promote ${heirs[0]!.id}`);
+  const needed = failover === 'naive' ? 1 : Math.floor(nodes.length / 2) + 1;
+  if (answered.length >= needed)
+    return {
+      ...finding('bad', null, 'no leader: the followers wait for a failover', 'wait leader'),
+      kind: 'election-runs',
+    };
+  const text = `no leader: a failover needs ${needed} nodes, and ${answered.length} of ${nodes.length} answer`;
+  return { ...finding('bad', null, text, start), kind: 'too-few-voters' };
+}
+
+function findTrouble(
+  { id, status }: AnsweredServer,
+  view: LogReplicaReport,
+  { unit, leading }: SeenServers,
+): HealthFinding | null {
+  const caution = (text: string, next: string | null = null) => finding('caution', id, text, next);
+  if (status.stopped !== null) return caution(status.stopped, `kill ${id} --wipe`);
+  if (view.keptOut)
+    return caution('stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=discard');
+  if (view.copy !== null) return caution(describeJoin(view, null)!);
+  if (view.lag.forked === true) return caution('has entries that the leader lacks');
+  if (status.degraded) return caution('acknowledges without its followers');
+  if (leading.length === 0 || status.leads) return null;
+  if ((view.behind ?? 0) > 0) return caution(`is ${formatDistance(view.behind!, unit)} behind`);
+  return status.hearsSource && status.source === leading[0]!.id
+    ? null
+    : caution(`does not hear ${leading[0]!.id}`);
+}
+
+function findMissing({ nodes, answered, leading }: SeenServers, views: Views): string | null {
+  const silent = nodes.filter(({ id }) => !views.has(id)).map(({ id }) => id);
+  if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
+  if (leading.length === 0) return 'waiting for a leader';
+  // Waiting ends neither a split brain nor a refusal to rejoin.
+  if ([...views.values()].some(({ rival, keptOut }) => rival !== null || keptOut)) return null;
+  const late = answered.filter(
+    ({ id, status }) =>
+      id !== leading[0]!.id &&
+      status.stopped === null &&
+      (!status.hearsSource || views.get(id)!.behind !== 0),
+  );
+  return late.length === 0 ? null : `waiting for ${late.map(({ id }) => id).join(', ')} to catch up`;
+}
+
+function finding(
+  level: HealthFinding['level'],
+  node: NodeId | null,
+  text: string,
+  next: string | null = null,
+): HealthFinding {
+  return { level, node, text, next };
+}

@@ -1,0 +1,60 @@
+import { compareNodes, type NodeId } from '../../node-id.ts';
+import { zeroEpoch, type Position } from '../../position.ts';
+import { findPosition, judgePlace, type Lineage } from './lineage.ts';
+import type { LogPlace, ServerStatus } from './status.ts';
+
+export interface AnsweredServer {
+  readonly id: NodeId;
+  readonly status: ServerStatus;
+}
+
+export function endOfServer({ branch, received }: ServerStatus): LogPlace | null {
+  return branch === null ? null : { branch, offset: received };
+}
+
+/** A branch whose leader the supervisor has not seen yet has the epoch 0. */
+export function positionOfServer(lineage: Lineage, { branch }: ServerStatus, offset: number): Position {
+  return findPosition(lineage, { branch: branch ?? '', offset }) ?? { epoch: zeroEpoch, index: offset };
+}
+
+/**
+ * The leaders, the newest first. `chosen` is the supervisor's choice. It comes first, because an old leader that
+ * restarts may begin a branch too.
+ */
+export function listLeading(
+  answered: readonly AnsweredServer[],
+  lineage: Lineage,
+  chosen: NodeId | null,
+): readonly AnsweredServer[] {
+  const rank = ({ id, status }: AnsweredServer): number =>
+    id === chosen ? Number.MAX_SAFE_INTEGER : positionOfServer(lineage, status, 0).epoch.number;
+  return answered.filter(({ status }) => status.leads).toSorted((a, b) => rank(b) - rank(a));
+}
+
+/** Sorts by the end of the log, the furthest first: by epoch, and then by offset. */
+export function sortByLog<T extends AnsweredServer>(servers: readonly T[], lineage: Lineage): readonly T[] {
+  const epoch = ({ status }: T): number => positionOfServer(lineage, status, 0).epoch.number;
+  return servers.toSorted(
+    (a, b) => epoch(b) - epoch(a) || b.status.received - a.status.received || compareNodes(a.id, b.id),
+  );
+}
+
+/** Whether the log of `holder` contains the log of `other`. An empty log is in every log. */
+export function judgeServer(
+  lineage: Lineage,
+  holder: ServerStatus,
+  other: ServerStatus,
+): ReturnType<typeof judgePlace> {
+  const [end, place] = [endOfServer(holder), endOfServer(other)];
+  if (place === null) return 'yes';
+  return end === null ? 'not-yet' : judgePlace(lineage, end, place);
+}
+
+/** The followers that can become the leader, the best first. */
+export function listHeirs<T extends AnsweredServer>(answered: readonly T[], lineage: Lineage): readonly T[] {
+  const able = answered.filter(
+    ({ status }) =>
+      !status.leads && status.branch !== null && status.copy === null && status.stopped === null,
+  );
+  return sortByLog(able, lineage);
+}
