@@ -7,7 +7,7 @@ import type { LiveServer, ServersLook } from './look.ts';
 import { readWriters } from './writers.ts';
 
 /** Followers that have lost their leader, and that are enough for a failover. */
-export interface Detection {
+export interface LeaderLoss {
   readonly among: readonly NodeId[];
   /** The time since the first of them was last known to be in touch with the leader. */
   readonly ms: number;
@@ -22,7 +22,7 @@ interface Contact {
 }
 
 /** Decides when an automatic failover is due, from what the followers say about their connection to the leader. */
-export class FailureDetector {
+export class LeaderLossDetector {
   readonly #dependencies: OperatorDependencies;
   readonly #contacts = new Map<NodeId, Contact>();
 
@@ -34,7 +34,7 @@ export class FailureDetector {
     this.#contacts.clear();
   }
 
-  detect(look: ServersLook): Detection | null {
+  detect(look: ServersLook): LeaderLoss | null {
     const { failover = 'manual', 'election-timeout': timeout = '1500ms' } = look.options;
     const nowMs = performance.now();
     const heirs = listHeirs(look.servers, look.lineage);

@@ -30,7 +30,7 @@ export interface ServersLook {
   readonly unit: string;
 }
 
-export function readRound(dependencies: OperatorDependencies, round: Round): ServersLook {
+export function lookAtRound(dependencies: OperatorDependencies, round: Round): ServersLook {
   const { cluster, shards } = judgeRound(dependencies, round);
   const servers = dependencies.nodes.flatMap((node): readonly LiveServer[] => {
     const status = round.reports.get(node.id)?.replicas[0] as ServerStatus | undefined;
@@ -54,7 +54,7 @@ export async function lookUntil(
 ): Promise<ServersLook> {
   const endMs = performance.now() + withinMs;
   for (; ; await wait(15)) {
-    const look = readRound(dependencies, await dependencies.sampler.fresh());
+    const look = lookAtRound(dependencies, await dependencies.sampler.fresh());
     dependencies.roster.changes.refuseIfClosed();
     if (isDone(look) || performance.now() >= endMs) return look;
   }

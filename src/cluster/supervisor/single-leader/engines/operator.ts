@@ -11,8 +11,8 @@ import {
   type ChangeWorld,
   type LeaderChange,
 } from './change-leader.ts';
-import { FailureDetector, type Detection } from './detector.ts';
-import { epochOfServer, lookUntil, readRound, type ServersLook } from './look.ts';
+import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
+import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.ts';
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { planServerStart, readWriters, recordWriter } from './writers.ts';
@@ -52,7 +52,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
 class LeaderKeeper {
   readonly #world: ChangeWorld;
   readonly #reconciler: Reconciler;
-  readonly #detector: FailureDetector;
+  readonly #detector: LeaderLossDetector;
   #changes: Promise<unknown> = Promise.resolve();
   #waiting = 0;
   /** The last leader that was seen. */
@@ -66,12 +66,12 @@ class LeaderKeeper {
   constructor(dependencies: OperatorDependencies) {
     this.#world = { ...dependencies, detached: new Set(), handedOver: new Set() };
     this.#reconciler = new Reconciler(this.#world);
-    this.#detector = new FailureDetector(dependencies);
+    this.#detector = new LeaderLossDetector(dependencies);
     const { sampler, events, record } = dependencies;
     const isServing = (): boolean =>
       record.now.servedLife === record.now.life && record.now.phase !== 'stopping';
     sampler.onRound((round) => {
-      if (isServing() && record.lost() === null) this.#act(readRound(dependencies, round));
+      if (isServing() && record.lost() === null) this.#act(lookAtRound(dependencies, round));
     });
     events.subscribe(({ name }) => {
       if (name === 'reset') this.#detector.forget();
@@ -158,7 +158,7 @@ class LeaderKeeper {
     });
   }
 
-  async #failOver({ among, ms }: Detection, look: ServersLook): Promise<void> {
+  async #failOver({ among, ms }: LeaderLoss, look: ServersLook): Promise<void> {
     const { events } = this.#world;
     const { node: old } = readWriters(this.#world);
     const from = (this.#seen?.id === old ? this.#seen : look.lineage.at(-1)?.epoch) ?? { text: '0@-' };

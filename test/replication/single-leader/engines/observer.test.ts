@@ -1,0 +1,104 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { diskOf } from '../../../../src/replication/node-id.ts';
+import { epochView } from '../../../../src/replication/position-view.ts';
+import { judgePlace, type Lineage } from '../../../../src/replication/single-leader/engines/lineage.ts';
+import { ServerObserver } from '../../../../src/replication/single-leader/engines/observer.ts';
+import type { ServerStatus } from '../../../../src/replication/single-leader/engines/status.ts';
+
+test('a log contains a place exactly if the records before that place are its first records', () => {
+  const forks = fc.array(fc.tuple(fc.nat(), fc.nat(12)), { maxLength: 5 });
+  fc.assert(
+    fc.property(forks, fc.tuple(fc.nat(), fc.nat(12)), fc.tuple(fc.nat(), fc.nat(12)), (drawn, a, b) => {
+      const logs = [Array.from({ length: 12 }, () => '0')];
+      const lineage: Lineage[number][] = [
+        { branch: '0', epoch: epochView({ number: 1, disk: 1 }), parent: null },
+      ];
+      for (const [parent, offset] of drawn) {
+        const [branch, from] = [String(logs.length), parent % logs.length];
+        logs.push(logs[from]!.map((record, i) => (i < offset ? record : branch)));
+        lineage.push({ ...lineage[0]!, branch, parent: { branch: String(from), offset } });
+      }
+      const [end, place] = [a, b].map(([n, offset]) => ({ branch: String(n % logs.length), offset }));
+      const [held, wanted] = [end!, place!].map(({ branch, offset }) =>
+        logs[Number(branch)]!.slice(0, offset),
+      );
+      const contains = wanted!.every((record, i) => held![i] === record);
+      expect(judgePlace(lineage, end!, place!) === 'yes').toBe(contains);
+    }),
+    { seed: 1, numRuns: 3000 },
+  );
+});
+
+const follower: ServerStatus = {
+  leads: false,
+  branch: 'a',
+  ancestors: [],
+  epochNumber: null,
+  received: 100,
+  applied: 100,
+  source: 'n1',
+  hearsSource: true,
+  copy: null,
+  degraded: false,
+  digest: 'x',
+  keys: 1,
+  suspects: [],
+  stopped: null,
+  pending: 0,
+};
+const leader: ServerStatus = { ...follower, leads: true, source: null, hearsSource: false };
+const successor: ServerStatus = { ...leader, branch: 'b', ancestors: [{ branch: 'a', offset: 90 }] };
+
+function observe() {
+  const observer = new ServerObserver(
+    { shards: 1, options: {}, replaced: [] },
+    { unit: 'byte', electsSafely: false },
+  );
+  const look = (...statuses: readonly (ServerStatus | null)[]) => {
+    const nodes = statuses.map((status, i) => ({
+      id: `n${i + 1}`,
+      disk: diskOf(`n${i + 1}`),
+      state: 'running' as const,
+      replicas: status && [status],
+      isAudited: true,
+    }));
+    observer.note(
+      nodes.flatMap(({ replicas, ...node }) => (replicas ? [{ ...node, replicas, atMs: [0] }] : [])),
+    );
+    const { cluster, shards } = observer.report(nodes, 10);
+    return { cluster, ...shards[0]! };
+  };
+  return { observer, look };
+}
+
+test.for([
+  ['equal', follower],
+  ['diverged', { ...follower, digest: 'y' }],
+  ['behind', { ...follower, applied: 99, digest: 'y' }],
+  ['unknown', { ...follower, digest: null }],
+  ['unknown', null],
+] as const)('the contents are %s', ([contents, other]) => {
+  expect(observe().look(leader, other).contents).toBe(contents);
+});
+
+test('an old leader with a log of the same length is forked, and its writes are not counted as safe', () => {
+  const { look } = observe();
+  expect(look(leader, follower).cluster['lost']).toMatchObject({ acknowledged: 0 });
+  expect(look(leader, successor)).toMatchObject({
+    contents: 'forked',
+    writers: ['n2'],
+    roles: { 'leader.old': ['n1'] },
+    replicas: { n1: { behind: 10 }, n2: { epoch: { text: '2@n2' } } },
+    cluster: { lost: { acknowledged: null, complete: false } },
+  });
+});
+
+test('only a handover keeps the number of lost writes at 0', () => {
+  const { observer, look } = observe();
+  look(leader, follower);
+  expect(look(null, follower).cluster['lost']).toMatchObject({ acknowledged: null, unseen: ['n1'] });
+  expect(look(null, successor).cluster['lost']).toMatchObject({ acknowledged: null });
+  observer.noteEvent({ tMs: 0, node: 'n2', name: 'promoted', fields: { epoch: '2@n2', handover: true } });
+  expect(look(null, successor).cluster['lost']).toMatchObject({ acknowledged: 0 });
+});
