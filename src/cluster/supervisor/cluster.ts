@@ -76,13 +76,8 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     init: (node: NodeId, disk: DiskId): NodeInit =>
       nodeInit({ ...record.now, dir, roster, mostClients }, node, disk),
   };
-  const roster: Roster = new Roster({
-    record,
-    proxy,
-    ports: opened,
-    services,
-    createNode: (id) => new ManagedNode(id, world),
-  });
+  const createNode = (id: NodeId): ManagedNode => new ManagedNode(id, world);
+  const roster: Roster = new Roster({ record, proxy, ports: opened, services, createNode });
   const { spec, nodes, ports } = roster;
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
   const observer = observeCluster(record, replacedDisks(events.after(0), nodes));

@@ -48,7 +48,8 @@ export async function runProgram(
   child.stderr.setEncoding('utf8').on('data', (text: string) => (messages += text));
   // A program that fails does not read its input.
   child.stdin.on('error', () => {}).end(input);
-  const [code] = await once(child, 'close').finally(() => signal.removeEventListener('abort', kill));
+  await once(child, 'close').finally(() => signal.removeEventListener('abort', kill));
+  const code = child.exitCode;
   if (code === 0) return output;
   const last = (messages.trim() || output.trim()).split('\n').slice(-3).join(' ');
   throw new Error(`${basename(command[0]!)} failed: ${last || `exit code ${code}`}`);

@@ -1,14 +1,8 @@
+import type { LogPlace } from '../../log-place.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
-/**
- * A place in the log of a real engine. `branch` names one leadership in the engine's own way: a timeline, a
- * replication id, a term. Offsets grow along a branch, and a new branch continues the offsets of its parent.
- */
-export interface LogPlace {
-  readonly branch: string;
-  readonly offset: number;
-}
+export type { LogPlace };
 
 /** The status of one database server, from a direct probe. */
 export interface ServerStatus extends ReplicaStatus {

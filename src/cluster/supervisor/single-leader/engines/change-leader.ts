@@ -172,7 +172,7 @@ function refuseIfBehind(
   heir: LiveServer,
   { force, among }: LeaderChange,
 ): void {
-  const [best] = listHeirs(look.servers, look.lineage).filter(({ id }) => among?.includes(id) ?? true);
+  const best = listHeirs(look.servers, look.lineage).find(({ id }) => among?.includes(id) ?? true);
   if (force || best === undefined || judgeServer(look.lineage, heir.status, best.status) === 'yes') return;
   throw new ReplabError('behind', {
     cluster: world.spec.name,

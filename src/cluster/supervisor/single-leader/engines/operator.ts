@@ -91,7 +91,7 @@ class LeaderKeeper {
     });
     this.#changes = done
       .catch(() => {})
-      .then(() => {
+      .finally(() => {
         this.#waiting -= 1;
         this.#detector.forget();
       });
