@@ -1,8 +1,9 @@
 import type { Place } from '../model/place.ts';
 import type { Snapshot } from '../model/snapshot.ts';
+import { builtInEngine } from '../model/spec.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { FaultKindName } from './fault.ts';
-import { faultKinds, parseFault, judgeFlow } from './faults.ts';
+import type { ActiveFault, FaultKindName, Flow } from './fault.ts';
+import { faultKinds, parseFault, judgeFlow, type Judgement } from './faults.ts';
 import { isFor, type ShapePart } from './shape.ts';
 
 /** Which nodes can reach each other under the faults in force. */
@@ -23,16 +24,21 @@ export interface Connectivity {
   readonly apart: readonly (readonly [NodeId, NodeId])[];
 }
 
-export function connectivityOf({ nodes, faults }: Pick<Snapshot, 'nodes' | 'faults'>): Connectivity {
+export function connectivityOf({
+  nodes,
+  faults,
+  engine,
+}: Pick<Snapshot, 'nodes' | 'faults' | 'engine'>): Connectivity {
   const ids = nodes.map(({ id }) => id);
   const regions = Object.keys(nodes[0]?.address.clientAt ?? {});
-  return connectivityAmong(ids, regions, faults);
+  return connectivityAmong(ids, regions, faults, engine);
 }
 
 export function connectivityAmong(
   ids: readonly NodeId[],
   regions: readonly string[],
   faults: Snapshot['faults'],
+  engine: string = builtInEngine,
 ): Connectivity {
   const active = faults.flatMap(({ id, kind, text, sinceMs }) => {
     if (!Object.hasOwn(faultKinds, kind)) return [];
@@ -48,10 +54,11 @@ export function connectivityAmong(
       oneWay: [],
       apart: [],
     };
-  const judged = new Map<string, ReturnType<typeof judgeFlow>>();
-  const judge = (from: Place, to: NodeId): ReturnType<typeof judgeFlow> => {
+  const judged = new Map<string, Judgement>();
+  const judge = (from: Place, to: NodeId): Judgement => {
     const ends = `${from} ${to}`;
-    const verdict = judged.get(ends) ?? judgeFlow(active, { from, to, direction: 'forward' });
+    const verdict =
+      judged.get(ends) ?? judgeSending(active, { from, to, isStream: engine !== builtInEngine });
     judged.set(ends, verdict);
     return verdict;
   };
@@ -80,6 +87,13 @@ export function connectivityAmong(
     ),
   );
   return { cutBy, losesHeartbeats, slowedBy, groups, oneWay, apart };
+}
+
+/** Real engines send in both directions of a connection, so a reset of one direction also ends the other one. */
+function judgeSending(faults: readonly ActiveFault[], link: Omit<Flow, 'direction'>): Judgement {
+  const back = link.isStream === true ? judgeFlow(faults, { ...link, direction: 'back' }) : null;
+  const forward = judgeFlow(faults, { ...link, direction: 'forward' });
+  return back?.state === 'reset' && forward.state !== 'reset' ? back : forward;
 }
 
 /** A flow that loses every message is as good as cut. */

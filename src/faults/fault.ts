@@ -6,10 +6,12 @@ import type { LinkConditions } from './shape.ts';
 
 /**
  * One direction of a link. `forward` carries what the dialling side sends, and `back` what the dialled side sends.
- * Nodes send messages only on connections that they dialled. So between nodes, `back` carries only TCP's own answers.
+ * Built-in nodes send only on connections that they dialled. So between them, `back` carries only TCP's own answers.
  */
 export interface Flow extends LinkId {
   readonly direction: 'forward' | 'back';
+  /** The link is between nodes of a real engine, which send on both flows. */
+  readonly isStream?: boolean;
 }
 
 /**

@@ -11,9 +11,9 @@ export function receiverOf(flow: Flow): Place {
   return flow.direction === 'forward' ? flow.to : flow.from;
 }
 
-/** False for the back flow between nodes, which carries only TCP's own answers. */
+/** False for the back flow between built-in nodes, which carries only TCP's own answers. */
 function carriesMessages(flow: Flow): boolean {
-  return flow.direction === 'forward' || isClientPlace(flow.from);
+  return flow.direction === 'forward' || flow.isStream === true || isClientPlace(flow.from);
 }
 
 /**

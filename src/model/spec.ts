@@ -26,3 +26,6 @@ export interface ClusterSpec {
 
 export const clusterNamePattern = /^[a-z0-9][a-z0-9._-]{0,62}$/;
 export const maxNodes = 64;
+
+/** The engine of the nodes that come with replab. It has every mode. */
+export const builtInEngine = 'replab';

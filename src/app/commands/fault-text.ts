@@ -14,11 +14,16 @@ export function hitText(hit: HitView): string {
   const frames = Object.values(hit.byClass).reduce((sum, number) => sum + number, 0);
   const counts = Object.entries(hit.counts).filter(([, number]) => number > 0);
   const parts = [
-    ...(frames > 0 ? [count(frames, 'message')] : hit.bytes > 0 ? [count(hit.bytes, 'byte')] : []),
-    ...(frames + hit.bytes > 0 ? [`${hit.payload || 'none'} with data`] : []),
+    ...(frames + hit.bytes > 0 ? [describeTraffic(hit, frames)] : []),
     ...counts.map(([what, number]) => countText(what, number)),
   ];
   return parts.length === 0 ? 'nothing yet' : parts.join(', ');
+}
+
+/** The proxy does not know the protocol of a real engine, so it cannot tell data from heartbeats there. */
+function describeTraffic({ byClass, bytes, payload }: HitView, frames: number): string {
+  if ('chunk' in byClass) return `${count(bytes, 'byte')} in ${count(frames, 'chunk')}`;
+  return `${frames > 0 ? count(frames, 'message') : count(bytes, 'byte')}, ${payload || 'none'} with data`;
 }
 
 /** `2 connections reset`, or for a fault on a node `40 requests` or `350ms wait`. The end of the name is the unit. */

@@ -1,10 +1,10 @@
+import { builtInEngine } from '../../model/spec.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 import { findMode, type ModeName } from '../../replication/modes.ts';
 import { etcdEngine } from './etcd/etcd.ts';
 import type { RealEngine, RealMode } from './real/real-engine.ts';
 
-/** The engine of the nodes that come with replab. It has every mode. */
-export const builtInEngine = 'replab';
+export { builtInEngine };
 
 /** One row for each real engine. README.md says what a new one needs. */
 export const realEngines: readonly RealEngine[] = [etcdEngine];

@@ -15,7 +15,7 @@ export interface ConnectionLink extends PipeLink {
   /** Returns new scanners for each connection, because a scanner remembers its position in the stream. */
   scanners(): { readonly forward: Scanner; readonly back: Scanner };
   /** The port on which the dialled node listens now; null while it is down. */
-  upstreamPort(): number | null;
+  upstreamPort(service: string | null): number | null;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
@@ -32,15 +32,18 @@ export interface ConnectionLink extends PipeLink {
 export class ProxyConnection implements Guest {
   readonly #link: ConnectionLink;
   readonly #dialler: Socket;
+  /** The service of the hub that accepted the connection; null if it came to another listener. */
+  readonly #service: string | null;
   #dialled: Socket | null = null;
   #refused = false;
   readonly #forward: Pipe;
   readonly #back: Pipe;
 
-  constructor(link: ConnectionLink, dialler: Socket) {
+  constructor(link: ConnectionLink, dialler: Socket, service: string | null) {
     const scanners = link.scanners();
     this.#link = link;
     this.#dialler = dialler;
+    this.#service = service;
     this.#forward = new Pipe(link.forward, scanners.forward, link, this);
     this.#back = new Pipe(link.back, scanners.back, link, this);
     this.#watch(dialler, this.#forward, this.#back);
@@ -114,7 +117,7 @@ export class ProxyConnection implements Guest {
   #dial(): void {
     if (this.#dialled !== null || this.#refused || this.#dialler.destroyed) return;
     if (this.#link.forward.state !== 'pass') return;
-    const port = this.#link.upstreamPort();
+    const port = this.#link.upstreamPort(this.#service);
     if (port === null) return this.#refuse();
     this.#dialled = connect({ host: '127.0.0.1', port, ...socketOptions });
     this.#watch(this.#dialled, this.#back, this.#forward);

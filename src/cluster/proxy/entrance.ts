@@ -10,6 +10,8 @@ import { resetSocket, socketOptions } from './socket.ts';
 export interface EntranceOptions {
   /** How long a new connection waits for a node. */
   readonly waitMs: number;
+  /** Clients of other protocols would misread an error in RESP. */
+  readonly speaksResp: boolean;
   readonly clients: Crowd<Guest>;
   /** The link from the entrance's place to a node; null while the node is down. */
   linkTo(node: NodeId): Link | null;
@@ -97,7 +99,7 @@ export class Entrance {
 
   /** No node got a byte, so the error is definite. The client has the same time again to read it and close. */
   #refuse({ socket, timer }: Waiting): void {
-    if (!socket.writable) return resetSocket(socket);
+    if (!socket.writable || !this.#options.speaksResp) return resetSocket(socket);
     socket
       .resume()
       .end(`-CLUSTERDOWN no node took writes within ${formatDuration(this.#options.waitMs)}\r\n`);

@@ -27,9 +27,17 @@ export interface Proxy {
   open(links: readonly OpenLink[], mostClients?: number): Promise<Readonly<Record<string, number>>>;
   /**
    * Binds a listener for each of these places, which passes connections on to the links from there. Returns the ports.
-   * A connection waits at most `waitMs` for a route.
+   * A connection waits at most `waitMs` for a route. Then it gets an error if clients speak RESP (default), or a reset.
    */
-  openEntrances(places: readonly ClientPlace[], waitMs: number): Promise<readonly number[]>;
+  openEntrances(
+    places: readonly ClientPlace[],
+    waitMs: number,
+    speaksResp?: boolean,
+  ): Promise<readonly number[]>;
+  /** Binds a hub for each service of a node, and returns the ports by service. `closeLinks` closes them. */
+  openHubs(node: NodeId, services: readonly string[]): Promise<Readonly<Record<string, number>>>;
+  /** Sets the processes by which hubs know a node; their descendants count too. Null: the node has none. */
+  identify(node: NodeId, pids: number | readonly number[] | null): Promise<void>;
   /** Sets the nodes that each entrance leads to, the best first. */
   route(routes: readonly (readonly NodeId[])[]): Promise<void>;
   /** Sets where `node` listens from now on. Null: the node is down, and the proxy refuses new connections to it. */
@@ -93,7 +101,10 @@ export async function startProxy({
   await ready.promise;
   return {
     open: (links, mostClients = 10_000) => ask('open', { links, mostClients }),
-    openEntrances: (places, waitMs) => ask('openEntrances', { places, waitMs }),
+    openEntrances: (places, waitMs, speaksResp = true) =>
+      ask('openEntrances', { places, waitMs, speaksResp }),
+    openHubs: (node, services) => ask('openHubs', { node, services }),
+    identify: async (node, pids) => void (await ask('identify', { node, pids: [pids ?? []].flat() })),
     route: async (routes) => void (await ask('route', routes)),
     upstream: async (node, ports) => void (await ask('upstream', { node, ports })),
     setFaults: (faults) => ask('setFaults', faults),

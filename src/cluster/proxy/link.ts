@@ -28,8 +28,8 @@ export interface Link {
   readonly connections: ReadonlySet<ProxyConnection>;
   /** Binds the listener and returns its port, which the kernel chooses. */
   listen(): Promise<number>;
-  /** Takes a connection from another listener, as if it had come to the link's own port. */
-  accept(socket: Socket): ProxyConnection;
+  /** Takes a connection from another listener, as if it had come to the link's own port. A hub names its service. */
+  accept(socket: Socket, service?: string): ProxyConnection;
   view(): Omit<LinkView, 'roundTripMs'>;
   discard(node: NodeId): LostInFlight;
   close(): Promise<void>;
@@ -43,13 +43,13 @@ export interface LinkDependencies {
 }
 
 export function createLink(
-  { from, to, latencyMs = { forward: 0, back: 0 } }: OpenLink,
+  { from, to, latencyMs = { forward: 0, back: 0 }, isStream = false }: OpenLink,
   { timers, clients, upstreamOf }: LinkDependencies,
 ): Link {
   const clear = { state: 'pass', hits: [], shaping: null } as const;
   const id: LinkId = { from, to };
   const flow = (direction: Flow['direction']): FlowState => ({
-    flow: { ...id, direction },
+    flow: { ...id, direction, isStream },
     base: distanceShape(latencyMs[direction]),
     ...clear,
   });
@@ -61,16 +61,16 @@ export function createLink(
     back,
     passed,
     timers,
-    scanners: () => scannersOf(id),
-    upstreamPort: () => choosePort(id, upstreamOf(to)),
+    scanners: () => scannersOf(forward.flow),
+    upstreamPort: (service) => choosePort(id, upstreamOf(to), service),
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);
       clients.leave(connection);
     },
   };
-  const accept = (socket: Socket): ProxyConnection => {
-    const connection = new ProxyConnection(shared, socket);
+  const accept = (socket: Socket, service?: string): ProxyConnection => {
+    const connection = new ProxyConnection(shared, socket, service ?? null);
     connections.add(connection);
     if (isClientPlace(from)) clients.join(connection);
     return connection;
@@ -112,8 +112,9 @@ export function createLink(
 }
 
 /** The port of the node that this link dials; null while the node is down. */
-function choosePort({ from }: LinkId, ports: UpstreamPorts | null): number | null {
+function choosePort({ from }: LinkId, ports: UpstreamPorts | null, service: string | null): number | null {
   if (ports === null) return null;
+  if (service !== null) return ports.servicePorts?.[service] ?? null;
   if (!isClientPlace(from)) return ports.replicationPort;
   return ports.listenerPorts?.[regionOfClient(from) ?? ''] ?? ports.clientPort;
 }
@@ -144,9 +145,10 @@ function sameIds(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((id, at) => id === b[at]);
 }
 
-/** Only the forward flow between nodes carries frames. On links of clients, the proxy counts chunks. */
-function scannersOf(id: LinkId): { readonly forward: Scanner; readonly back: Scanner } {
-  if (isClientPlace(id.from)) return { forward: chunkScanner('request'), back: chunkScanner('reply') };
+/** Only the forward flow between built-in nodes carries frames. On other links, the proxy counts chunks. */
+function scannersOf({ from, isStream }: Flow): { readonly forward: Scanner; readonly back: Scanner } {
+  if (isClientPlace(from)) return { forward: chunkScanner('request'), back: chunkScanner('reply') };
+  if (isStream === true) return { forward: chunkScanner('chunk'), back: chunkScanner('chunk') };
   return { forward: frameScanner(new FrameScanner()), back: chunkScanner(null) };
 }
 

@@ -6,6 +6,7 @@ import { assert } from '../../lib/assert.ts';
 import { Crowd, type Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { Hit } from './hit.ts';
+import { Hubs } from './hubs.ts';
 import { TimerQueue } from './timer-queue.ts';
 import { Entrance } from './entrance.ts';
 import { createLink, delayMsOf, setJudgement, type Link } from './link.ts';
@@ -25,6 +26,8 @@ import type {
 export interface Links {
   open(params: ProxyMethods['open']['params']): Promise<Readonly<Record<string, number>>>;
   openEntrances(params: ProxyMethods['openEntrances']['params']): Promise<readonly number[]>;
+  openHubs(params: ProxyMethods['openHubs']['params']): Promise<Readonly<Record<string, number>>>;
+  identify(node: NodeId, pids: readonly number[]): void;
   route(routes: ProxyMethods['route']['params']): void;
   upstream(node: NodeId, ports: UpstreamPorts | null): void;
   setFaults(faults: readonly ActiveFault[]): FaultsSet;
@@ -37,6 +40,7 @@ export interface Links {
 export function createLinks(): Links {
   const links = new Map<string, Link>();
   const entrances: Entrance[] = [];
+  const hubs = new Hubs(links);
   const timers = new TimerQueue();
   const upstreams = new Map<NodeId, UpstreamPorts>();
   const upstreamOf = (node: NodeId): UpstreamPorts | null => upstreams.get(node) ?? null;
@@ -70,15 +74,22 @@ export function createLinks(): Links {
       return Object.fromEntries(opened.map((link, at) => [linkName(link.id), ports[at] as number]));
     },
 
-    openEntrances({ places, waitMs }) {
+    openEntrances({ places, ...options }) {
       assert(clients !== null && entrances.length === 0, 'entrances are opened once, after the links');
       for (const from of places) {
         const linkTo = (to: NodeId): Link | null =>
           upstreams.has(to) ? (links.get(linkName({ from, to })) ?? null) : null;
-        entrances.push(new Entrance({ waitMs, clients, linkTo }));
+        entrances.push(new Entrance({ ...options, clients, linkTo }));
       }
       return Promise.all(entrances.map((entrance) => entrance.listen()));
     },
+
+    openHubs({ node, services }) {
+      assert(clients !== null, 'hubs are opened after the links');
+      return hubs.open(node, services, { timers, clients, upstreamOf });
+    },
+
+    identify: (node, pids) => hubs.identify(node, pids),
 
     route(routes) {
       for (const [i, entrance] of entrances.entries()) entrance.route(routes[i]!);
@@ -105,22 +116,25 @@ export function createLinks(): Links {
     async closeLinks(node) {
       const closing = linksAt(node);
       for (const { id } of closing) links.delete(linkName(id));
-      await Promise.all(closing.map((link) => link.close()));
+      await Promise.all([hubs.close(node), ...closing.map((link) => link.close())]);
     },
 
     counters: () => ({ links: [...links.values()].map(viewOf), hits: viewsOf(hits) }),
 
     async close() {
       timers.close();
-      await Promise.all([...entrances.splice(0), ...links.values()].map((one) => one.close()));
+      await Promise.all([hubs, ...entrances.splice(0), ...links.values()].map((one) => one.close()));
       links.clear();
     },
   };
 }
 
-/** A node answers on the link in the other direction. A client gets its answer on the same connection. */
+/** A built-in node answers on the link in the other direction. All others answer on the same connection. */
 function roundTripMs({ id, forward, back }: Link, links: ReadonlyMap<string, Link>): number {
-  const answers = isClientPlace(id.from) ? back : links.get(linkName({ from: id.to, to: id.from }))?.forward;
+  const answers =
+    isClientPlace(id.from) || back.flow.isStream === true
+      ? back
+      : links.get(linkName({ from: id.to, to: id.from }))?.forward;
   return delayMsOf(forward) + (answers === undefined ? 0 : delayMsOf(answers));
 }
 

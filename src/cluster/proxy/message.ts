@@ -6,6 +6,8 @@ import type { NodeId } from '../../replication/node-id.ts';
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
 export interface OpenLink extends LinkId {
   readonly latencyMs?: { readonly forward: number; readonly back: number };
+  /** The nodes are those of a real engine: both flows carry bytes of a protocol that the proxy does not know. */
+  readonly isStream?: boolean;
 }
 
 /** The ports of a running node, on 127.0.0.1. */
@@ -16,8 +18,6 @@ export interface UpstreamPorts {
   readonly listenerPorts?: Readonly<Record<string, number>>;
   /** The ports that the hubs of the node lead to, by service. */
   readonly servicePorts?: Readonly<Record<string, number>>;
-  /** The process of the node. A hub knows the caller by it, or by one of its descendants. */
-  readonly pid?: number;
 }
 
 /** How many links a fault acts on, and how many open connections they have. */
@@ -63,9 +63,18 @@ export interface ProxyMethods {
     result: Readonly<Record<string, number>>;
   };
   openEntrances: {
-    params: { readonly places: readonly ClientPlace[]; readonly waitMs: number };
+    params: {
+      readonly places: readonly ClientPlace[];
+      readonly waitMs: number;
+      readonly speaksResp: boolean;
+    };
     result: readonly number[];
   };
+  openHubs: {
+    params: { readonly node: NodeId; readonly services: readonly string[] };
+    result: Readonly<Record<string, number>>;
+  };
+  identify: { params: { readonly node: NodeId; readonly pids: readonly number[] }; result: null };
   route: { params: readonly (readonly NodeId[])[]; result: null };
   upstream: { params: { readonly node: NodeId; readonly ports: UpstreamPorts | null }; result: null };
   setFaults: { params: readonly ActiveFault[]; result: FaultsSet };

@@ -3,17 +3,17 @@ import { messageClasses, type MessageClass } from '../../replication/message-cla
 /**
  * The kinds of traffic that a fault's hits are counted by: the class of a frame between nodes, or the requests and
  * replies of clients. Those are counted in chunks as they arrive, since the proxy does not parse the protocol of
- * clients.
+ * clients. For the same reason, all traffic between the nodes of a real engine counts as `chunk`.
  */
-export type TrafficClass = MessageClass | 'request' | 'reply';
+export type TrafficClass = MessageClass | 'request' | 'reply' | 'chunk';
 
-/** A fault that hit no payload has tested nothing. Requests and replies always count as payload. */
+/** A fault that hit no payload has tested nothing. Chunks always count as payload. */
 export function isPayload(trafficClass: TrafficClass): boolean {
   return isFrame(trafficClass) ? messageClasses[trafficClass].payload : true;
 }
 
 export function isFrame(trafficClass: TrafficClass): trafficClass is MessageClass {
-  return trafficClass !== 'request' && trafficClass !== 'reply';
+  return trafficClass !== 'request' && trafficClass !== 'reply' && trafficClass !== 'chunk';
 }
 
 /** Counts the frames or chunks that begin in some bytes. */

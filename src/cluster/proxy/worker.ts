@@ -20,6 +20,11 @@ type Handlers = {
 const handlers: Handlers = {
   open: links.open,
   openEntrances: links.openEntrances,
+  openHubs: links.openHubs,
+  identify({ node, pids }) {
+    links.identify(node, pids);
+    return null;
+  },
   route(routes) {
     links.route(routes);
     return null;

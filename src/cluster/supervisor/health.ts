@@ -12,6 +12,7 @@ import {
 
 /** The state of the processes and of the network, which every mode has. */
 export interface Surroundings {
+  readonly engine: string;
   readonly phase: Snapshot['phase'];
   readonly nodes: readonly NodeView[];
   readonly faults: readonly FaultView[];
@@ -131,8 +132,8 @@ function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): rea
 }
 
 /** Says which nodes cannot reach each other because of the faults in force; null if there are none. */
-function cutText({ nodes, faults }: Surroundings, { shards }: ClusterReport): string | null {
-  const { groups, oneWay, apart } = connectivityOf({ nodes, faults });
+function cutText(surroundings: Surroundings, { shards }: ClusterReport): string | null {
+  const { groups, oneWay, apart } = connectivityOf(surroundings);
   if (groups.length > 1) return `cut into ${groups.map((ids) => `{${someOf(ids)}}`).join(', ')}`;
   const writers = new Set(shards.flatMap((shard) => shard.writers));
   if (apart.length > 0) return apartText(apart, writers.size === 1 ? [...writers][0]! : null);

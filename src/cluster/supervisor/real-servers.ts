@@ -59,7 +59,7 @@ export function linksPass(
   a: NodeId,
   b: NodeId,
 ): boolean {
-  const { cutBy } = connectivityAmong(spec.nodes, regionNames(spec.regions), faults.views({}));
+  const { cutBy } = connectivityAmong(spec.nodes, regionNames(spec.regions), faults.views({}), spec.engine);
   return cutBy(a, b).length + cutBy(b, a).length === 0;
 }
 

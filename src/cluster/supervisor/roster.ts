@@ -13,9 +13,7 @@ import { builtInEngine } from '../engines/engines.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;
-  readonly proxy: Pick<Proxy, 'open' | 'closeLinks'> & {
-    openHubs?(node: NodeId, services: readonly string[]): Promise<Readonly<Record<string, number>>>;
-  };
+  readonly proxy: Pick<Proxy, 'open' | 'openHubs' | 'closeLinks'>;
   /** The services of a real engine that need a hub. */
   readonly services: readonly string[];
   /** The ports of the links that are open. */
@@ -65,7 +63,7 @@ export class Roster {
 
   async openHubs(node: NodeId): Promise<void> {
     const { proxy, services } = this.#world;
-    this.hubs[node] = services.length === 0 ? {} : await proxy.openHubs!(node, services);
+    this.hubs[node] = services.length === 0 ? {} : await proxy.openHubs(node, services);
   }
 
   /** The node to which a link or a hub with this port leads. */

@@ -67,7 +67,7 @@ export function buildSnapshot(seen: Observations): Snapshot {
     phase,
     events: seen.events,
     options: report.options,
-    health: judgeHealth(report, { phase, nodes, faults }),
+    health: judgeHealth(report, { engine: seen.engine, phase, nodes, faults }),
     ...report.cluster,
     address:
       seen.addresses.find(({ region }) => region === null && report.shards.length === 1)?.address ?? null,

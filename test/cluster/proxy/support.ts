@@ -98,7 +98,7 @@ export const builtWorker = { workerUrl: new URL('../../../dist/proxy.js', import
 /** A real proxy, in its worker thread, before listeners that stand for nodes. */
 export async function startNet(
   names: readonly NodeId[],
-  options: { readonly paused?: boolean; readonly mostClients?: number } = {},
+  options: { readonly paused?: boolean; readonly mostClients?: number; readonly isStream?: boolean } = {},
 ): Promise<Net> {
   const proxy = await startProxy(builtWorker);
   onTestFinished(() => proxy.close());
@@ -108,7 +108,8 @@ export async function startNet(
     nodes.set(name, { replication, client });
     await proxy.upstream(name, { replicationPort: replication.port, clientPort: client.port });
   }
-  const ports = await proxy.open(linksOf(names), options.mostClients);
+  const links = linksOf(names).map(({ from, to }) => ({ from, to, isStream: options.isStream ?? false }));
+  const ports = await proxy.open(links, options.mostClients);
   return {
     proxy,
     ports,
