@@ -13,7 +13,7 @@ import type { Reaper } from './reaper-link.ts';
 /** The parts of the cluster that a node needs. */
 export interface NodeDependencies extends DiskDependencies {
   readonly engine: Engine;
-  readonly proxy: Pick<Proxy, 'upstream' | 'discard'>;
+  readonly proxy: Pick<Proxy, 'upstream' | 'identify' | 'discard'>;
   readonly events: EventLog;
   readonly reaper: Reaper;
   readonly mark: string;

@@ -73,6 +73,8 @@ export class NodeLife {
     this.endedBy = null;
     this.#expectsEnd = false;
     reaper.watch(process.identity);
+    // Rejects only when the proxy has ended, which ends the supervisor.
+    this.#world.proxy.identify(this.#id, process.identity.pid).catch(() => {});
     void process.exited.then((exit) => this.#onExit(process, exit));
     const ready = await this.#boot(process);
     return { ...unchanged, changed: true, event: this.#serve(process, ready) };
@@ -162,6 +164,7 @@ export class NodeLife {
     if (!this.#expectsEnd) this.#event('exited', { code, signal, reason });
     // Rejects only when the proxy has ended, which ends the supervisor.
     this.#world.proxy.upstream(this.#id, null).catch(() => {});
+    this.#world.proxy.identify(this.#id, null).catch(() => {});
   }
 
   /**
