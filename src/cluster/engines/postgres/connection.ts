@@ -1,0 +1,242 @@
+import { createConnection, Socket } from 'node:net';
+import pg from 'pg';
+import { maxResult } from '../../../replication/limits.ts';
+import type { Endpoint } from '../real/real-engine.ts';
+
+/** The result of one statement. All values are in the text form of PostgreSQL. */
+export interface PgResult {
+  /** Such as `INSERT 0 1`. */
+  readonly tag: string;
+  readonly fields: readonly { readonly name: string; readonly dataTypeID: number }[];
+  readonly rows: readonly (readonly (string | null)[])[];
+  /** Rows were left out because of `isLimited`. */
+  readonly more: boolean;
+}
+
+export interface PgAnswer {
+  /** The statements that have ended without an error. */
+  readonly results: readonly PgResult[];
+  /** The error that ended the request. The connection is still open. */
+  readonly error: pg.DatabaseError | null;
+  readonly notices: readonly PgNotice[];
+}
+
+type PgNotice = Readonly<Record<'severity' | 'message' | 'routine', string | undefined>>;
+
+export type PgRow = Readonly<Record<string, string | null>>;
+
+export const quotePgText: (text: string) => string = pg.escapeLiteral;
+
+/** The code of a CancelRequest in the protocol. */
+const cancelCode = 80_877_102;
+
+/** One connection to a server. It takes no setting from the `PG*` variables. */
+export class PgConnection {
+  readonly #endpoint: Endpoint;
+  readonly #socket = new Socket();
+  readonly #client: pg.Client;
+  #isOpen = true;
+  #notices: PgNotice[] = [];
+  #last: Promise<unknown> = Promise.resolve();
+
+  private constructor(endpoint: Endpoint) {
+    const { host, port, password, tls } = endpoint;
+    const user = endpoint.user ?? 'postgres';
+    this.#endpoint = endpoint;
+    // `pg` reads a variable for each of these settings that is absent or empty.
+    const fixed = { options: ' ', replication: 'false', sslnegotiation: 'postgres', client_encoding: 'utf8' };
+    this.#client = new pg.Client({
+      ...(fixed as pg.ClientConfig),
+      host,
+      port,
+      user,
+      database: endpoint.database ?? user,
+      password: () => password ?? '',
+      application_name: 'replab',
+      ssl: tls === undefined ? false : { host: tls.name, rejectUnauthorized: tls.verifies },
+      stream: () => this.#socket,
+    });
+    this.#client.on('error', () => this.close());
+    this.#client.on('end', () => this.close());
+    this.#client.on('notice', (notice) => this.#notices.push(notice));
+  }
+
+  /** `signal` ends only the attempt to connect. */
+  static async open(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
+    signal.throwIfAborted();
+    const connection = new PgConnection(endpoint);
+    const close = (): void => connection.close();
+    signal.addEventListener('abort', close);
+    try {
+      await connection.#client.connect();
+      return connection;
+    } catch (error) {
+      close();
+      throw error;
+    } finally {
+      signal.removeEventListener('abort', close);
+    }
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
+  send(sql: string, isLimited = false): Promise<PgAnswer> {
+    const answer = this.#last.then(async () => {
+      const notices: PgNotice[] = [];
+      this.#notices = notices;
+      const request = new TextRequest(sql, isLimited);
+      this.#client.query(request);
+      const error = await request.ended.promise;
+      if (error === null || isStatementError(error)) return { results: request.results, error, notices };
+      this.close();
+      throw error;
+    });
+    this.#last = answer.catch(() => {});
+    return answer;
+  }
+
+  /** The rows of the last statement. It rejects on any error. */
+  async query<R = PgRow>(sql: string): Promise<readonly R[]> {
+    const { results, error } = await this.send(sql);
+    if (error !== null) throw error;
+    return namePgRows<R>(results.at(-1));
+  }
+
+  /**
+   * Asks the server to cancel the running statement. The request needs a connection of its own, which takes the same
+   * way as this one. The server closes it when it has sent the signal.
+   */
+  cancel(): Promise<void> {
+    const { processID, secretKey } = this.#client as unknown as Record<'processID' | 'secretKey', number>;
+    const message = Buffer.alloc(16);
+    for (const [i, word] of [16, cancelCode, processID, secretKey].entries())
+      message.writeInt32BE(word, 4 * i);
+    const socket = createConnection(this.#endpoint.port, this.#endpoint.host);
+    const destroy = (): void => void socket.destroy();
+    this.#socket.once('close', destroy);
+    socket.on('error', destroy).resume().write(message);
+    return new Promise((resolve) => {
+      socket.once('close', () => {
+        this.#socket.off('close', destroy);
+        resolve();
+      });
+    });
+  }
+
+  /** Ends the connection with RST. */
+  close(): void {
+    this.#isOpen = false;
+    if (this.#socket.destroyed) return;
+    if (this.#socket.readyState === 'open' && this.#endpoint.tls === undefined)
+      this.#socket.resetAndDestroy();
+    else this.#socket.destroy();
+  }
+}
+
+/** A connection that opens at its first use, and again after it has broken. */
+export class PgLine {
+  readonly #endpoint: Endpoint;
+  readonly #setup: string;
+  readonly #closed = new AbortController();
+  #opening: Promise<PgConnection> | null = null;
+  #connection: PgConnection | null = null;
+
+  /** `setup`: statements that run first on each connection. */
+  constructor(endpoint: Endpoint, setup = '') {
+    this.#endpoint = endpoint;
+    this.#setup = setup;
+  }
+
+  async connect(): Promise<PgConnection> {
+    if (this.#connection?.isOpen === true) return this.#connection;
+    this.#opening ??= this.#open().finally(() => (this.#opening = null));
+    return await this.#opening;
+  }
+
+  async query<R = PgRow>(sql: string): Promise<readonly R[]> {
+    return await (await this.connect()).query<R>(sql);
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#connection?.close();
+  }
+
+  async #open(): Promise<PgConnection> {
+    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(20_000)]);
+    this.#connection = await PgConnection.open(this.#endpoint, signal);
+    if (this.#setup !== '') await this.#connection.query(this.#setup);
+    return this.#connection;
+  }
+}
+
+export function namePgRows<R = PgRow>(result: PgResult | undefined): readonly R[] {
+  const { fields = [], rows = [] } = result ?? {};
+  return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])) as R);
+}
+
+/** The server translates the severity, so the classes of errors that end a session count as well. */
+function isStatementError(error: Error): error is pg.DatabaseError {
+  if (!(error instanceof pg.DatabaseError)) return false;
+  return !['FATAL', 'PANIC'].includes(error.severity ?? '') && !/^(?:57P|08)/.test(error.code ?? '');
+}
+
+/** `pg` calls these methods. Its own queries drop the earlier results after an error, and so hide a commit. */
+class TextRequest implements pg.Submittable {
+  readonly results: PgResult[] = [];
+  readonly ended = Promise.withResolvers<Error | null>();
+  readonly #sql: string;
+  readonly #room: { rows: number; chars: number };
+  #fields: PgResult['fields'] = [];
+  #rows: (string | null)[][] = [];
+  #more = false;
+
+  constructor(sql: string, isLimited: boolean) {
+    this.#sql = sql;
+    this.#room = isLimited ? { ...maxResult } : { rows: Infinity, chars: Infinity };
+  }
+
+  submit(connection: pg.Connection): void {
+    connection.query(this.#sql);
+  }
+
+  handleRowDescription({ fields }: Pick<PgResult, 'fields'>): void {
+    this.#fields = fields;
+  }
+
+  handleDataRow({ fields }: { readonly fields: (string | null)[] }): void {
+    this.#more = this.#rows.length > 0 && (this.#room.rows <= 0 || this.#room.chars <= 0);
+    if (this.#more) return;
+    this.#rows.push(fields);
+    this.#room.rows -= 1;
+    for (const field of fields) this.#room.chars -= field?.length ?? 0;
+  }
+
+  handleCommandComplete({ text }: { readonly text: string }): void {
+    this.results.push({ tag: text, fields: this.#fields, rows: this.#rows, more: this.#more });
+    [this.#fields, this.#rows, this.#more] = [[], [], false];
+  }
+
+  handleCopyInResponse(connection: { sendCopyFail(reason: string): void }): void {
+    connection.sendCopyFail('replab sends no data for COPY');
+  }
+
+  /** Each line of `COPY … TO STDOUT` becomes a row. */
+  handleCopyData({ chunk }: { readonly chunk: Buffer }): void {
+    this.#fields = [{ name: 'line', dataTypeID: pg.types.builtins.TEXT }];
+    this.handleDataRow({ fields: [chunk.toString().replace(/\n$/, '')] });
+  }
+
+  handleEmptyQuery(): void {}
+
+  handleError(error: Error): void {
+    this.ended.resolve(error);
+  }
+
+  handleReadyForQuery(): void {
+    this.ended.resolve(null);
+  }
+}

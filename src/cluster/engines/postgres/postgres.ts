@@ -1,0 +1,14 @@
+import type { RealEngine } from '../real/real-engine.ts';
+import { findPostgres } from './find-postgres.ts';
+import { physicalMode } from './single-leader/mode.ts';
+
+export const postgresEngine: RealEngine = {
+  name: 'postgres',
+  title: 'PostgreSQL',
+  packages: { debian: 'postgresql', brew: 'postgresql@18' },
+  schemes: ['postgres', 'postgresql'],
+  login: { user: 'postgres', database: 'postgres' },
+  modes: { 'single-leader': physicalMode },
+  find: findPostgres,
+  loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
+};

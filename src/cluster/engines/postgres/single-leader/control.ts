@@ -1,0 +1,179 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { assert } from '../../../../lib/assert.ts';
+import type { NodeId } from '../../../../replication/node-id.ts';
+import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
+import type { ServerNode, ServerView } from '../../real/server.ts';
+import type { FailoverSteps, LeaderControl } from '../../single-leader/control.ts';
+import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig } from '../config.ts';
+import { PgLine } from '../connection.ts';
+import { digestPgTables } from '../contents.ts';
+import { pgNodeRole } from '../data-dir.ts';
+import { readOldestWal, readPgFacts } from '../wal-place.ts';
+import { PhysicalProbe } from './probe.ts';
+import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './settings.ts';
+import { askPgSource, flushWal } from './source.ts';
+import { reserveTimelines } from './timelines.ts';
+
+const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
+/** The time that running transactions get to end before a switchover closes their connections. */
+const drainMs = 500;
+/** The time between two questions to a source that sends no WAL. */
+const checkMs = 1000;
+
+export class PhysicalControl implements LeaderControl {
+  readonly steps: FailoverSteps | undefined;
+  readonly #view: ServerView;
+  readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
+  readonly #probe: PhysicalProbe;
+  #started: ServerNode | null = null;
+  #source: NodeId | null = null;
+  #hold: 'read-only' | 'closed' | null = null;
+  #configuring: Promise<unknown> = Promise.resolve();
+  #keys = 0;
+  #needsCopy = false;
+  #nextCheck = performance.now() + checkMs;
+
+  constructor(view: ServerView) {
+    const endpoint = buildPgControlEndpoint(view);
+    this.#view = view;
+    this.#lines = { probe: new PgLine(endpoint), digest: new PgLine(endpoint), steps: new PgLine(endpoint) };
+    this.#probe = new PhysicalProbe(view, this.#lines.probe);
+    this.steps = view.isAttached
+      ? undefined
+      : {
+          detach: () => this.#detach(),
+          promote: (taken) => this.#promote(taken),
+          follow: (source, isForked) => this.#follow(source, isForked),
+          holdWrites: (isHeld) => this.#holdWrites(isHeld),
+        };
+  }
+
+  async status(): Promise<ServerStatus> {
+    const status = { ...(await this.#probe.read()), keys: this.#keys };
+    if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
+    // The supervisor calls `follow` for a follower without a source, and that asks for a restart.
+    return this.#needsCopy ? { ...status, source: null, hearsSource: false } : status;
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    this.#started = node;
+    this.#source = readStandbyPlan(node.dir).source;
+    // A kill has interrupted its promotion.
+    if (node.leads && node.source === null && !(await this.#probe.read()).leads) await this.#promote([]);
+  }
+
+  async configure(): Promise<void> {
+    if (this.#view.isAttached) return;
+    const done = this.#configuring.then(() => {
+      const settings = {
+        ...listPhysicalSettings(this.#node, this.#source),
+        default_transaction_read_only: this.#hold === null ? 'off' : 'on',
+      };
+      return reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
+    });
+    this.#configuring = done.catch(() => {});
+    await done;
+  }
+
+  async digest(): Promise<{ readonly value: string; readonly keys: number }> {
+    const connection = await this.#lines.digest.connect();
+    // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
+    const writers = await connection.query(
+      "select from pg_stat_activity where backend_xid is not null and state = 'active'",
+    );
+    const digest = await digestPgTables(connection);
+    this.#keys = digest.keys;
+    if (writers.length > 0) throw new Error('the log may contain a commit that reads do not show yet');
+    return digest;
+  }
+
+  close(): void {
+    for (const line of Object.values(this.#lines)) line.close();
+  }
+
+  get #node(): ServerNode {
+    assert(this.#started !== null, 'a server is configured only after `begin`');
+    return this.#started;
+  }
+
+  async #setSource(source: NodeId | null): Promise<void> {
+    this.#source = source;
+    this.#needsCopy = false;
+    writeStandbyPlan(this.#node.dir, { source, repair: null });
+    await this.configure();
+  }
+
+  async #detach(): Promise<void> {
+    await this.#setSource(null);
+    const hasStopped = "not exists (select from pg_stat_activity where backend_type = 'walreceiver')";
+    await awaitPgCondition(this.#lines.steps, hasStopped, 'stop its WAL receiver');
+  }
+
+  async #promote(taken: readonly string[]): Promise<void> {
+    await this.#detach();
+    reserveTimelines(this.#node.dir, taken);
+    await this.#lines.steps.query('select pg_promote(false) where pg_is_in_recovery()');
+    await awaitPgCondition(this.#lines.steps, 'not pg_is_in_recovery()', 'end its recovery');
+  }
+
+  async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
+    const { leads } = await this.#probe.read();
+    const mayRewind = !isForked || this.#node.readSetting().options['rejoin'] !== 'refuse';
+    // A primary writes a checkpoint when it stops, so its log forks even in a switchover.
+    const rewinds = (leads || isForked) && mayRewind;
+    const copies = this.#needsCopy && source === this.#source && mayRewind;
+    if (!leads && !rewinds && !copies) {
+      await this.#setSource(source);
+      return 'done';
+    }
+    const repair = rewinds ? 'rewind' : null;
+    writeStandbyPlan(this.#node.dir, { source, repair: copies ? 'copy' : repair });
+    return 'restart';
+  }
+
+  /** A client can override the read-only default. That only lets running transactions end; then clients are locked out. */
+  async #holdWrites(isHeld: boolean): Promise<void> {
+    const line = this.#lines.steps;
+    this.#hold = isHeld ? 'read-only' : null;
+    await this.configure();
+    if (!isHeld) return;
+    const end = performance.now() + drainMs;
+    const isWriting = async (): Promise<boolean> =>
+      (await line.query(`select from ${clients} and backend_xid is not null`)).length > 0;
+    while (performance.now() < end && (await isWriting())) await wait(10);
+    this.#hold = 'closed';
+    await this.configure();
+    await awaitPgCondition(
+      line,
+      `(select count(pg_terminate_backend(pid)) from ${clients}) = 0`,
+      'close the connections of its clients',
+    );
+    await line.query(flushWal);
+  }
+
+  /** A standby tries for ever if its source has removed the WAL that it needs, or has the data of another `initdb`. */
+  async #checkSource(source: NodeId, { branch, applied }: ServerStatus): Promise<void> {
+    const node = this.#started;
+    if (
+      node === null ||
+      this.#view.isAttached ||
+      performance.now() < this.#nextCheck ||
+      !node.reaches(source)
+    )
+      return;
+    this.#nextCheck = Infinity;
+    const signal = AbortSignal.any([node.signal, AbortSignal.timeout(20_000)]);
+    const needsCopy = await askPgSource(
+      node,
+      source,
+      async (connection) => {
+        const { system } = await readPgFacts(connection);
+        if (branch!.endsWith(`@${system}`)) return (await readOldestWal(connection)) > applied;
+        return node.readSetting().options['rejoin'] !== 'refuse';
+      },
+      signal,
+    ).catch(() => false);
+    if (source === this.#source) this.#needsCopy = needsCopy;
+    this.#nextCheck = performance.now() + checkMs;
+  }
+}

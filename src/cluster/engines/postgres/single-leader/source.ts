@@ -1,0 +1,27 @@
+import type { NodeId } from '../../../../replication/node-id.ts';
+import type { ServerNode } from '../../real/server.ts';
+import { buildPgControlEndpoint } from '../config.ts';
+import { PgConnection } from '../connection.ts';
+
+/** Commits a record without data, so that the server flushes and sends all WAL before it. It waits for no standby. */
+export const flushWal =
+  "begin read write; set local synchronous_commit = local; select pg_logical_emit_message(true, 'replab', 'flush'); commit";
+
+/** Talks to another node through the link of this node, so that faults apply. */
+export async function askPgSource<T>(
+  node: ServerNode,
+  source: NodeId,
+  ask: (connection: PgConnection) => Promise<T>,
+  signal = node.signal,
+): Promise<T> {
+  const endpoint = { ...buildPgControlEndpoint(node), port: node.readSetting().peers[source]! };
+  const connection = await PgConnection.open(endpoint, signal);
+  const close = (): void => connection.close();
+  signal.addEventListener('abort', close);
+  try {
+    return await ask(connection);
+  } finally {
+    signal.removeEventListener('abort', close);
+    close();
+  }
+}

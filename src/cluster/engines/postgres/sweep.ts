@@ -1,0 +1,53 @@
+import { execFile } from 'node:child_process';
+import { readdir, readFile, readlink, realpath, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { locatePgFiles } from './data-dir.ts';
+
+const runTool = promisify(execFile);
+
+/**
+ * Removes what a killed server leaves: its backends, its System V segment, and its lock file. The lock file would
+ * block a start if its pid belongs to a zombie or to another process by then.
+ */
+export async function sweepPostgres(dir: string): Promise<void> {
+  const { data } = locatePgFiles(dir);
+  const lockFile = join(data, 'postmaster.pid');
+  const lock = await readFile(lockFile, 'utf8').catch(() => null);
+  if (lock === null) return;
+  await killBackends(await realpath(data).catch(() => data));
+  const [key, id] = (lock.split('\n')[6] ?? '').trim().split(/\s+/);
+  if (id !== undefined) await removeSegment(Number(key), id).catch(() => {});
+  await rm(lockFile, { force: true });
+}
+
+/** A busy or stopped backend outlives the postmaster. Each backend works in the data directory; only Linux shows that. */
+async function killBackends(data: string): Promise<void> {
+  const read = (pid: string, link: string): Promise<string> =>
+    readlink(`/proc/${pid}/${link}`).catch(() => '');
+  const isBackend = async (pid: string): Promise<boolean> =>
+    (await read(pid, 'cwd')) === data && basename(await read(pid, 'exe')) === 'postgres';
+  const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));
+  await Promise.all(
+    pids.map(async (pid) => {
+      for (let tries = 0; tries < 1000 && (await isBackend(pid)); tries += 1) {
+        try {
+          process.kill(Number(pid), 'SIGKILL');
+        } catch {
+          return;
+        }
+        await wait(10);
+      }
+    }),
+  );
+}
+
+/** The id may belong to another program after a reboot, so the key must match too. */
+async function removeSegment(key: number, id: string): Promise<void> {
+  const hexKey = `0x${(key >>> 0).toString(16).padStart(8, '0')}`;
+  const { stdout } = await runTool('ipcs', ['-m']);
+  const segments = stdout.split('\n').map((line) => line.split(/\s+/).slice(0, 3));
+  if (segments.some((words) => words.includes(hexKey) && words.includes(id)))
+    await runTool('ipcrm', ['-m', id]);
+}
