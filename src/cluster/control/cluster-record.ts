@@ -35,6 +35,8 @@ export interface ClusterRecord {
   /** The highest epoch that was ever seen or used. A new leader gets a higher one. */
   readonly highestEpoch: number;
   readonly nodes: readonly NodeRecord[];
+  /** The first ports of the hubs, by node and service. Kept data may contain them, so each `up` asks for them again. */
+  readonly hubs?: Readonly<Record<NodeId, Readonly<Record<string, number>>>>;
   /** The nodes that `node rm` has removed. Their names, and so the ids of their disks, are never used again. */
   readonly removed?: readonly NodeId[];
   /** The settings and the layout in force, in modes that have no log for them. */
@@ -195,6 +197,7 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
         isCount(node.disk) &&
         (node.process === null || isIdentity(node.process)),
     ),
+  hubs: (value) => value === undefined || isObject(value),
   removed: (value) => value === undefined || isList(value, isText),
   configuration: (value) =>
     value === undefined || (isObject(value) && isObject(value.options) && isObject(value.layout)),

@@ -47,6 +47,8 @@ export interface NodeStart {
   /** Set in the environment of the process, so that leftover processes can be found (`markVariable`). */
   readonly mark: string;
   onEvent(name: string, fields: TraceEvent['fields']): void;
+  /** Other nodes may call these services from now on, although the node does not serve clients yet. */
+  onServices?(ports: Readonly<Record<string, number>>): void;
   /** The node asks for the end of a node: of another one, or of itself. */
   onShutDown(order: ShutDownOrder): void;
 }

@@ -34,8 +34,15 @@ export interface Proxy {
     waitMs: number,
     speaksResp?: boolean,
   ): Promise<readonly number[]>;
-  /** Binds a hub for each service of a node, and returns the ports by service. `closeLinks` closes them. */
-  openHubs(node: NodeId, services: readonly string[]): Promise<Readonly<Record<string, number>>>;
+  /**
+   * Binds a hub for each service of a node, and returns the ports by service. A hub takes its `wanted` port if that is
+   * free. `closeLinks` closes them.
+   */
+  openHubs(
+    node: NodeId,
+    services: readonly string[],
+    wanted?: Readonly<Record<string, number>>,
+  ): Promise<Readonly<Record<string, number>>>;
   /** Sets the processes by which hubs know a node; their descendants count too. Null: the node has none. */
   identify(node: NodeId, pids: number | readonly number[] | null): Promise<void>;
   /** Sets the nodes that each entrance leads to, the best first. */
@@ -103,7 +110,7 @@ export async function startProxy({
     open: (links, mostClients = 10_000) => ask('open', { links, mostClients }),
     openEntrances: (places, waitMs, speaksResp = true) =>
       ask('openEntrances', { places, waitMs, speaksResp }),
-    openHubs: (node, services) => ask('openHubs', { node, services }),
+    openHubs: (node, services, wanted) => ask('openHubs', { node, services, wanted }),
     identify: async (node, pids) => void (await ask('identify', { node, pids: [pids ?? []].flat() })),
     route: async (routes) => void (await ask('route', routes)),
     upstream: async (node, ports) => void (await ask('upstream', { node, ports })),

@@ -32,8 +32,8 @@ export class Hub {
     });
   }
 
-  async listen(): Promise<number> {
-    this.#server.listen({ host: '127.0.0.1', port: 0 });
+  async listen(port: number): Promise<number> {
+    this.#server.listen({ host: '127.0.0.1', port });
     await once(this.#server, 'listening');
     return (this.#server.address() as AddressInfo).port;
   }

@@ -19,6 +19,7 @@ export class Hubs {
     to: NodeId,
     services: readonly string[],
     shared: LinkDependencies,
+    wanted: Readonly<Record<string, number>> = {},
   ): Promise<Record<string, number>> {
     assert(!this.#open.has(to), 'the hubs of a node are opened once', { to });
     const loop = createLink({ from: to, to, isStream: true }, shared);
@@ -26,7 +27,9 @@ export class Hubs {
       caller === to ? loop : (this.#links.get(linkName({ from: caller ?? clientPlace, to })) ?? null);
     const hubs = services.map((service) => new Hub({ service, processes: this.#processes, linkFrom }));
     this.#open.set(to, { loop, hubs });
-    const ports = await Promise.all(hubs.map((hub) => hub.listen()));
+    const ports = await Promise.all(
+      hubs.map((hub, at) => hub.listen(wanted[services[at]!] ?? 0).catch(() => hub.listen(0))),
+    );
     return Object.fromEntries(services.map((service, at) => [service, ports[at]!]));
   }
 

@@ -84,9 +84,9 @@ export function createLinks(): Links {
       return Promise.all(entrances.map((entrance) => entrance.listen()));
     },
 
-    openHubs({ node, services }) {
+    openHubs({ node, services, wanted }) {
       assert(clients !== null, 'hubs are opened after the links');
-      return hubs.open(node, services, { timers, clients, upstreamOf });
+      return hubs.open(node, services, { timers, clients, upstreamOf }, wanted);
     },
 
     identify: (node, pids) => hubs.identify(node, pids),

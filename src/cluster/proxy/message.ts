@@ -12,8 +12,9 @@ export interface OpenLink extends LinkId {
 
 /** The ports of a running node, on 127.0.0.1. */
 export interface UpstreamPorts {
-  readonly replicationPort: number;
-  readonly clientPort: number;
+  /** Both are null while the node starts, and only its hubs lead to it. */
+  readonly replicationPort: number | null;
+  readonly clientPort: number | null;
   /** The ports for clients in a region, by region. Clients of other regions use `clientPort`. */
   readonly listenerPorts?: Readonly<Record<string, number>>;
   /** The ports that the hubs of the node lead to, by service. */
@@ -71,7 +72,11 @@ export interface ProxyMethods {
     result: readonly number[];
   };
   openHubs: {
-    params: { readonly node: NodeId; readonly services: readonly string[] };
+    params: {
+      readonly node: NodeId;
+      readonly services: readonly string[];
+      readonly wanted?: Readonly<Record<string, number>> | undefined;
+    };
     result: Readonly<Record<string, number>>;
   };
   identify: { params: { readonly node: NodeId; readonly pids: readonly number[] }; result: null };

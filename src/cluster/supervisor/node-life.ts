@@ -67,6 +67,10 @@ export class NodeLife {
       logFile: this.#world.logFile(this.#id),
       mark,
       onEvent: (name, fields) => void events.append(this.#id, name, fields),
+      onServices: (servicePorts) => {
+        const ports = { replicationPort: null, clientPort: null, servicePorts };
+        this.#world.proxy.upstream(this.#id, ports).catch(() => {});
+      },
       onShutDown: (order) => this.#world.shutDown(order, this.#id),
     });
     this.#process = process;

@@ -62,8 +62,12 @@ export class Roster {
   }
 
   async openHubs(node: NodeId): Promise<void> {
-    const { proxy, services } = this.#world;
-    this.hubs[node] = services.length === 0 ? {} : await proxy.openHubs(node, services);
+    const { proxy, services, record } = this.#world;
+    const first = record.now.hubs?.[node];
+    const ports = services.length === 0 ? {} : await proxy.openHubs(node, services, first);
+    this.hubs[node] = ports;
+    if (first === undefined && services.length > 0)
+      record.change({ hubs: { ...record.now.hubs, [node]: ports } });
   }
 
   /** The node to which a link or a hub with this port leads. */

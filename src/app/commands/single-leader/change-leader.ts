@@ -54,7 +54,9 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
         const { from, heldMs, changed } = answer;
         return [
           `${answer.node} ${changed ? 'leads' : 'already led'}${where} epoch ${answer.epoch}`,
-          ...(from === null ? [] : [`${from} handed over, and writes waited ${heldMs} ms`]),
+          ...(from === null
+            ? []
+            : [`${from} handed over${heldMs === null ? '' : `, and writes waited ${heldMs} ms`}`]),
           ...[...warnings, ...risks, ...losses.lines].map((line) => style.caution(line)),
           style.dim(`event ${answer.event}`),
         ].join('\n');

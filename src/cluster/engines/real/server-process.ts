@@ -114,7 +114,10 @@ export class ServerProcess implements NodeProcess {
     node.signal.throwIfAborted();
     this.#running = init;
     this.#child.stdin!.end(scriptOf(commands));
-    await awaitAnswer(link.control, node.signal);
+    // Servers that elect their leader may answer only after they have talked to each other.
+    const { server: _, ...ofPeers } = node.ports;
+    this.#start.onServices?.(ofPeers);
+    await awaitAnswer(link.control, node.signal, () => recipe.missesPeers?.(node) ?? false);
     await link.control.begin?.(node);
     await link.control.configure();
     this.#serves = true;
@@ -231,9 +234,13 @@ export function reportServer(disk: DiskId, status: ReplicaStatus): ProbeReport {
   return { disk, boot: 1, replicas: [status], longestTurnMs: 0, queued: {}, hits: {}, ...unknown };
 }
 
-async function awaitAnswer(control: ServerControl, signal: AbortSignal): Promise<void> {
+async function awaitAnswer(
+  control: ServerControl,
+  signal: AbortSignal,
+  cannot: () => boolean,
+): Promise<void> {
   const endMs = performance.now() + answerMs;
-  for (; ; await wait(15, undefined, { signal })) {
+  for (; !cannot(); await wait(15, undefined, { signal })) {
     try {
       if ((await within(control.status(), endMs - performance.now())) !== null) return;
     } catch (error) {

@@ -19,6 +19,8 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
    * kill can end it at any point, and the next call must cope with what is left.
    */
   prepare(node: ServerNode): Promise<ServerCommands>;
+  /** True while a server cannot answer because it misses other nodes. It counts as started without an answer then. */
+  missesPeers?(node: ServerNode): boolean;
   /** Opens no connection yet. */
   control(node: ServerView): C;
   /** Removes what a killed server leaves outside its directory, such as shared memory. Another process may call it. */

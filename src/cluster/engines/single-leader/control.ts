@@ -10,6 +10,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
    * when the change has begun, and throws a ReplabError if the engine cannot do it. `to` null: the engine chooses.
    */
   readonly elect?: ((to: NodeId | null) => Promise<void>) | undefined;
+  /** With `elect`, a leader first sends the rest of its log to the next one. */
+  readonly handsOver?: true;
   /** Absent if the supervisor cannot change the leader. */
   readonly steps?: FailoverSteps | undefined;
   /** Called on the leader before a new node starts, and before a removed one stops. `readSetting()` has both. */

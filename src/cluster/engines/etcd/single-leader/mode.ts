@@ -10,6 +10,7 @@ const longestTimeoutMs = 50_000;
 const face = defineLeaderEngineMode({
   summary: 'the nodes elect a leader with Raft, and a majority has each write',
   unit: 'revision',
+  electsSafely: true,
   operations: ['get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas'],
   options: [
     wordOption('sync', ['majority'], 'etcd acknowledges a write when a majority has it'),

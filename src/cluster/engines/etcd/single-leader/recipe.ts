@@ -10,6 +10,7 @@ import type { LeaderControl } from '../../single-leader/control.ts';
 import { nameSecretHost, withEtcdGateway } from '../gateway.ts';
 import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from '../members.ts';
 import { EtcdControl } from './control.ts';
+import { majorityOf } from '../../../../replication/quorum.ts';
 
 const joinMs = 15_000;
 
@@ -18,6 +19,11 @@ export const etcdRecipe: ServerRecipe<LeaderControl> = {
   // After SIGTERM, a leader first tries to hand over, which takes seconds when the others stop too. The log is safe.
   stopSignal: 'SIGKILL',
   control: (view) => new EtcdControl(view),
+  missesPeers(node) {
+    const { members } = node.readSetting();
+    const reached = members.filter((id) => id === node.id || node.reaches(id));
+    return !node.isFirstStart && reached.length < majorityOf(members.length);
+  },
   async prepare(node) {
     const file = join(node.dir, 'etcd.json');
     const hasData = existsSync(join(node.dir, 'data', 'member', 'wal'));
@@ -68,7 +74,7 @@ async function describeRestart(node: ServerNode): Promise<object> {
   const known = await readFile(join(node.dir, 'peer-url'), 'utf8');
   if (known !== findPeerUrl(node, node.id))
     throw new Error(
-      `the other members of etcd know this node as ${known}, and that port is no longer its own`,
+      `the other members of etcd know this node as ${known}, but another program has that port now; try again when it is free`,
     );
   return { 'initial-cluster': listUrls(node, [node.id]), 'initial-cluster-state': 'existing' };
 }

@@ -239,6 +239,7 @@ async function awaitElection(
     return {
       ...describeChange(world, look, look.leader!),
       event,
+      from: asked === old && old.control.handsOver === true ? old.id : null,
       replaced: old?.id ?? null,
       killed: killsOld && old !== null,
     };

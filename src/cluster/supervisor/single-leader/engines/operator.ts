@@ -31,7 +31,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     async setUp(kept) {
       await configuration.setUp(kept);
       if (kept) return [];
-      const look = await lookUntil(dependencies, 60_000, ({ leader }) => leader !== null);
+      const look = await awaitFirstLeader(dependencies);
       if (look.leader === null) return [];
       recordWriter(dependencies, look.leader.id, look.leader.control.elect !== undefined);
       return [{ shard: 0, node: look.leader.id, epoch: epochOfServer(look, look.leader) }];
@@ -46,6 +46,23 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
       return result;
     },
   };
+}
+
+/** Any server can win the first election. Scripts and labs expect that the first node leads, as in every new cluster. */
+async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<ServersLook> {
+  const look = await lookUntil(dependencies, 60_000, ({ leader }) => leader !== null);
+  const first = dependencies.nodes[0]!.id;
+  if (look.leader?.control.handsOver !== true || look.leader.id === first) return look;
+  // If the handover fails, the cluster works with the leader that it has.
+  const hasBegun = await look.leader.control.elect!(first).then(
+    () => true,
+    () => false,
+  );
+  return await lookUntil(
+    dependencies,
+    10_000,
+    ({ leader }) => leader !== null && (!hasBegun || leader.id === first),
+  );
 }
 
 /** Runs the changes of the leader one after the other. Between them, it acts on each round of probes. */
