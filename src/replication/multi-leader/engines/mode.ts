@@ -1,25 +1,40 @@
 import type { ModeFace, OptionSpec } from '../../mode.ts';
 import type { Op } from '../../request.ts';
 import { multiLeader } from '../mode.ts';
+import { listMeshFields } from './fields.ts';
+import { MeshObserver } from './observer.ts';
+import type { MeshRules } from './round.ts';
+import type { MeshStatus } from './status.ts';
 import { findTopologyMistake, meshTopologyOption } from './topology.ts';
 
 /** The facts in which real engines with several leaders differ. */
-export interface MeshEngineFacts extends Partial<Pick<ModeFace, 'findOptionsMistake' | 'listWarnings'>> {
+export interface MeshEngineFacts extends MeshRules, Partial<Pick<ModeFace, 'findOptionsMistake' | 'listWarnings'>> {
   readonly summary: string;
   /** The options besides `topology`. */
   readonly options: readonly OptionSpec[];
   readonly operations: readonly Op['kind'][];
-  /** The thing that positions count, in the singular: `byte` or `transaction`. */
-  readonly unit: string;
 }
 
 /** The mode `multi-leader` on a real engine. */
-export function defineMeshEngineMode(facts: MeshEngineFacts): ModeFace {
+export function defineMeshEngineMode(facts: MeshEngineFacts): ModeFace<MeshStatus> {
+  const { minority, majority } = multiLeader.roles;
   return {
-    ...multiLeader,
-    ...facts,
+    name: multiLeader.name,
+    summary: facts.summary,
     options: [meshTopologyOption, ...facts.options],
+    presets: [],
+    accepted: { ...multiLeader.accepted, operations: facts.operations, parts: ['client', 'seq', 'local'] },
+    keepsOrder: true,
+    hasShards: false,
+    roles: { leaders: 'every node that answers', minority: minority!, majority: majority! },
+    readRoles: {},
+    fields: listMeshFields(facts.unit),
     findOptionsMistake: (options, members) =>
       findTopologyMistake(options, members) ?? facts.findOptionsMistake?.(options, members) ?? null,
+    listWarnings: (options, nodes) => facts.listWarnings?.(options, nodes) ?? [],
+    replicasOfKey: (_, members) => members.length,
+    hasSiblings: () => false,
+    observe: (cluster) => new MeshObserver(cluster, facts),
+    chooseReference: () => null,
   };
 }

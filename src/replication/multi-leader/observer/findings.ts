@@ -46,7 +46,7 @@ export function countOpen({ answered }: RegionRound): number {
   return Math.max(0, ...answered.map(({ status }) => status.totals.open));
 }
 
-function findBrokenPaths({ regions }: RegionRound): readonly HealthFinding[] {
+export function findBrokenPaths({ regions }: Pick<RegionRound, 'regions'>): readonly HealthFinding[] {
   const active = regions.filter(isActiveRegion);
   const broken = active.flatMap((from) =>
     active

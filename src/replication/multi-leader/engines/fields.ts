@@ -1,0 +1,43 @@
+import { objectShape, scalar, type ValueShape } from '../../../lib/shape.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { pluralOf, someOf } from '../../../lib/text.ts';
+import type { ModeFields } from '../../observer.ts';
+import { multiLeaderFields } from '../observer/fields.ts';
+import type { MeshSource } from './status.ts';
+
+const text = scalar('string');
+const numbers: ValueShape = { kind: 'record', of: scalar('number') };
+
+/** The fields of snapshots for database servers that all take writes, and their form in tables. */
+export function listMeshFields(unit: string): ModeFields {
+  return {
+    cluster: { regions: multiLeaderFields.cluster['regions']!, origins: numbers, unit: text },
+    replica: [
+      ...multiLeaderFields.replica.filter(({ name }) => name === 'sendsTo' || name === 'have'),
+      {
+        name: 'behind',
+        shape: scalar('number'),
+        title: 'BEHIND',
+        means: `the ${pluralOf(unit)} in the logs of the other nodes that this one has not applied`,
+        cell: ({ behind }) =>
+          behind === 0
+            ? '-'
+            : { text: unit === 'byte' ? describeBytes(Number(behind)) : String(behind), paint: 'caution' },
+      },
+      {
+        name: 'sources',
+        shape: objectShape({ node: text, isHeard: scalar('boolean'), halt: text }),
+        title: 'HALTED AT',
+        means: 'the nodes whose next transaction this one cannot apply',
+        cell: ({ sources }) => {
+          const halted = (sources as readonly MeshSource[]).filter(({ halt }) => halt !== null);
+          return halted.length === 0 ? '-' : { text: someOf(halted.map(({ node }) => node)), paint: 'bad' };
+        },
+      },
+      { name: 'conflicts', shape: scalar('number') },
+      { name: 'conflictKinds', shape: numbers },
+      { name: 'digest', shape: text },
+    ],
+    briefOptions: (options) => [`topology ${options['topology']}`],
+  };
+}

@@ -1,0 +1,55 @@
+import { someOf } from '../../../lib/text.ts';
+import type { NodeId } from '../../node-id.ts';
+import type { HealthFinding } from '../../observer.ts';
+import { findBrokenPaths } from '../observer/findings.ts';
+import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
+import type { MeshStatus } from './status.ts';
+
+/** The first halt of a server, as a clause after its name; null if it applies the writes of all its sources. */
+export function describeMeshHalt({ sources }: MeshStatus): string | null {
+  const halted = sources.find(({ halt }) => halt !== null);
+  return halted === undefined ? null : `halted at a transaction from ${halted.node}: ${halted.halt}`;
+}
+
+/** The worst first. */
+export function listMeshFindings(round: MeshRound): readonly HealthFinding[] {
+  const { answered } = round;
+  const { contents, difference } = compareMesh(round);
+  const found: HealthFinding[] = [];
+  if (answered.length === 0) found.push({ level: 'bad', node: null, text: 'no node answers', next: null });
+  for (const { id, status } of answered) {
+    const text = describeMeshHalt(status);
+    if (text !== null) found.push({ level: 'bad', node: id, text, next: `skip ${id}` });
+  }
+  if (contents === 'diverged')
+    found.push({ level: 'bad', node: null, text: `diverged: ${difference}`, next: 'diff' });
+  found.push(...findBrokenPaths(round));
+  for (const node of answered) {
+    const unheard = listUnheard(node, round);
+    if (unheard.length > 0)
+      found.push({ level: 'caution', node: node.id, text: `does not hear ${someOf(unheard)}`, next: null });
+  }
+  return found;
+}
+
+/** The sources that run, and that a node does not hear. A halt explains a silence, so it does not count. */
+export function listUnheard({ status }: MeshNode, { answered }: MeshRound): readonly NodeId[] {
+  return status.sources.flatMap(({ node, isHeard, halt }) =>
+    !isHeard && halt === null && answered.some(({ id }) => id === node) ? [node] : [],
+  );
+}
+
+/** Why the nodes do not all work together yet; null if they do. */
+export function findMeshMissing(round: MeshRound): string | null {
+  const { members, answered, regions } = round;
+  const silent = members.filter((member) => !answered.some(({ id }) => id === member));
+  if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
+  for (const node of answered) {
+    const unset = regions.find(
+      ({ name, sendsTo }) => sendsTo.includes(node.id) && !node.status.sources.some((one) => one.node === name),
+    );
+    const source = unset?.name ?? listUnheard(node, round)[0];
+    if (source !== undefined) return `waiting for ${node.id} to hear ${source}`;
+  }
+  return null;
+}

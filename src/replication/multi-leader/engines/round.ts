@@ -1,0 +1,102 @@
+import { count } from '../../../lib/text.ts';
+import type { NodeId } from '../../node-id.ts';
+import type { Agreement } from '../../observer.ts';
+import type { ModeOptions } from '../../protocol.ts';
+import type { RegionView } from '../observer/regions.ts';
+import { findReached } from '../topology.ts';
+import type { MeshStatus } from './status.ts';
+import { listMeshEdges } from './topology.ts';
+
+/** The facts about an engine that the observer needs. */
+export interface MeshRules {
+  /** The thing that positions count, in the singular: `byte` or `transaction`. */
+  readonly unit: string;
+  /** A server sends only its own writes, and does not pass on those of others. */
+  readonly sendsOnlyOwn?: true;
+}
+
+export interface MeshNode {
+  readonly id: NodeId;
+  readonly status: MeshStatus;
+}
+
+/** The answers of one round of probes. */
+export interface MeshRound extends MeshRules {
+  readonly members: readonly NodeId[];
+  readonly answered: readonly MeshNode[];
+  /** Each node is a region of its own, so that commands and screens treat it like a built-in leader. */
+  readonly regions: readonly RegionView[];
+  /** For each origin whose writes the nodes can get now, the highest known position. */
+  readonly origins: Readonly<Record<NodeId, number>>;
+}
+
+export function readMeshRound(
+  rules: MeshRules,
+  options: ModeOptions,
+  members: readonly NodeId[],
+  answered: readonly MeshNode[],
+): MeshRound {
+  const answers = (node: NodeId): boolean => answered.some(({ id }) => id === node);
+  const edges = listMeshEdges(options, members);
+  const working = edges.filter(({ from, to }) => answers(from) && answers(to));
+  const regions = members.map((name) => {
+    const reached = findReached(working, name);
+    return {
+      name,
+      nodes: [name],
+      leader: answers(name) ? name : null,
+      offline: false,
+      sendsTo: edges.flatMap(({ from, to }) => (from === name ? [to] : [])),
+      reaches: members.filter((other) => other !== name && reached.has(other)),
+    };
+  });
+  const origins = listOrigins(answered)
+    .filter((origin) => rules.sendsOnlyOwn !== true || answers(origin))
+    .map((origin) => [origin, Math.max(...answered.map((node) => readPositions(node)[origin] ?? 0))]);
+  return { ...rules, members, answered, regions, origins: Object.fromEntries(origins) };
+}
+
+function listOrigins(answered: readonly MeshNode[]): readonly NodeId[] {
+  return [...new Set(answered.flatMap((node) => Object.keys(readPositions(node))))].toSorted();
+}
+
+/** The position up to which a node has the writes of each origin, including its own. */
+export function readPositions({ id, status }: MeshNode): Readonly<Record<NodeId, number>> {
+  return { ...status.applied, [id]: status.written };
+}
+
+/** The distance from `have` to `origins`. Others may have been asked later, so a node never lacks its own writes. */
+export function measureLack(
+  node: NodeId,
+  have: Readonly<Record<NodeId, number>>,
+  origins: MeshRound['origins'],
+): number {
+  return Object.entries(origins).reduce(
+    (sum, [origin, end]) => sum + (origin === node ? 0 : Math.max(0, end - (have[origin] ?? 0))),
+    0,
+  );
+}
+
+/** Compares the nodes that answer. `difference` is empty if they are equal. */
+export function compareMesh({ answered, origins, unit }: MeshRound): {
+  readonly contents: Agreement;
+  readonly difference: string;
+} {
+  for (const node of answered) {
+    const lacks = measureLack(node.id, readPositions(node), origins);
+    if (lacks > 0) return { contents: 'behind', difference: `${node.id} lacks ${count(lacks, unit)}` };
+  }
+  const unread = answered.find(({ status }) => status.digest === null);
+  if (unread !== undefined)
+    return { contents: 'unknown', difference: `${unread.id} has yet to check its data` };
+  const [first] = answered;
+  const other = answered.find(({ status }) => status.digest !== first!.status.digest);
+  if (other === undefined) return { contents: 'equal', difference: '' };
+  const both = `${first!.id} and ${other.id}`;
+  const uneven = listOrigins(answered).find(
+    (origin) => new Set(answered.map((node) => readPositions(node)[origin] ?? 0)).size > 1,
+  );
+  return uneven === undefined
+    ? { contents: 'diverged', difference: `${both} have received the same writes, but have different data` }
+    : { contents: 'behind', difference: `${both} differ, and not all nodes have the same writes of ${uneven}` };
+}
