@@ -16,6 +16,7 @@ import type { ClusterDiff } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import { leaderlessClient } from './leaderless/client-rules.ts';
 import { multiLeaderClient } from './multi-leader/client-rules.ts';
+import { meshClient } from './multi-leader/engines/client-rules.ts';
 import type { Guarantee } from './session/guarantees.ts';
 import { singleLeaderClient } from './single-leader/client-rules.ts';
 import type { WriterSearch } from './single-leader/find-writer.ts';
@@ -112,7 +113,7 @@ const modes: Readonly<Record<ModeName, ClientRules>> = {
 };
 
 /** The rules that differ on a real engine. */
-const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = {};
+const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = { 'multi-leader': meshClient };
 
 export function clientRules({ engine, mode }: EngineAndMode): ClientRules {
   const rules = findRules(mode);

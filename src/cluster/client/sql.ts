@@ -4,6 +4,7 @@ import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError } from '../control/errors.ts';
+import { findModeOf } from '../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { hasOneWriter } from './modes.ts';
 
@@ -59,7 +60,7 @@ function isExactValue(value: unknown): value is ColumnValue {
 
 /** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
 export function requireTables({ name, spec }: Pick<ClusterConnection, 'name' | 'spec'>, what = 'SQL'): void {
-  if (hasOneWriter(spec.mode)) return;
+  if (hasOneWriter(spec.mode) || findModeOf(spec)!.accepted.operations.includes('sql')) return;
   const neededMode = replicationModes.find((mode) => hasOneWriter(mode.name))!.name;
   throw new ReplabError('unsupported', {
     cluster: name,

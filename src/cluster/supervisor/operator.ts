@@ -6,6 +6,7 @@ import type { MethodCall } from '../control/server.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultControl } from './fault-control.ts';
 import { createLeaderlessOperator } from './leaderless/operator.ts';
+import { createMeshOperator } from './multi-leader/engines/operator.ts';
 import { createRegionOperator } from './multi-leader/operator.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
@@ -92,6 +93,7 @@ const operators: Readonly<Record<ModeName, (dependencies: OperatorDependencies) 
 
 const serverOperators: Readonly<Partial<typeof operators>> = {
   'single-leader': createServerOperator,
+  'multi-leader': createMeshOperator,
 };
 
 export function createOperator(dependencies: OperatorDependencies): ClusterOperator {

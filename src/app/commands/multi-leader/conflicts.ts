@@ -1,10 +1,13 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
+import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/view.ts';
 import { listConflicts } from '../../../cluster/client/multi-leader/list-conflicts.ts';
 import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
 import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
 import { wordOf } from '../../../cluster/control/error-row.ts';
+import { builtInEngine } from '../../../cluster/engines/engines.ts';
 import { count } from '../../../lib/text.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
@@ -16,6 +19,7 @@ import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../quoted.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from '../table.ts';
+import { showEngineConflicts } from './engine-conflicts.ts';
 
 const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
 
@@ -32,6 +36,7 @@ export const conflictsCommand = defineCommand({
     'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
     'The handler runs at each leader in a process of its own, without files, clock or random numbers, for at most 200 ms. These limits guard against mistakes; run only files that you trust. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
     `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
+    'A real engine keeps no versions. There, the command shows the transactions at which nodes have halted, and the counters of the engine if it has any.',
   ],
   args: {
     key: optional('KEY', 'list only the conflicts of this key, with up to 500 characters of each value'),
@@ -50,6 +55,8 @@ export const conflictsCommand = defineCommand({
   run: (context, { args: { key }, options }) =>
     withCluster(opening(context), async (cluster) => {
       const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
+      if (snapshot.engine !== builtInEngine)
+        return showEngineConflicts(snapshot as Snapshot as MeshSnapshot, { key, ...options });
       context.progress('reading the conflicts of all nodes');
       const { read, silent } = await readClusterRows(snapshot, key ?? '');
       const all = listConflicts(read, readRegionSettings(snapshot)).filter(

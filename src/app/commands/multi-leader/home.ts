@@ -5,6 +5,7 @@ import {
   hasTrouble,
   readHave,
   readRegionSettings,
+  withOwnLeaders,
   withRegions,
 } from '../../../cluster/client/multi-leader/view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
@@ -48,7 +49,7 @@ export const homeCommand = defineCommand({
   ],
   run: (context, { args: { key, region }, options: { drain } }) =>
     withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
-      const snapshot = withRegions(await cluster.freshSnapshot(), 'homes');
+      const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'homes');
       const settings = readRegionSettings(snapshot);
       if (drain && region === null) throw usage('--drain needs a key and its new region.');
       const result =

@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { readHave, withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import { readHave, withOwnLeaders } from '../../../cluster/client/multi-leader/view.ts';
 import { count } from '../../../lib/text.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';
@@ -18,7 +18,7 @@ export function switchRegion(
   state: 'offline' | 'online',
 ): Promise<DocumentResult> {
   return withCluster(opening(context), async (cluster) => {
-    const snapshot = withRegions(await cluster.freshSnapshot(), 'offline nodes');
+    const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'offline nodes');
     const region = selectRegion(word, snapshot, context);
     const isOwn = (item: string): boolean => item === region.name || region.nodes.includes(item);
     const answer = await changeList(

@@ -1,5 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import { builtInEngine } from '../../../cluster/engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { RegionReplicaReport } from '../../../replication/multi-leader/observer/observer.ts';
@@ -42,7 +43,10 @@ export const topologyCommand = defineCommand({
         ? await cluster.request('set', { settings: { topology } })
         : { event: before.events };
       const snapshot = changed ? withRegions(await cluster.freshSnapshot()) : before;
-      const { regions, traffic } = snapshot;
+      const { regions } = snapshot;
+      // Real engines do not count their traffic.
+      const traffic = snapshot.engine === builtInEngine ? snapshot.traffic : null;
+      const columns = traffic === null ? 4 : 6;
       const active = regions.filter(isActiveRegion);
       const pairs = {
         connected: active.reduce((sum, { reaches }) => sum + reaches.length, 0),
@@ -65,8 +69,8 @@ export const topologyCommand = defineCommand({
           [
             `${style.bold(topology)}: ${style[isBroken ? 'caution' : 'good'](`${pairs.connected} of ${count(pairs.of, 'path')} from one online leader to another ${pairs.connected === 1 ? 'exists' : 'exist'}`)}`,
             table(
-              ['REGION', 'LEADER', 'SENDS TO', 'REACHES', 'SENT', 'HOPS'],
-              regions.map((one) => tabulateRegion(one, snapshot)),
+              ['REGION', 'LEADER', 'SENDS TO', 'REACHES', 'SENT', 'HOPS'].slice(0, columns),
+              regions.map((one) => tabulateRegion(one, snapshot).slice(0, columns)),
               style,
               [4, 5],
             ),

@@ -1,6 +1,7 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
+import { builtInEngine } from '../../../cluster/engines/engines.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../completes.ts';
 import { opening } from '../opening.ts';
@@ -13,7 +14,8 @@ export const skipCommand = defineCommand({
   notes: [
     'The follower leaves out the whole entry, so its data can differ from those of the leader from then on. It may halt again at a later entry. To get equal data instead, give the node an empty disk: `replab kill NODE --wipe`, then `replab start NODE`.',
     'A follower of a wal log cannot skip, because later pages build on the missing ones. If the node has not halted, nothing changes.',
-    '`--json`: `skipped` is the position of the entry, and `reason` says why the node had halted. `halted` is null unless the node has halted again.',
+    'On a real engine, the node leaves out one transaction. With several leaders, each node that has halted needs a `skip` of its own.',
+    '`--json`: `skipped` is the position of the entry (on a real engine: `from` and its source), and `reason` says why the node had halted. `halted` is null unless the node has halted again.',
   ],
   args: { node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
   options: {},
@@ -26,6 +28,7 @@ export const skipCommand = defineCommand({
       const answer = await cluster.request('skip', { node });
       const { skipped, reason, halted, event } = answer;
       const json = { schema: 'replab.skip/1', cluster: cluster.name, node, ...answer };
+      const isBuiltIn = cluster.spec.engine === builtInEngine;
       if (skipped === null)
         return { kind: 'document', json, text: () => `${node} has not halted, so nothing changed` };
       return {
@@ -33,11 +36,19 @@ export const skipCommand = defineCommand({
         json,
         text: (style) =>
           [
-            `${node} left out the entry ${skipped}: ${escapeControls(reason!)}`,
-            style.caution(
-              `${node} lacks the changes of this entry, so its data can differ from the leader's; if ${node} becomes the leader, they are lost`,
-            ),
-            `to get a correct copy instead: \`replab kill ${node} --wipe\`, then \`replab start ${node}\``,
+            `${node} left out ${isBuiltIn ? 'the entry' : 'a transaction'} ${skipped}: ${escapeControls(reason!)}`,
+            ...(isBuiltIn
+              ? [
+                  style.caution(
+                    `${node} lacks the changes of this entry, so its data can differ from the leader's; if ${node} becomes the leader, they are lost`,
+                  ),
+                  `to get a correct copy instead: \`replab kill ${node} --wipe\`, then \`replab start ${node}\``,
+                ]
+              : [
+                  style.caution(
+                    `${node} lacks all changes of this transaction, so its data can differ from those of other nodes`,
+                  ),
+                ]),
             ...(halted === null ? [] : [style.bad(`then it ${escapeControls(halted)}`)]),
             style.dim(`event ${event}`),
           ].join('\n'),

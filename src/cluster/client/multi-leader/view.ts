@@ -12,6 +12,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
 import { ReplabError } from '../../control/errors.ts';
+import { findRealEngine } from '../../engines/engines.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;
 
@@ -23,6 +24,18 @@ export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'):
     cluster,
     detail: `The mode ${mode} has no ${subject}; this needs the mode multi-leader`,
     neededMode: 'multi-leader',
+  });
+}
+
+/** Like `withRegions`, for a thing that real engines lack. */
+export function withOwnLeaders(snapshot: Snapshot, subject: string): RegionsSnapshot {
+  const regions = withRegions(snapshot, subject);
+  const real = findRealEngine(snapshot.engine);
+  if (real === null) return regions;
+  throw new ReplabError('unsupported', {
+    cluster: snapshot.cluster,
+    detail: `${real.title} has no ${subject}; only the built-in nodes have them`,
+    advice: 'Start a cluster of those: `replab up -c regions --mode multi-leader`.',
   });
 }
 

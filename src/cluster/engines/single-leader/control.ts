@@ -17,6 +17,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
   /** Called on the leader before a new node starts, and before a removed one stops. `readSetting()` has both. */
   admit?(node: NodeId): Promise<void>;
   dismiss?(node: NodeId): Promise<void>;
+  /** A follower leaves out the transaction that `stopped` describes. Absent if the engine cannot do that. */
+  skip?(): Promise<void>;
 }
 
 export interface FailoverSteps {

@@ -46,7 +46,8 @@ export function findMeshMissing(round: MeshRound): string | null {
   if (silent.length > 0) return `waiting for an answer of ${silent.join(', ')}`;
   for (const node of answered) {
     const unset = regions.find(
-      ({ name, sendsTo }) => sendsTo.includes(node.id) && !node.status.sources.some((one) => one.node === name),
+      ({ name, sendsTo }) =>
+        sendsTo.includes(node.id) && !node.status.sources.some((one) => one.node === name),
     );
     const source = unset?.name ?? listUnheard(node, round)[0];
     if (source !== undefined) return `waiting for ${node.id} to hear ${source}`;

@@ -8,7 +8,8 @@ import type { MeshStatus } from './status.ts';
 import { findTopologyMistake, meshTopologyOption } from './topology.ts';
 
 /** The facts in which real engines with several leaders differ. */
-export interface MeshEngineFacts extends MeshRules, Partial<Pick<ModeFace, 'findOptionsMistake' | 'listWarnings'>> {
+export interface MeshEngineFacts
+  extends MeshRules, Partial<Pick<ModeFace, 'findOptionsMistake' | 'listWarnings'>> {
   readonly summary: string;
   /** The options besides `topology`. */
   readonly options: readonly OptionSpec[];

@@ -108,7 +108,9 @@ function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshRepl
     behind: measureLack(node.id, have, origins),
     troubles: sources.some(({ halt }) => halt !== null) ? ['halted'] : [],
     keys,
-    suspects: sources.flatMap(({ node: source, isHeard, halt }) => (isHeard || halt !== null ? [] : [source])),
+    suspects: sources.flatMap(({ node: source, isHeard, halt }) =>
+      isHeard || halt !== null ? [] : [source],
+    ),
     stopped,
     pending,
     have,
@@ -122,6 +124,8 @@ function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshRepl
 
 function describeContents(answered: readonly MeshNode[]): string {
   return answered
-    .map((node) => `${node.id} ${formatHash(hash48(JSON.stringify([readPositions(node), node.status.digest])))}`)
+    .map(
+      (node) => `${node.id} ${formatHash(hash48(JSON.stringify([readPositions(node), node.status.digest])))}`,
+    )
     .join();
 }

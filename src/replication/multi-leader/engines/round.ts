@@ -98,5 +98,8 @@ export function compareMesh({ answered, origins, unit }: MeshRound): {
   );
   return uneven === undefined
     ? { contents: 'diverged', difference: `${both} have received the same writes, but have different data` }
-    : { contents: 'behind', difference: `${both} differ, and not all nodes have the same writes of ${uneven}` };
+    : {
+        contents: 'behind',
+        difference: `${both} differ, and not all nodes have the same writes of ${uneven}`,
+      };
 }

@@ -15,6 +15,7 @@ import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
 import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.ts';
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
+import { skipAtFollower } from './skip-transaction.ts';
 import { planServerStart, readWriters, recordWriter } from './writers.ts';
 
 /** After a promotion, the command waits this long for the other nodes to follow. */
@@ -39,6 +40,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     finishEarlier: () => Promise.resolve(),
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
     promote,
+    skip: (node) => skipAtFollower(dependencies, node),
     members: createServerMembers(dependencies, promote),
     async set(settings, expected) {
       const result = await configuration.set(settings, expected);
