@@ -1,0 +1,33 @@
+import type { Op } from '../../../replication/request.ts';
+import { findProgram, readProgramVersion } from '../real/find-program.ts';
+import type { Installation, RealEngine } from '../real/real-engine.ts';
+import { defineMariaMesh } from './multi-leader/mode.ts';
+import { defineMariaLeader } from './single-leader/mode.ts';
+
+const operations: readonly Op['kind'][] = [
+  'get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas', 'sql', 'query', 'tables',
+];
+
+export const mariadbEngine: RealEngine = {
+  name: 'mariadb',
+  title: 'MariaDB',
+  packages: { debian: 'mariadb-server', brew: 'mariadb' },
+  schemes: ['mysql', 'mariadb'],
+  login: { user: 'replab', database: 'replab' },
+  modes: { 'single-leader': defineMariaLeader(operations), 'multi-leader': defineMariaMesh(operations) },
+  find: findMariadb,
+  loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
+};
+
+async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null> {
+  const server = findProgram(['mariadbd'], env);
+  if (server === null) return null;
+  const programs: Record<string, string> = {};
+  for (const name of ['mariadb-install-db', 'mariadb-dump', 'mariadb']) {
+    const path = findProgram([name], env);
+    if (path === null) return null;
+    programs[name] = path;
+  }
+  const version = await readProgramVersion(server);
+  return version === null ? null : { version, server, programs };
+}

@@ -1,0 +1,106 @@
+import type { MeshStatus } from '../../../../replication/multi-leader/engines/status.ts';
+import { listMeshSources } from '../../../../replication/multi-leader/engines/topology.ts';
+import { diskOf, nodeOfDisk, type NodeId } from '../../../../replication/node-id.ts';
+import type { MeshControl } from '../../multi-leader/control.ts';
+import type { ServerNode, ServerRecipe, ServerView } from '../../real/server.ts';
+import { MariaAdmin, type MariaChannel } from '../admin.ts';
+import { copyMariaData } from '../copy.ts';
+import { findLastGtid, parseGtids } from '../gtid.ts';
+import { prepareMariaServer } from '../start.ts';
+
+/** Each server writes in a GTID domain of its own. A transaction that arrives on several ways is applied once. */
+export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
+  stopSignal: 'SIGTERM',
+  prepare: (node) => prepareMariaServer(node, [`--gtid-domain-id=${diskOf(node.id)}`, '--gtid-ignore-duplicates']),
+  control: (node) => new MariaMeshControl(node),
+};
+
+const retryMs = 1000;
+
+class MariaMeshControl implements MeshControl {
+  readonly #node: ServerView;
+  readonly #admin: MariaAdmin;
+  #retriedAt = 0;
+
+  constructor(node: ServerView) {
+    this.#node = node;
+    this.#admin = new MariaAdmin(node);
+  }
+
+  async status(): Promise<MeshStatus> {
+    const [variables, shown] = await this.#admin
+      .probing()
+      .ask('SELECT @@gtid_binlog_pos, @@gtid_slave_pos; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS');
+    const [logged, copied] = variables!.rows[0]!;
+    const own = diskOf(this.#node.id);
+    const channels = this.#admin.toChannels(shown!);
+    this.#retryRefused(channels);
+    const others = parseGtids(copied).filter(({ domain }) => domain !== own);
+    return {
+      written: findLastGtid(own, logged)?.sequence ?? 0,
+      applied: Object.fromEntries(others.map(({ domain, sequence }) => [nodeOfDisk(domain), sequence])),
+      sources: channels.map(({ name, isHeard, halt }) => ({ node: name, isHeard, halt })),
+      conflicts: null,
+      digest: null,
+      keys: 0,
+      suspects: [],
+      stopped: null,
+      pending: 0,
+    };
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    // The links may have other ports than before, so `configure` sets up all channels again.
+    for (const { name } of await this.#admin.listChannels()) await this.#removeChannel(name);
+    if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting());
+    await this.configure();
+    await this.#admin.acting().ask('SET GLOBAL read_only = OFF');
+  }
+
+  async configure(): Promise<void> {
+    const setting = this.#node.readSetting();
+    await this.#spreadIds(setting.members);
+    const wanted = listMeshSources(this.#node.id, setting);
+    const present = (await this.#admin.listChannels()).map(({ name }) => name);
+    for (const name of present) if (!wanted.includes(name)) await this.#removeChannel(name);
+    for (const source of wanted) if (!present.includes(source)) await this.#admin.startChannel(source, source);
+  }
+
+  async skip(source: NodeId): Promise<void> {
+    await this.#admin.acting().ask(`STOP SLAVE '${source}'; SET default_master_connection = '${source}';
+      SET GLOBAL sql_slave_skip_counter = 1; START SLAVE '${source}'`);
+  }
+
+  digest(): ReturnType<MeshControl['digest']> {
+    return this.#admin.digest();
+  }
+
+  close(): void {
+    this.#admin.close();
+  }
+
+  /** With three servers, n1 gives out the ids 1, 4, 7 and n2 the ids 2, 5, 8, so that their inserts do not conflict. */
+  async #spreadIds(members: readonly NodeId[]): Promise<void> {
+    const step = Math.max(...members.map((member) => diskOf(member)));
+    const [row] = await this.#admin.acting().readRows('SELECT @@global.auto_increment_increment');
+    if (Number(row![0]) >= step) return;
+    await this.#admin
+      .acting()
+      .ask(`SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`);
+    // A connection keeps the values that the server had when it began.
+    await this.#admin.closeClients();
+  }
+
+  async #removeChannel(name: string): Promise<void> {
+    await this.#admin.acting().ask(`STOP SLAVE '${name}'; RESET SLAVE '${name}' ALL`);
+  }
+
+  /** The log of a new node begins at its copy. It refuses a server that is behind that, until others have caught it up. */
+  #retryRefused(channels: readonly MariaChannel[]): void {
+    if (performance.now() - this.#retriedAt < retryMs) return;
+    this.#retriedAt = performance.now();
+    for (const { name } of channels.filter(({ isRefused, halt }) => isRefused && halt === null)) {
+      this.#admin.acting().ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`).catch(() => {});
+    }
+  }
+}
