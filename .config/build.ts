@@ -51,6 +51,32 @@ const builtinsOfCommonJs: Plugin = {
   },
 };
 
+/**
+ * mysql2 brings the tables of all character sets, and the certificates of Amazon: 0.7 MB that replab does not need. Its
+ * connections use only UTF-8, whose three-byte form mysql2 calls CESU-8.
+ */
+const standIns: Readonly<Record<string, string>> = {
+  'aws-ssl-profiles': 'export const ca = [];',
+  'iconv-lite': `
+    const coder = (encoding, write) => {
+      if (encoding !== 'cesu8') throw new Error('replab supports only UTF-8, and not ' + encoding);
+      return { write, end: () => '' };
+    };
+    export const getDecoder = (encoding) => coder(encoding, (bytes) => bytes.toString());
+    export const getEncoder = (encoding) => coder(encoding, (text) => Buffer.from(text));`,
+};
+
+const smallMysql: Plugin = {
+  name: 'small-mysql',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^(?:aws-ssl-profiles|iconv-lite)$/ }, ({ path }) => ({
+      path,
+      namespace: 'stand-in',
+    }));
+    onLoad({ filter: /.*/, namespace: 'stand-in' }, ({ path }) => ({ contents: standIns[path]! }));
+  },
+};
+
 const options = {
   absWorkingDir: root,
   outdir: dist,
@@ -65,7 +91,7 @@ const options = {
   define: { 'process.env.NODE_ENV': '"production"' },
   // Ink's developer tools ask for it, when they are asked for; nobody has it.
   external: ['react-devtools-core'],
-  plugins: [builtinsOfCommonJs],
+  plugins: [smallMysql, builtinsOfCommonJs],
   legalComments: 'eof',
   // Comments and indentation are a large part of the package. Names stay, so that a stack trace is still readable.
   minifyWhitespace: true,

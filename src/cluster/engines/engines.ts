@@ -2,13 +2,14 @@ import { builtInEngine } from '../../model/spec.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 import { findMode, type ModeName } from '../../replication/modes.ts';
 import { etcdEngine } from './etcd/etcd.ts';
+import { mariadbEngine } from './mariadb/mariadb.ts';
 import { postgresEngine } from './postgres/postgres.ts';
 import type { RealEngine, RealMode } from './real/real-engine.ts';
 
 export { builtInEngine };
 
 /** One row for each real engine. README.md says what a new one needs. */
-export const realEngines: readonly RealEngine[] = [postgresEngine, etcdEngine];
+export const realEngines: readonly RealEngine[] = [postgresEngine, mariadbEngine, etcdEngine];
 
 export const engineNames: readonly string[] = [builtInEngine, ...realEngines.map(({ name }) => name)];
 

@@ -1,7 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerView } from '../real/server.ts';
-import { keepAdminConnection, mariaAdmin, nameColumns, type MariaAnswer, type MariaRecord } from './connection.ts';
+import {
+  keepAdminConnection,
+  mariaAdmin,
+  nameColumns,
+  type MariaAnswer,
+  type MariaRecord,
+} from './connection.ts';
 import { readSilenceSeconds } from './options.ts';
 import { quoteMariaText } from './sql-text.ts';
 import { sumMariaTables } from './tables.ts';
@@ -55,7 +61,8 @@ export class MariaAdmin {
   /** Sets up a channel that is stopped or new to copy from `source` through the link, and starts it. */
   async startChannel(name: string, source: NodeId): Promise<void> {
     const { peers, options } = this.#node.readSetting();
-    await this.acting().ask(`CHANGE MASTER '${name}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${peers[source]},
+    await this.acting()
+      .ask(`CHANGE MASTER '${name}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${peers[source]},
       MASTER_USER = '${mariaAdmin}', MASTER_PASSWORD = ${quoteMariaText(this.#node.endpoint.password ?? '')},
       MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5};
       START SLAVE '${name}'`);

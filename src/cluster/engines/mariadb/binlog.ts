@@ -16,17 +16,25 @@ export async function readBinlog(
     records = [...(await readFile(connection, String(file))), ...records];
     if (after === null ? records.length >= limit : (records[0]?.offset ?? Infinity) <= after) break;
   }
-  return after === null ? records.slice(-limit) : records.filter(({ offset }) => offset > after).slice(0, limit);
+  return after === null
+    ? records.slice(-limit)
+    : records.filter(({ offset }) => offset > after).slice(0, limit);
 }
 
 async function readFile(connection: MariaConnection, file: string): Promise<readonly EngineLogRecord[]> {
-  const transactions: { readonly head: string; readonly events: (readonly [type: string, info: string])[] }[] = [];
-  for (let from = 4, isFull = true; isFull; ) {
-    const rows = await connection.readRows(`SHOW BINLOG EVENTS IN '${file}' FROM ${from} LIMIT ${eventsPerPage}`);
+  const transactions: {
+    readonly head: string;
+    readonly events: (readonly [type: string, info: string])[];
+  }[] = [];
+  for (let from = 4, isFull = true; isFull;) {
+    const rows = await connection.readRows(
+      `SHOW BINLOG EVENTS IN '${file}' FROM ${from} LIMIT ${eventsPerPage}`,
+    );
     for (const [, , type, , end, info] of rows) {
       from = Number(end);
       if (type === 'Gtid') transactions.push({ head: String(info), events: [] });
-      else if (!framingEvents.has(String(type))) transactions.at(-1)?.events.push([String(type), String(info)]);
+      else if (!framingEvents.has(String(type)))
+        transactions.at(-1)?.events.push([String(type), String(info)]);
     }
     isFull = rows.length === eventsPerPage;
   }
@@ -34,7 +42,12 @@ async function readFile(connection: MariaConnection, file: string): Promise<read
     const gtids = parseGtids(head);
     const hasRows = events.some(([type]) => type === 'Table_map');
     const text = events.flatMap(([type, info]) => describeEvent(type, info)).join('; ');
-    return { offset: gtids[0]!.sequence, native: formatGtids(gtids), kind: hasRows ? 'rows' : 'statement', text };
+    return {
+      offset: gtids[0]!.sequence,
+      native: formatGtids(gtids),
+      kind: hasRows ? 'rows' : 'statement',
+      text,
+    };
   });
 }
 

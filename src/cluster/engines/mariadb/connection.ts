@@ -66,7 +66,10 @@ export class MariaConnection {
       if (this.#ending !== null) return reject(this.#ending);
       this.#waiting.add(reject);
       this.#client.query(sql, (error, results: unknown, fields: unknown) => {
-        if (error !== null && (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0)))
+        if (
+          error !== null &&
+          (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0))
+        )
           return this.close(error);
         this.#waiting.delete(reject);
         if (error === null) resolve(listAnswers(results, fields));
@@ -108,7 +111,8 @@ export function nameColumns({ fields, rows }: MariaAnswer): readonly MariaRecord
 export function keepAdminConnection(endpoint: Endpoint): { (): MariaConnection; close(): void } {
   let connection: MariaConnection | null = null;
   const get = (): MariaConnection => {
-    if (connection?.isOpen !== true) connection = new MariaConnection({ ...endpoint, user: mariaAdmin, database: null });
+    if (connection?.isOpen !== true)
+      connection = new MariaConnection({ ...endpoint, user: mariaAdmin, database: null });
     return connection;
   };
   return Object.assign(get, { close: () => connection?.close() });

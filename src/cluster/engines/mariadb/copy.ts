@@ -25,7 +25,9 @@ export async function inspectSourceLog(node: ServerNode, source: NodeId): Promis
   const timer = setTimeout(() => connection.close(new Error(`${source} does not answer`)), askMs);
   try {
     const [first] = await connection.readRows('SHOW BINARY LOGS');
-    const [row] = await connection.readRows(`SELECT @@gtid_binlog_state, BINLOG_GTID_POS('${String(first![0])}', 4)`);
+    const [row] = await connection.readRows(
+      `SELECT @@gtid_binlog_state, BINLOG_GTID_POS('${String(first![0])}', 4)`,
+    );
     return { state: parseGtids(row![0]), start: parseGtids(row![1]) };
   } finally {
     clearTimeout(timer);
@@ -39,19 +41,41 @@ export async function copyMariaData(node: ServerNode, source: NodeId, admin: Mar
   while (!node.reaches(source)) await wait(100, null, { signal: node.signal });
   const { programs } = node.installation;
   const [login, dump] = [join(node.dir, 'login.cnf'), join(node.dir, 'tmp', 'dump.sql')];
-  const lines = ['[client]', 'host=127.0.0.1', `user=${mariaAdmin}`, `password=${node.endpoint.password}`, 'max-allowed-packet=64M'];
+  const lines = [
+    '[client]',
+    'host=127.0.0.1',
+    `user=${mariaAdmin}`,
+    `password=${node.endpoint.password}`,
+    'max-allowed-packet=64M',
+  ];
   await writeFile(login, `${lines.join('\n')}\n`, { mode: 0o600 });
   await node.run([
-    programs['mariadb-dump']!, `--defaults-file=${login}`, `--port=${node.readSetting().peers[source]}`,
-    '--single-transaction', '--master-data=2', '--gtid', '--routines', '--events', '--hex-blob', '--add-drop-database',
-    `--result-file=${dump}`, '--databases', 'replab',
+    programs['mariadb-dump']!,
+    `--defaults-file=${login}`,
+    `--port=${node.readSetting().peers[source]}`,
+    '--single-transaction',
+    '--master-data=2',
+    '--gtid',
+    '--routines',
+    '--events',
+    '--hex-blob',
+    '--add-drop-database',
+    `--result-file=${dump}`,
+    '--databases',
+    'replab',
   ]);
   const position = await readDumpPosition(dump);
   const { state } = await inspectSourceLog(node, source);
   await writeFile(locateIncompleteMark(node), '');
   await node.run([
-    '/bin/sh', '-c', 'exec "$@" < "$0"', dump,
-    programs['mariadb']!, `--defaults-file=${login}`, `--port=${node.endpoint.port}`, '--init-command=SET sql_log_bin = 0',
+    '/bin/sh',
+    '-c',
+    'exec "$@" < "$0"',
+    dump,
+    programs['mariadb']!,
+    `--defaults-file=${login}`,
+    `--port=${node.endpoint.port}`,
+    '--init-command=SET sql_log_bin = 0',
   ]);
   await admin.ask(`RESET MASTER;
     SET GLOBAL gtid_binlog_state = '${formatGtids(cutGtidState(state, position))}';

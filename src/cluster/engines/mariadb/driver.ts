@@ -1,8 +1,22 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { parseDuration } from '../../../lib/duration.ts';
-import { isWrite, readsState, type Op, type ReadOp, type Result, type WriteOp } from '../../../replication/request.ts';
+import {
+  isWrite,
+  readsState,
+  type Op,
+  type ReadOp,
+  type Result,
+  type WriteOp,
+} from '../../../replication/request.ts';
 import type { OrRefused, Refused } from '../../../replication/sql/tables.ts';
-import type { Driver, DriverContext, DriverOutcome, EngineContents, LogRange, OpenDriver } from '../real/driver.ts';
+import type {
+  Driver,
+  DriverContext,
+  DriverOutcome,
+  EngineContents,
+  LogRange,
+  OpenDriver,
+} from '../real/driver.ts';
 import { readBinlog } from './binlog.ts';
 import { MariaConnection, MariaError } from './connection.ts';
 import { findLastGtid } from './gtid.ts';
@@ -17,7 +31,8 @@ const errors = { deadlock: 1213, readOnly: 1290, duringCommit: 1180 };
 const noData = { type: 'refused', code: 'copying' } as const;
 
 /** `gtid_binlog_pos` grows before a transaction becomes visible, so it covers all that a read has seen. */
-const selectPositions = 'SELECT @@gtid_domain_id, @@gtid_binlog_pos, @@gtid_slave_pos, @@last_gtid, @@read_only';
+const selectPositions =
+  'SELECT @@gtid_domain_id, @@gtid_binlog_pos, @@gtid_slave_pos, @@last_gtid, @@read_only';
 const showSemiSync =
   "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_no_tx', 'Rpl_semi_sync_master_status')";
 
@@ -48,7 +63,9 @@ function refuse({ code, detail }: Refused): DriverOutcome {
 function toRefusal(error: unknown): Refused {
   if (!(error instanceof MariaError)) throw error;
   const isReadOnly = error.errno === errors.readOnly && /read.only/.test(error.message);
-  return isReadOnly ? { ok: false, code: 'not-leader' } : { ok: false, code: 'sql-error', detail: error.message };
+  return isReadOnly
+    ? { ok: false, code: 'not-leader' }
+    : { ok: false, code: 'sql-error', detail: error.message };
 }
 
 class MariaDriver implements Driver {
@@ -91,7 +108,9 @@ class MariaDriver implements Driver {
 
   async #read(op: ReadOp): Promise<DriverOutcome> {
     const effect = await this.#answer(op).catch(toRefusal);
-    const [row] = await this.#connection.readRows(`${op.kind === 'query' ? 'ROLLBACK;' : ''} ${selectPositions}`);
+    const [row] = await this.#connection.readRows(
+      `${op.kind === 'query' ? 'ROLLBACK;' : ''} ${selectPositions}`,
+    );
     const place = toPlace(row![0], row![1], row![2]);
     if (!effect.ok) return refuse(effect);
     return place === null ? noData : { type: 'ok', result: effect.result, place, copies: 1 };
@@ -109,7 +128,8 @@ class MariaDriver implements Driver {
   async #write(op: WriteOp, { options }: DriverContext): Promise<DriverOutcome> {
     if (options['sync'] !== '1') return this.#transact(op, false);
     let isOver = false;
-    const limitMs = parseDuration(options['write-timeout'] ?? '5s')! + (op.kind === 'sql' ? (op.holdMs ?? 0) : 0);
+    const limitMs =
+      parseDuration(options['write-timeout'] ?? '5s')! + (op.kind === 'sql' ? (op.holdMs ?? 0) : 0);
     const timer = setTimeout(() => {
       isOver = true;
       this.close();
@@ -146,9 +166,12 @@ class MariaDriver implements Driver {
   async #commit(op: WriteOp): Promise<Effect> {
     for (;;) {
       try {
-        const effect = await (op.kind === 'sql' ? runMariaSql(this.#connection, op) : writeMariaKeys(this.#connection, op));
+        const effect = await (op.kind === 'sql'
+          ? runMariaSql(this.#connection, op)
+          : writeMariaKeys(this.#connection, op));
         if (!effect.ok) return effect;
-        if (op.kind === 'sql' && op.holdMs !== undefined) await this.#connection.ask(`DO SLEEP(${op.holdMs / 1000})`);
+        if (op.kind === 'sql' && op.holdMs !== undefined)
+          await this.#connection.ask(`DO SLEEP(${op.holdMs / 1000})`);
         await this.#connection.ask('COMMIT');
         return effect;
       } catch (error) {
@@ -166,7 +189,9 @@ class MariaDriver implements Driver {
     first: string,
     isSemiSync: boolean,
   ): Promise<{ domain: unknown; own: unknown; end: Place | null; isReadOnly: boolean; semiSync: string }> {
-    const answers = await this.#connection.ask([first, ...(isSemiSync ? [showSemiSync] : []), selectPositions].join(';'));
+    const answers = await this.#connection.ask(
+      [first, ...(isSemiSync ? [showSemiSync] : []), selectPositions].join(';'),
+    );
     const [domain, logged, applied, own, readOnly] = answers.at(-1)!.rows[0]!;
     const semiSync = answers.at(-2)!.rows.join();
     return { domain, own, end: toPlace(domain, logged, applied), isReadOnly: !isOff(readOnly), semiSync };

@@ -33,7 +33,9 @@ export function containsGtid(state: readonly Gtid[], { domain, server, sequence 
 /** The `gtid_binlog_state` that a log had at an earlier position. */
 export function cutGtidState(state: readonly Gtid[], position: readonly Gtid[]): readonly Gtid[] {
   return position.flatMap((end) => [
-    ...state.filter((one) => one.domain === end.domain && one.server !== end.server && one.sequence < end.sequence),
+    ...state.filter(
+      (one) => one.domain === end.domain && one.server !== end.server && one.sequence < end.sequence,
+    ),
     end,
   ]);
 }

@@ -40,7 +40,11 @@ export async function writeMariaKeys(
   op: KeyWriteOp,
 ): Promise<OrRefused<{ readonly result: Result }>> {
   if ('key' in op && Array.from(op.key).length > maxMariaKeyChars)
-    return { ok: false, code: 'too-large', detail: `a key in MariaDB has at most ${maxMariaKeyChars} characters` };
+    return {
+      ok: false,
+      code: 'too-large',
+      detail: `a key in MariaDB has at most ${maxMariaKeyChars} characters`,
+    };
   const found = new Map(
     op.kind === 'put' ? [] : await readPairs(connection, `${selectKeys(namedKeys(op)!)} FOR UPDATE`),
   );

@@ -5,7 +5,18 @@ import { defineMariaMesh } from './multi-leader/mode.ts';
 import { defineMariaLeader } from './single-leader/mode.ts';
 
 const operations: readonly Op['kind'][] = [
-  'get', 'mget', 'exists', 'size', 'scan', 'put', 'del', 'incr', 'cas', 'sql', 'query', 'tables',
+  'get',
+  'mget',
+  'exists',
+  'size',
+  'scan',
+  'put',
+  'del',
+  'incr',
+  'cas',
+  'sql',
+  'query',
+  'tables',
 ];
 
 export const mariadbEngine: RealEngine = {

@@ -35,7 +35,9 @@ function toStatementResult(answer: MariaAnswer, outline: string): StatementResul
     count += 1;
   }
   // With RETURNING, the server sends the rows instead of their number.
-  const changed = /^(?:insert|replace|update|delete)\b/.test(outline) ? answer.changed + answer.rows.length : 0;
+  const changed = /^(?:insert|replace|update|delete)\b/.test(outline)
+    ? answer.changed + answer.rows.length
+    : 0;
   return {
     columns: answer.fields.map(({ name }) => name),
     rows: convertMariaRows({ ...answer, rows: answer.rows.slice(0, count) }),

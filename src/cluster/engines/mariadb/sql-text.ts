@@ -34,7 +34,10 @@ const compound = /^\s*(?:begin\s+not\b|create\b[^(]*\b(?:trigger|procedure|funct
  * Splits a request, and puts in the parameters. A compound statement stays together with the rest of the request,
  * which the server then splits. Returns a sentence if the number of parameters is wrong.
  */
-export function splitMariaStatements(sql: string, params: readonly ColumnValue[]): readonly MariaStatement[] | string {
+export function splitMariaStatements(
+  sql: string,
+  params: readonly ColumnValue[],
+): readonly MariaStatement[] | string {
   const statements: MariaStatement[] = [];
   let [text, outline, marks] = ['', '', 0];
   const endStatement = (): void => {
@@ -47,17 +50,22 @@ export function splitMariaStatements(sql: string, params: readonly ColumnValue[]
       continue;
     }
     text += found === '?' ? quoteMariaValue(params[marks++] ?? null) : found;
-    if (groups!['quoted'] === undefined) outline += groups!['comment'] === undefined ? found.toLowerCase() : ' ';
+    if (groups!['quoted'] === undefined)
+      outline += groups!['comment'] === undefined ? found.toLowerCase() : ' ';
     else outline += '_';
   }
   endStatement();
-  if (marks !== params.length) return `the text has ${marks} of \`?\`, but the request has ${params.length} parameters`;
+  if (marks !== params.length)
+    return `the text has ${marks} of \`?\`, but the request has ${params.length} parameters`;
   const isWrapped =
-    /^(?:begin|start\s+transaction)$/.test(statements[0]?.outline ?? '') && statements.at(-1)!.outline === 'commit';
+    /^(?:begin|start\s+transaction)$/.test(statements[0]?.outline ?? '') &&
+    statements.at(-1)!.outline === 'commit';
   return isWrapped ? statements.slice(1, -1) : statements;
 }
 
 /** Whether the statement would begin or end a transaction, or keep locks after the request. */
 export function controlsMariaTransaction({ outline }: MariaStatement): boolean {
-  return /^(?:begin(?!\s+not\b)|start\s+transaction|commit|rollback(?!\s+(?:work\s+)?to\b)|xa|lock)\b/.test(outline);
+  return /^(?:begin(?!\s+not\b)|start\s+transaction|commit|rollback(?!\s+(?:work\s+)?to\b)|xa|lock)\b/.test(
+    outline,
+  );
 }

@@ -13,7 +13,12 @@ export function locateIncompleteMark({ dir }: ServerNode): string {
   return join(dir, 'incomplete');
 }
 
-const smallMemory = ['--innodb-buffer-pool-size=16M', '--innodb-log-file-size=8M', '--aria-pagecache-buffer-size=1M', '--key-buffer-size=64K'];
+const smallMemory = [
+  '--innodb-buffer-pool-size=16M',
+  '--innodb-log-file-size=8M',
+  '--aria-pagecache-buffer-size=1M',
+  '--key-buffer-size=64K',
+];
 
 /** Creates the data directory if needed, and returns the command of a server that neither takes writes nor copies yet. */
 export async function prepareMariaServer(node: ServerNode, more: readonly string[]): Promise<ServerCommands> {
@@ -21,7 +26,9 @@ export async function prepareMariaServer(node: ServerNode, more: readonly string
   const { options } = node.readSetting();
   await mkdir(join(dir, 'tmp'), { recursive: true });
   if (existsSync(locateIncompleteMark(node)) || !existsSync(join(dir, 'data'))) await install(node);
-  await writeFile(join(dir, 'init.sql'), listInitStatements(endpoint.password ?? '').join(';\n') + ';\n', { mode: 0o600 });
+  await writeFile(join(dir, 'init.sql'), listInitStatements(endpoint.password ?? '').join(';\n') + ';\n', {
+    mode: 0o600,
+  });
   const isDurable = node.durability === 'full';
   const server = [
     installation.server,
@@ -66,9 +73,16 @@ async function install(node: ServerNode): Promise<void> {
   await rm(join(node.dir, 'data'), { recursive: true, force: true });
   // The program is a shell script that splits paths at spaces, so it gets relative ones.
   await node.run([
-    '/bin/sh', '-c', 'cd "$0" && exec "$@"', node.dir,
+    '/bin/sh',
+    '-c',
+    'cd "$0" && exec "$@"',
+    node.dir,
     node.installation.programs['mariadb-install-db']!,
-    '--no-defaults', '--datadir=./data', '--tmpdir=../tmp', '--skip-test-db', '--skip-name-resolve',
+    '--no-defaults',
+    '--datadir=./data',
+    '--tmpdir=../tmp',
+    '--skip-test-db',
+    '--skip-name-resolve',
     '--innodb-use-native-aio=0',
     ...smallMemory,
   ]);
@@ -77,12 +91,17 @@ async function install(node: ServerNode): Promise<void> {
 
 /** Each server runs these itself. In its binary log, they would be transactions that no other server has. */
 function listInitStatements(password: string): readonly string[] {
-  const hash = createHash('sha1').update(createHash('sha1').update(password).digest()).digest('hex').toUpperCase();
+  const hash = createHash('sha1')
+    .update(createHash('sha1').update(password).digest())
+    .digest('hex')
+    .toUpperCase();
   return [
     'SET sql_log_bin = 0',
     'CREATE DATABASE IF NOT EXISTS replab',
     createMariaKeyTable,
-    ...[mariaAdmin, 'replab'].map((user) => `CREATE OR REPLACE USER ${user}@'127.0.0.1' IDENTIFIED BY PASSWORD '*${hash}'`),
+    ...[mariaAdmin, 'replab'].map(
+      (user) => `CREATE OR REPLACE USER ${user}@'127.0.0.1' IDENTIFIED BY PASSWORD '*${hash}'`,
+    ),
     `GRANT ALL ON *.* TO ${mariaAdmin}@'127.0.0.1'`,
     // Clients get no global right to write, because `read_only` would then not stop them.
     "GRANT ALL ON replab.* TO replab@'127.0.0.1'",

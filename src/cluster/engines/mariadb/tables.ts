@@ -23,7 +23,8 @@ function toColumnValue(value: unknown, type: number): ColumnValue {
   if (floatingTypes.has(type)) return scalarValueOf(Number(value));
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   // A decimal with a fraction stays text, because a number could lose digits.
-  const isInteger = exactTypes.has(type) && /^-?\d+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
+  const isInteger =
+    exactTypes.has(type) && /^-?\d+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
   return isInteger ? scalarValueOf(BigInt(text)) : text;
 }
 
@@ -89,14 +90,18 @@ export function readMariaData(connection: MariaConnection): Promise<Omit<EngineC
 }
 
 /** For each table: the number of rows, and the sum of their hashes. Unlike XOR, a sum also counts equal rows. */
-export function sumMariaTables(connection: MariaConnection): Promise<{ readonly text: string; readonly keys: number }> {
+export function sumMariaTables(
+  connection: MariaConnection,
+): Promise<{ readonly text: string; readonly keys: number }> {
   return inSnapshot(connection, async () => {
     const schema = await listMariaTables(connection);
-    const queries = [{ name: 'replab_kv', columns: ['key', 'value'] }, ...schema.tables].map(({ name, columns }) => {
-      const hashes = columns.map((column) => `IFNULL(MD5(${quoteMariaName(column)}), '-')`).join(', ');
-      const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;
-      return `SELECT COUNT(*), SUM(${hash}) FROM replab.${quoteMariaName(name)}`;
-    });
+    const queries = [{ name: 'replab_kv', columns: ['key', 'value'] }, ...schema.tables].map(
+      ({ name, columns }) => {
+        const hashes = columns.map((column) => `IFNULL(MD5(${quoteMariaName(column)}), '-')`).join(', ');
+        const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;
+        return `SELECT COUNT(*), SUM(${hash}) FROM replab.${quoteMariaName(name)}`;
+      },
+    );
     const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
     return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };
   });

@@ -11,7 +11,8 @@ import { prepareMariaServer } from '../start.ts';
 /** Each server writes in a GTID domain of its own. A transaction that arrives on several ways is applied once. */
 export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
   stopSignal: 'SIGTERM',
-  prepare: (node) => prepareMariaServer(node, [`--gtid-domain-id=${diskOf(node.id)}`, '--gtid-ignore-duplicates']),
+  prepare: (node) =>
+    prepareMariaServer(node, [`--gtid-domain-id=${diskOf(node.id)}`, '--gtid-ignore-duplicates']),
   control: (node) => new MariaMeshControl(node),
 };
 
@@ -63,7 +64,8 @@ class MariaMeshControl implements MeshControl {
     const wanted = listMeshSources(this.#node.id, setting);
     const present = (await this.#admin.listChannels()).map(({ name }) => name);
     for (const name of present) if (!wanted.includes(name)) await this.#removeChannel(name);
-    for (const source of wanted) if (!present.includes(source)) await this.#admin.startChannel(source, source);
+    for (const source of wanted)
+      if (!present.includes(source)) await this.#admin.startChannel(source, source);
   }
 
   async skip(source: NodeId): Promise<void> {
@@ -86,7 +88,9 @@ class MariaMeshControl implements MeshControl {
     if (Number(row![0]) >= step) return;
     await this.#admin
       .acting()
-      .ask(`SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`);
+      .ask(
+        `SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`,
+      );
     // A connection keeps the values that the server had when it began.
     await this.#admin.closeClients();
   }
@@ -100,7 +104,10 @@ class MariaMeshControl implements MeshControl {
     if (performance.now() - this.#retriedAt < retryMs) return;
     this.#retriedAt = performance.now();
     for (const { name } of channels.filter(({ isRefused, halt }) => isRefused && halt === null)) {
-      this.#admin.acting().ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`).catch(() => {});
+      this.#admin
+        .acting()
+        .ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`)
+        .catch(() => {});
     }
   }
 }

@@ -40,7 +40,9 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   async status(): Promise<ServerStatus> {
     const status = await readMariaStatus(this.#admin, this.#leads);
     if (status.degraded !== this.#wasDegraded && status.leads)
-      this.#node.note(status.degraded ? 'sync-degraded' : 'sync-restored', { gtid: `0-${status.branch}-${status.received}` });
+      this.#node.note(status.degraded ? 'sync-degraded' : 'sync-restored', {
+        gtid: `0-${status.branch}-${status.received}`,
+      });
     this.#wasDegraded = status.degraded;
     return status;
   }
@@ -101,7 +103,10 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   }
 
   async holdWrites(isHeld: boolean): Promise<void> {
-    if (this.#leads) await this.#ask(`SET STATEMENT lock_wait_timeout = 10 FOR SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`);
+    if (this.#leads)
+      await this.#ask(
+        `SET STATEMENT lock_wait_timeout = 10 FOR SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`,
+      );
   }
 
   /** A leader that starts again continues its branch. */
@@ -122,7 +127,9 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     const { options } = this.#node.readSetting();
     const timeoutMs = options['on-sync-lost'] === 'block' ? neverMs : readSettings(options).syncTimeoutMs;
     const isOn = leads && options['sync'] === '1';
-    await this.#ask(`SET GLOBAL rpl_semi_sync_master_timeout = ${timeoutMs}, GLOBAL rpl_semi_sync_master_enabled = ${Number(isOn)}`);
+    await this.#ask(
+      `SET GLOBAL rpl_semi_sync_master_timeout = ${timeoutMs}, GLOBAL rpl_semi_sync_master_enabled = ${Number(isOn)}`,
+    );
   }
 
   /** With GTIDs, the server deletes its relay log when both of its threads have stopped. */
@@ -130,7 +137,9 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     for (;;) {
       const [channel] = await this.#admin.listChannels();
       if (channel === undefined || !channel.isApplying) return;
-      const [row] = await this.#admin.acting().readRows(`SELECT MASTER_GTID_WAIT('${channel.received}', 0.2)`);
+      const [row] = await this.#admin
+        .acting()
+        .readRows(`SELECT MASTER_GTID_WAIT('${channel.received}', 0.2)`);
       if (Number(row![0]) === 0) return;
     }
   }
@@ -168,10 +177,13 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     const isTooOld = last.sequence < (log.start.at(-1)?.sequence ?? 0);
     if (isForked ? node.readSetting().options['rejoin'] === 'refuse' : !isTooOld) return;
     const common = (await this.#readState()).flatMap((own) =>
-      log.state.filter(({ server }) => server === own.server).map(({ sequence }) => Math.min(sequence, own.sequence)),
+      log.state
+        .filter(({ server }) => server === own.server)
+        .map(({ sequence }) => Math.min(sequence, own.sequence)),
     );
     await copyMariaData(node, source, this.#admin.acting());
-    if (isForked) node.note('rewound', { entries: last.sequence - Math.max(0, ...common), by: 'mariadb-dump' });
+    if (isForked)
+      node.note('rewound', { entries: last.sequence - Math.max(0, ...common), by: 'mariadb-dump' });
   }
 
   async #readState(): Promise<readonly Gtid[]> {

@@ -2,7 +2,10 @@ import type { OptionSpec } from '../../../../replication/mode.ts';
 import type { Op } from '../../../../replication/request.ts';
 import { wordOption } from '../../../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../../../replication/single-leader/engines/mode.ts';
-import { pickLeaderOptions, supervisedOptions } from '../../../../replication/single-leader/engines/options.ts';
+import {
+  pickLeaderOptions,
+  supervisedOptions,
+} from '../../../../replication/single-leader/engines/options.ts';
 import type { RealMode } from '../../real/real-engine.ts';
 import { binlogOption } from '../options.ts';
 

@@ -9,14 +9,16 @@ const probe = `SELECT @@gtid_binlog_state, @@gtid_current_pos, @@rpl_semi_sync_m
 export async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promise<ServerStatus> {
   const [variables, counters, channels] = await admin.probing().ask(probe);
   const [stateText, current, isSemiSync] = variables!.rows[0]!;
-  const counter = (name: string): unknown => counters!.rows.find(([one]) => one === `Rpl_semi_sync_master_${name}`)?.[1];
+  const counter = (name: string): unknown =>
+    counters!.rows.find(([one]) => one === `Rpl_semi_sync_master_${name}`)?.[1];
   const [channel] = admin.toChannels(channels!);
   const state = parseGtids(stateText);
   const last = findLastGtid(0, current, ...(channel === undefined ? [stateText] : []));
   const applied = last?.sequence ?? 0;
   // Until it has applied the first transaction of a new branch, the server cannot say where the old one ends.
   const fetched = findLastGtid(0, channel?.received);
-  const received = fetched !== null && fetched.server === last?.server ? Math.max(fetched.sequence, applied) : applied;
+  const received =
+    fetched !== null && fetched.server === last?.server ? Math.max(fetched.sequence, applied) : applied;
   const halt = channel?.halt ?? null;
   return {
     leads,
@@ -36,7 +38,10 @@ export async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promis
     digest: null,
     keys: 0,
     suspects: [],
-    stopped: halt === null ? null : `halted at the transaction after ${last === null ? 'none' : formatGtids([last])}: ${halt}`,
+    stopped:
+      halt === null
+        ? null
+        : `halted at the transaction after ${last === null ? 'none' : formatGtids([last])}: ${halt}`,
     pending: Number(counter('wait_sessions') ?? 0),
   };
 }
