@@ -76,10 +76,12 @@ export async function runPgAlone(
   statements: readonly string[],
   ...settings: readonly string[]
 ): Promise<void> {
-  const flags = ['exit_on_error=on', 'log_min_error_statement=panic', ...settings].flatMap((one) => [
-    '-c',
-    one,
-  ]);
+  const flags = [
+    'exit_on_error=on',
+    'synchronous_commit=local',
+    'log_min_error_statement=panic',
+    ...settings,
+  ].flatMap((one) => ['-c', one]);
   await node.run([...buildPgCommand(node, '--single'), ...flags, 'postgres'], {
     input: statements.map((statement) => `${statement}\n`).join(''),
   });

@@ -67,7 +67,7 @@ export class PhysicalControl implements LeaderControl {
     const done = this.#configuring.then(() => {
       const settings = {
         ...listPhysicalSettings(this.#node, this.#source),
-        default_transaction_read_only: this.#hold === null ? 'off' : 'on',
+        ...(this.#hold !== null && { default_transaction_read_only: 'on' }),
       };
       return reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
     });
