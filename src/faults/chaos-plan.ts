@@ -17,6 +17,7 @@ interface EpisodeFacts {
   /** The option that ends a fault with its episode. */
   readonly until: string;
   readonly rng: Rng;
+  readonly isRealEngine: boolean;
 }
 
 /** The command at the start of an episode, and the one at its end if the fault does not end by itself. */
@@ -47,8 +48,8 @@ const ofNetwork: readonly Episode[] = [
     `partition ${pickSome(facts, facts.nodes.length - 1)}${facts.rng.pick(['', ' --reset'])} ${facts.until}`,
   ],
   ({ nodes: [a, b], until }) => [`cut ${a}:${b} ${until}`],
-  ({ nodes: [a, ...others], until }) => [
-    `link ${a}:${others.join()} --both --loss 20% --duplicate 10% --reorder 20% ${until}`,
+  ({ nodes: [a, ...others], until, isRealEngine }) => [
+    `link ${a}:${others.join()} --both --loss 20%${isRealEngine ? '' : ' --duplicate 10% --reorder 20%'} ${until}`,
   ],
 ];
 
@@ -82,14 +83,18 @@ export interface ChaosRequest {
   /** At least two. */
   readonly nodes: readonly NodeId[];
   readonly operations: readonly string[];
+  /** The plan then has only the faults that work there (`on-engines.ts`). */
+  readonly isRealEngine?: boolean;
 }
 
 /** The same request gives the same plan. No step loses a disk, because that would end most promises. */
-export function planChaos({ seed, profile, forMs, nodes, operations }: ChaosRequest): readonly ChaosStep[] {
+export function planChaos(request: ChaosRequest): readonly ChaosStep[] {
+  const { seed, profile, forMs, nodes, operations, isRealEngine = false } = request;
   const tracks = profiles[profile](
     operations.map((line): Episode => () => [line]),
   );
   const steps = tracks.flatMap((episodes, track) => {
+    if (isRealEngine && episodes === ofMachine) return [];
     const rng = createRng(seed).fork(`track ${track}`);
     const drawMs = (low: number, high: number): number => Math.round(rng.between(low, high) / 100) * 100;
     const own: ChaosStep[] = [];
@@ -101,6 +106,7 @@ export function planChaos({ seed, profile, forMs, nodes, operations }: ChaosRequ
         nodes: order.map(({ node }) => node),
         until: `--for ${lastsMs}ms`,
         rng,
+        isRealEngine,
       });
       own.push({ atMs, line: lines[0], track, isOptional: operations.includes(lines[0]) });
       atMs += lastsMs;

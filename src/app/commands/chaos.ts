@@ -76,7 +76,12 @@ export const chaosCommand = defineCommand({
 function makePlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>) {
   const { mode, nodes } = spec;
   if (nodes.length < 2) throw usage('Faults of the network need a cluster of two nodes or more.');
-  const steps = planChaos({ ...asked, nodes, operations: clientRules(spec).chaosCommands });
+  const steps = planChaos({
+    ...asked,
+    nodes,
+    operations: clientRules(spec).chaosCommands,
+    isRealEngine: spec.engine !== builtInEngine,
+  });
   const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${mode}, ${nodes.length} nodes`;
   return { steps, title, listing: [title, ...listSteps(steps)].join('\n') };
 }

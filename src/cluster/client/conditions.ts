@@ -1,4 +1,5 @@
 import { connectivityOf } from '../../faults/connectivity.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { EngineAndMode } from '../engines/engines.ts';
@@ -64,10 +65,16 @@ function converged(): Condition {
 function notEqual(snapshot: Snapshot): Missing {
   const up = snapshot.nodes.filter((node) => !isDown(node));
   if (up.length === 0) return 'all nodes are down';
-  const held = snapshot.links.find(
-    (link) => link.held.forward > 0 && isUp(up, link.from) && isUp(up, link.to),
-  );
-  if (held !== undefined) return `${held.held.forward} bytes from ${held.from} to ${held.to} are held back`;
+  // The proxy cannot tell the heartbeats of a real engine from its data, and a slow link always has some in flight.
+  const links = snapshot.links.filter(({ state }) => snapshot.engine === builtInEngine || state === 'held');
+  const held = links
+    .filter(({ from, to }) => isUp(up, from) && isUp(up, to))
+    .flatMap(({ from, to, held: { forward, back } }) => [
+      { from, to, bytes: forward },
+      { from: to, to: from, bytes: back },
+    ])
+    .find(({ bytes }) => bytes > 0);
+  if (held !== undefined) return `${held.bytes} bytes from ${held.from} to ${held.to} are held back`;
   const silent = firstMissing(up, ({ role, state }) =>
     role !== null ? null : state === 'running' ? 'does not answer' : `is ${state}`,
   );

@@ -1,4 +1,5 @@
 import type { FaultView, HitView } from '../../model/snapshot.ts';
+import { builtInEngine, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { EndedFault, Methods } from '../control/message.ts';
 import type { ActiveFault, FaultParams } from '../../faults/fault.ts';
@@ -13,6 +14,7 @@ import {
   parseFault,
 } from '../../faults/faults.ts';
 import { fitFaultToNodes } from '../../faults/fit-to-nodes.ts';
+import { findEngineMisfit } from '../../faults/on-engines.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { FaultsSet } from '../proxy/message.ts';
@@ -118,6 +120,7 @@ class Control implements FaultControl {
   async #inject({ fault, add, forMs }: Methods['fault']['params']): Promise<Methods['fault']['result']> {
     const { record, events, nowMs, regions } = this.#world;
     const params = checked(fault, this.#ids, regions);
+    refuseEngineMisfit(record.now.spec, params);
     const { faults, nextFault } = record.now;
     const since = Date.now();
     const until = forMs === undefined ? {} : { until: since + forMs };
@@ -251,6 +254,15 @@ function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly
   const parsed = parseFault(given.kind, text.split(' ').slice(1), nodes, regions);
   if (typeof parsed === 'string') throw bad(text, parsed);
   return parsed;
+}
+
+function refuseEngineMisfit({ name, engine }: ClusterSpec, params: FaultParams): void {
+  const misfit = engine === builtInEngine ? null : findEngineMisfit(params);
+  if (misfit === null) return;
+  throw new ReplabError('unsupported', {
+    detail: `\`${misfit.name}\` does not work on ${engine}: ${misfit.why}`,
+    advice: `Use the built-in nodes for it, or try \`replab ${misfit.instead} -c ${name}\`.`,
+  });
 }
 
 function wasIssued(id: string, nextFault: number): boolean {

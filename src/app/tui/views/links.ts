@@ -81,7 +81,9 @@ function cellOf(
     snapshot.nodes.some((node) => node.id === id && (node.state === 'killed' || node.state === 'stopped'));
   const by = wires.cutBy(from, to.id);
   if (by.length > 0) {
-    const held = link?.held.forward ?? 0;
+    // The nodes of a real engine also send on connections that the receiver has dialled.
+    const reverse = snapshot.links.find((one) => one.from === to.id && one.to === from);
+    const held = (link?.held.forward ?? 0) + (reverse?.held.back ?? 0);
     const how = link?.state === 'reset' ? ['reset'] : held > 0 ? [shortBytes(held)] : [];
     return ['bad', glyphs.cut, ...how, by[0]!];
   }
