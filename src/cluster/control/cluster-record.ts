@@ -44,6 +44,8 @@ export interface ClusterRecord {
   /** The `life` in which the nodes have served. While it differs, the servers of a real engine start for the first time. */
   readonly servedLife?: string;
   readonly writers?: WriterRecord;
+  /** The process that cleans up after the servers of a real engine if the supervisor dies. */
+  readonly reaper?: ProcessIdentity;
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
 }
@@ -204,6 +206,7 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
   servedLife: (value) => value === undefined || isText(value),
   writers: (value) =>
     value === undefined || (isObject(value) && isText(value.node) && isList(value.former, isCount)),
+  reaper: (value) => value === undefined || isIdentity(value),
   loads: (value) => value === undefined || isList(value, isIdentity),
 };
 

@@ -18,9 +18,11 @@ export interface EndedProcesses {
  */
 export async function endProcesses(
   name: string,
-  record: Pick<ClusterRecord, 'token' | 'nodes' | 'loads'>,
+  record: Pick<ClusterRecord, 'token' | 'nodes' | 'loads' | 'reaper'>,
   except: readonly number[] = [],
 ): Promise<EndedProcesses> {
+  // The reaper needs the files of the servers to find their shared memory, so it must finish before they are removed.
+  if (record.reaper !== undefined) await waitGone([record.reaper], sweepMs);
   const seen = new Map<number, ProcessIdentity>();
   const end = performance.now() + endMs;
   for (;;) {
@@ -38,6 +40,7 @@ export async function endProcesses(
 }
 
 const endMs = 3000;
+const sweepMs = 10_000;
 
 /** The running processes of a cluster, without the caller's own. */
 export function processesOf(

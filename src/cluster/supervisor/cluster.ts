@@ -19,7 +19,7 @@ import { clientsFor } from './machine-limits.ts';
 import { ManagedNode } from './node.ts';
 import { NodeHits } from './node-hits.ts';
 import { keepObserverMemory } from './observer-file.ts';
-import { startReaper, type Reaper } from './reaper-link.ts';
+import { startClusterReaper, type Reaper } from './reaper-link.ts';
 import type { RecordFile } from './record-file.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
@@ -57,7 +57,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   const mostClients = clientsFor(record.now.nodes.length);
   const opened = await proxy.open(listLinks(record.now.spec), mostClients);
   const events = openEventLog(paths.events(dir), nowMs);
-  const reaper = startReaper();
+  const reaper = startClusterReaper(dir, record);
   const hits = new NodeHits();
   const world = {
     cluster: record.now.spec.name,

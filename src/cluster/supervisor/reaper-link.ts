@@ -1,8 +1,19 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { ProcessIdentity } from '../control/process-identity.ts';
+import { builtInEngine } from '../../model/spec.ts';
+import { identify, type ProcessIdentity } from '../control/process-identity.ts';
 import { entryFile } from '../engines/entries.ts';
 import { parentDeathCommand } from '../engines/parent-death.ts';
+import type { RecordFile } from './record-file.ts';
+
+/** Starts the reaper that the cluster's engine needs. Commands wait for one that sweeps, so the record names it. */
+export function startClusterReaper(dir: string, record: RecordFile): Reaper {
+  if (record.now.spec.engine === builtInEngine) return startReaper();
+  const reaper = startReaper(dir);
+  const identity = reaper.pid === null ? null : identify(reaper.pid);
+  if (identity !== null) record.tryChange({ reaper: identity });
+  return reaper;
+}
 
 /** Ends the nodes if this supervisor dies. */
 export interface Reaper {
@@ -13,12 +24,15 @@ export interface Reaper {
   close(): Promise<void>;
 }
 
-/** Starts the reaper process, unless the kernel sends nodes a signal when their parent dies. */
-export function startReaper(): Reaper {
-  if (parentDeathCommand() !== null) {
+/**
+ * Starts the reaper process, unless the kernel sends nodes a signal when their parent dies and that is enough. `sweptDir`
+ * is the directory of a cluster on a real engine.
+ */
+export function startReaper(sweptDir: string | null = null): Reaper {
+  if (sweptDir === null && parentDeathCommand() !== null) {
     return { pid: null, watch() {}, ended() {}, close: () => Promise.resolve() };
   }
-  const child = spawn(process.execPath, [entryFile('reaper')], {
+  const child = spawn(process.execPath, [entryFile('reaper'), ...(sweptDir === null ? [] : [sweptDir])], {
     detached: true,
     stdio: ['pipe', 'inherit', 'inherit'],
   });

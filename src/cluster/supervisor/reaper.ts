@@ -2,9 +2,12 @@
  * The reaper: a process that ends the nodes of a cluster when their supervisor dies. It is needed where the kernel
  * sends no signal when a parent dies. It reads a pipe from the supervisor, which closes when the supervisor ends. Each
  * line names a process: `+ {identity}` has started, `- {identity}` has ended.
+ *
+ * A real engine always needs it, because a killed server leaves processes and shared memory. The argument is then the
+ * directory of the cluster.
  */
 import { createInterface } from 'node:readline';
-import { killIdentity, type ProcessIdentity } from '../control/process-identity.ts';
+import { descendantsOf, killIdentity, type ProcessIdentity } from '../control/process-identity.ts';
 
 const watched = new Map<number, ProcessIdentity>();
 
@@ -18,5 +21,11 @@ lines.on('line', (line) => {
   else watched.delete(identity.pid);
 });
 lines.on('close', () => {
-  for (const identity of watched.values()) killIdentity(identity, 'SIGKILL');
+  const dir = process.argv[2];
+  const doomed = [...watched.values()].flatMap((one) =>
+    dir === undefined ? one : [one, ...descendantsOf(one)],
+  );
+  for (const identity of doomed) killIdentity(identity, 'SIGKILL');
+  if (dir !== undefined && watched.size > 0)
+    void import('./sweep-servers.ts').then(({ sweepServers }) => sweepServers(dir));
 });
