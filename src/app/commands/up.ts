@@ -21,6 +21,7 @@ import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from './status-text.ts';
 import { pushed } from './streams.ts';
 import type { Style } from './style.ts';
+import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from './verified-links.ts';
 import { chooseEngineAndMode, engineOption } from './engine-option.ts';
 
 /**
@@ -127,7 +128,7 @@ export const upCommand = defineCommand({
     const { nodes, durability, shards, regions, latency } = options;
     const asked = { nodes, durability, shards, regions, latency };
     const spec = await specOf(context, { name, ...chosen }, kept, asked, given);
-    const launched = await launchCluster({
+    const started = await launchCluster({
       root: context.root,
       name,
       spec,
@@ -135,7 +136,8 @@ export const upCommand = defineCommand({
       signal: context.signal,
       onProgress: context.progress,
     });
-    const snapshot = await withSettings(context, launched, given);
+    const snapshot = await withSettings(context, started, given);
+    const launched = { ...started, verified: await readVerifiedLinks(started.client, started.event) };
     if (options.foreground) return { kind: 'stream', items: foreground(context, launched, snapshot) };
     launched.client.close();
     const { id: last } = snapshot.nodes.findLast(({ stopped }) => stopped === null) ?? snapshot.nodes[0]!;
@@ -151,6 +153,8 @@ export const upCommand = defineCommand({
     };
   },
 });
+
+type Up = Launched & { readonly verified: VerifiedLinks | null };
 
 interface Asked {
   readonly nodes: number | null;
@@ -221,7 +225,7 @@ async function withSettings(
   }
 }
 
-function jsonOf({ dir, kept, reaped, spec, event }: Launched, snapshot: Snapshot) {
+function jsonOf({ dir, kept, reaped, spec, event, verified }: Up, snapshot: Snapshot) {
   return {
     schema: 'replab.up/1',
     cluster: spec.name,
@@ -229,13 +233,15 @@ function jsonOf({ dir, kept, reaped, spec, event }: Launched, snapshot: Snapshot
     kept,
     reaped,
     dir,
+    verified,
     snapshot,
   };
 }
 
-function upText({ kept, reaped }: Launched, snapshot: Snapshot, style: Style): string {
+function upText({ kept, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
   const warnings = findModeOf(snapshot)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
   const notes = [
+    ...describeVerifiedLinks(verified, style),
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
     ...(reaped > 0
@@ -246,11 +252,7 @@ function upText({ kept, reaped }: Launched, snapshot: Snapshot, style: Style): s
 }
 
 /** Yields the status, then events until another command takes the cluster down or this command ends. */
-async function* foreground(
-  context: Context,
-  launched: Launched,
-  snapshot: Snapshot,
-): AsyncGenerator<StreamItem> {
+async function* foreground(context: Context, launched: Up, snapshot: Snapshot): AsyncGenerator<StreamItem> {
   const { client, spec } = launched;
   const failures: ReplabError[] = [];
   try {

@@ -169,6 +169,14 @@ export const clusterErrors = {
     '`replab down` is ending it.',
     'Wait until it is down.',
   ),
+  bypassed: row(
+    refused,
+    (f) => `The servers of cluster ${f.cluster} do not talk only through the links of replab.`,
+    (f) =>
+      `${detail(f, 'A server has a direct connection to another one.')} Faults would not reach that traffic.`,
+    (f) =>
+      `replab has ended the servers that it just started. \`replab engines ${f.engine}\` shows the program that it runs; set REPLAB_ENGINE_PATH to use another one.`,
+  ),
   'not-ready': row(
     refused,
     (f) => `Cluster ${f.cluster} did not become ready.`,

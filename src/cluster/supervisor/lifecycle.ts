@@ -6,6 +6,7 @@ import { removeClusterDir } from '../control/state-dir.ts';
 import type { ClusterReport } from '../../replication/observer.ts';
 import type { RunningCluster } from './cluster.ts';
 import { judgeRound } from './status.ts';
+import { verifyLinks } from './verify-links.ts';
 
 type Progress = (line: string) => void;
 
@@ -26,6 +27,8 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
   for (const one of started) if (one.status === 'rejected') throw one.reason;
   await cluster.operator.setUp(kept);
   await catchUp(cluster, kept, progress);
+  // A kept node may refuse to follow, for example after a split brain.
+  await verifyLinks(cluster, kept ? [] : cluster.spec.nodes);
   record.change({ phase: 'ready' });
   events.append(null, 'ready');
   sampler.start();

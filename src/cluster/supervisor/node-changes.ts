@@ -1,7 +1,7 @@
 import type { FaultParams } from '../../faults/fault.ts';
 import { parseFault } from '../../faults/faults.ts';
 import { regionNames, regionOf } from '../../model/regions.ts';
-import { maxNodes } from '../../model/spec.ts';
+import { builtInEngine, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { compareNodes, diskOf, isNodeId, type NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { ReplabError } from '../control/errors.ts';
@@ -13,6 +13,7 @@ import { refuseTooLowLimits } from './machine-limits.ts';
 import { removeNodeHome } from './node-disk.ts';
 import type { ManagedNode } from './node.ts';
 import type { ChangeCall } from './operator.ts';
+import { verifyLinks } from './verify-links.ts';
 
 /** Adds a node with an empty disk and starts it. The replicas do the rest. A node that cannot start is removed again. */
 export async function addNode(
@@ -31,7 +32,7 @@ export async function addNode(
       regions: regions.join(', '),
     });
   refuseTooLowLimits(spec.nodes.length + 1);
-  const limit = asked.bandwidth === null ? null : parseCopyLimit(spec.nodes, id, asked.bandwidth);
+  const limit = asked.bandwidth === null ? null : parseCopyLimit(spec, id, asked.bandwidth);
   const source = await members.findSource();
   const region = asked.region ?? regionOf(spec.regions, source);
   refuseIfEnded(cluster, signal);
@@ -48,6 +49,7 @@ export async function addNode(
     await members.admit?.(id);
     await node.start();
     roster.announce(null);
+    await verifyLinks(cluster, isUndisturbed(cluster) ? [id] : []);
     await cluster.sampler.fresh();
     return { changed: true, event, node: id, nodes: spec.nodes, region, fault };
   } catch (error) {
@@ -56,6 +58,11 @@ export async function addNode(
     await deleteNode(cluster, node, spec.options);
     throw error;
   }
+}
+
+/** Otherwise a new node may have a good reason to connect to no other one. */
+function isUndisturbed({ record, nodes }: RunningCluster): boolean {
+  return record.now.faults.length === 0 && nodes.every(({ state }) => state === 'running');
 }
 
 /** The node keeps its process and its data until the replicas no longer count on it. After an error they take it back. */
@@ -120,8 +127,10 @@ function chooseName({ spec, record }: RunningCluster): NodeId {
   return name;
 }
 
-function parseCopyLimit(others: readonly NodeId[], node: NodeId, rate: string): FaultParams {
-  const words = [`${others.join()}:${node}`, '--bandwidth', rate, '--lane', 'bulk'];
+function parseCopyLimit({ nodes: others, engine }: ClusterSpec, node: NodeId, rate: string): FaultParams {
+  // The links of a real engine have no lanes, so the limit also slows its log down.
+  const lane = engine === builtInEngine ? ['--lane', 'bulk'] : [];
+  const words = [`${others.join()}:${node}`, '--bandwidth', rate, ...lane];
   const fault = parseFault('link', words, [...others, node]);
   if (typeof fault === 'string') throw new ReplabError('usage', { command: 'node', message: `${fault}.` });
   return fault;

@@ -95,6 +95,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
     { restarts: true, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
   ],
   stopping: { forPeople: 'it ends by itself' },
+  bypassed: { notMade: 'it needs a real engine; test/e2e/engines/direct.test.ts plants a connection' },
   'not-ready': { notMade: 'nodes without a fault that do not catch up in half a minute' },
   'reset-incomplete': { notMade: 'a disk that fails at that moment' },
   'supervisor-failed': { forPeople: 'the log says what is wrong' },

@@ -31,6 +31,7 @@ const removableWords: Completes = {
       ? nodeWords.words(known, before).filter(({ word }) => word !== 'all')
       : [],
 };
+import { describeVerifiedLinks, readVerifiedLinks } from '../verified-links.ts';
 
 export const nodeCommand = defineCommand({
   name: 'node',
@@ -107,8 +108,9 @@ async function add(
   if (waits && hasCommonLog) await awaitJoin(cluster, node, context);
   const tookMs = Math.round(performance.now() - beganMs);
   const copies = waits && hasCommonLog ? await readCopies(cluster, node, event) : null;
+  const verified = await readVerifiedLinks(cluster, event);
   const state = waits ? `joined after ${formatDuration(tookMs)}` : 'is joining';
-  const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, moved, tookMs };
+  const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, moved, verified, tookMs };
   return {
     kind: 'document',
     json,
@@ -123,6 +125,7 @@ async function add(
         ...(fault === null
           ? []
           : [`${fault} limits copies to ${node} to ${asked.bandwidth} until you heal it`]),
+        ...describeVerifiedLinks(verified, style),
         style.dim(`event ${event}`),
       ].join('\n'),
     next: waits
