@@ -16,6 +16,7 @@ const alone = [
   'lab',
   'sim',
   'modes',
+  'engines',
   'errors',
   'doctor',
   'version',

@@ -99,6 +99,7 @@ export const commands = {
   pbs: { group: 'check', load: async () => (await import('./leaderless/pbs.ts')).pbsCommand },
   sim: { group: 'check', load: async () => (await import('./sim.ts')).simCommand },
   modes: { group: 'help', load: async () => (await import('./modes.ts')).modesCommand },
+  engines: { group: 'help', load: async () => (await import('./engines.ts')).enginesCommand },
   errors: { group: 'help', load: async () => (await import('./errors.ts')).errorsCommand },
   doctor: { group: 'help', load: async () => (await import('./doctor.ts')).doctorCommand },
   completion: { group: 'help', load: async () => (await import('./completion.ts')).completionCommand },

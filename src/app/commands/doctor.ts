@@ -12,7 +12,7 @@ export const doctorCommand = defineCommand({
   summary:
     'check whether replab can work on this machine, and find what old clusters left; exit 1 if something is wrong',
   notes: [
-    'It starts nothing. It finds processes without a cluster, clusters without a supervisor, sockets without a process, and incomplete files.',
+    'It starts no cluster and no server. It finds processes without a cluster, clusters without a supervisor, sockets without a process, and incomplete files.',
     '--fix removes exactly these. The data of nodes stay: a cluster without a supervisor is then kept, as after `replab down --keep`.',
     '--expect-clean is for the end of a CI script: exit 6 if anything is left, or if a cluster is still up.',
   ],

@@ -5,8 +5,8 @@ import { closestWord } from '../../lib/closest-word.ts';
 import { maxNodes } from '../../model/spec.ts';
 import { defineCommand } from './command.ts';
 import { fixed } from './completes.ts';
+import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { completing, optional } from './params.ts';
-import { formatPreset } from './presets.ts';
 import type { Style } from './style.ts';
 import { table } from './table.ts';
 
@@ -45,30 +45,21 @@ function modeNamed(name: string): Mode {
   });
 }
 
-function jsonOf({ name, summary, options, presets, losses }: Mode) {
+function jsonOf(mode: Mode) {
+  const { name, summary, presets, losses } = mode;
   return {
     name,
     summary,
-    settings: options.map((option) => ({
-      name: option.name,
-      placeholder: option.placeholder,
-      summary: option.summary,
-      fallback: option.fallback,
-      live: option.live,
-    })),
+    settings: listModeSettings(mode),
     presets,
     losses: losses?.rows(maxNodes) ?? null,
   };
 }
 
-function textOf({ name, summary, options, presets, losses }: Mode, style: Style): string {
-  const settings = options.map((option) => {
-    const when = option.live ? `later: \`set ${option.name}=VALUE\`` : 'only for `up`';
-    return `  --${option.name} ${option.placeholder}\n      ${option.summary} (default ${option.fallback}; ${when})`;
-  });
-  const named = presets.map((one) => `  --preset ${one.name}\n      ${formatPreset(one)}: ${one.summary}`);
+function textOf(mode: Mode, style: Style): string {
+  const { name, summary, losses } = mode;
   const lost = losses === undefined ? [] : ['', formatLosses(losses, style)];
-  return [`${style.bold(name)}: ${summary}`, ...settings, ...named, ...lost].join('\n');
+  return [`${style.bold(name)}: ${summary}`, ...describeSettings(mode), ...lost].join('\n');
 }
 
 function formatLosses(losses: LossTable, style: Style): string {

@@ -41,6 +41,7 @@ export const others: readonly CommandName[] = [
   ...(['ls', 'status', 'watch', 'events', 'logs', 'log', 'diff', 'get', 'ring', 'token', 'faults'] as const),
   ...(['expect', 'wait', 'check', 'sim', 'modes', 'errors', 'doctor', 'completion', 'version'] as const),
   ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs', 'conflicts', 'checkpoint'] as const),
+  'engines',
 ];
 
 /** These change a cluster too, but need another mode or much time, so they have tests of their own. */

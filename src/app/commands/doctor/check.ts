@@ -1,6 +1,6 @@
 type Env = Readonly<Record<string, string | undefined>>;
 
-/** The input of a check. A check starts no processes. */
+/** The input of a check. A check leaves no process running. */
 export interface ExaminedMachine {
   /** The state directory, which contains the clusters of this user. */
   readonly root: string;

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -104,13 +104,18 @@ describe('state-directory', () => {
   });
 });
 
-test('engines are looked for on the path, and nothing is started', async () => {
+test('engines are looked for on the path, and are only asked for their version', async () => {
   const dir = tempDir();
-  writeFileSync(join(dir, 'etcd'), '#!/bin/sh\ntouch "$0.ran"\n', { mode: 0o755 });
+  writeFileSync(join(dir, 'etcd'), '#!/bin/sh\necho "$*" >>"$0.ran"; echo etcd Version: 3.9.1\n', {
+    mode: 0o755,
+  });
   expect(await words('engines', '/x', { PATH: dir })).toContain(
-    `note: etcd is installed: ${join(dir, 'etcd')}.`,
+    `ok: etcd 3.9.1 is installed: ${join(dir, 'etcd')}.`,
   );
-  expect(readdirSync(dir)).toEqual(['etcd']);
+  expect(readFileSync(join(dir, 'etcd.ran'), 'utf8')).toBe('--version\n');
+  expect(await words('engines', '/x', { REPLAB_ENGINE_PATH: dir })).toContain(
+    'note: postgres is not installed.',
+  );
 });
 
 describe('sockets', () => {
