@@ -83,6 +83,8 @@ class PostgresDriver implements Driver {
     if (op.kind === 'tables') return await this.#listTables();
     if (op.kind === 'copies' || op.kind === 'edit' || !(isWrite(op) || readsState(op)))
       return refuse('unsupported', `PostgreSQL has no operation ${op.kind}`);
+    // A subscriber takes all writes. SQL may use that, for example to create the tables that it needs.
+    if (isWrite(op) && this.#facts.isSubscriber) return refuse('not-leader');
     const plan = isWrite(op) ? planWrite(op, () => null) : null;
     return plan?.ok === false ? refuse(plan.code) : await this.#runKeys(op, timeoutMs);
   }
@@ -180,7 +182,7 @@ class PostgresDriver implements Driver {
     explain: (error: NonNullable<PgAnswer['error']>) => Failure,
     afterwards = '',
   ): Promise<Committed | Failure> {
-    const request = [sql, selectRule, 'commit', afterwards, selectPgPlace(this.#facts)].join(';');
+    const request = [sql, selectRule, 'commit', afterwards, selectPgPlace(this.#facts, 'reached')].join(';');
     const { results, error, notices } = await this.#sendWithin(request, timeoutMs);
     const commit = results.findIndex(({ tag }) => tag === 'COMMIT');
     if (commit === -1) {
@@ -193,7 +195,7 @@ class PostgresDriver implements Driver {
       error === null
         ? toPgPlace(this.#facts, namePgRows<PgPlaceRow>(results.at(-1))[0]!)
         : (await this.locate()).place;
-    if (rule!.level === 'off') place = await this.#locateUnflushed(place);
+    if (rule!.level === 'off' && !this.#facts.isSubscriber) place = await this.#locateUnflushed(place);
     // After a cancelled wait, the server reports success with a warning.
     if (notices.some(({ routine }) => routine === 'SyncRepWaitForLSN'))
       return { type: 'unknown', code: 'not-replicated', copies: 1, place };

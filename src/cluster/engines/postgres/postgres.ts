@@ -1,6 +1,7 @@
 import type { RealEngine } from '../real/real-engine.ts';
 import { findPostgres } from './find-postgres.ts';
-import { physicalMode } from './single-leader/mode.ts';
+import { pgMeshMode } from './multi-leader/mode.ts';
+import { pgLeaderMode } from './single-leader/mode.ts';
 
 export const postgresEngine: RealEngine = {
   name: 'postgres',
@@ -8,7 +9,7 @@ export const postgresEngine: RealEngine = {
   packages: { debian: 'postgresql', brew: 'postgresql@18' },
   schemes: ['postgres', 'postgresql'],
   login: { user: 'postgres', database: 'postgres' },
-  modes: { 'single-leader': physicalMode },
+  modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
   loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
 };

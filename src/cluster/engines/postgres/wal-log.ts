@@ -16,6 +16,8 @@ export async function readPgLog(
   connection: PgConnection,
   range: LogRange,
 ): Promise<readonly EngineLogRecord[] | string> {
+  if ((await readPgFacts(connection)).isSubscriber)
+    return 'A subscriber keeps no copy of the log of its publisher.';
   const [extension] = await connection.query(
     "select extnamespace::regnamespace as schema from pg_extension where extname = 'pg_walinspect'",
   );

@@ -8,6 +8,8 @@ export interface PgFacts {
   readonly segmentBytes: number;
   readonly mayListWal: boolean;
   readonly mayReadFiles: boolean;
+  /** The server follows by logical replication, so its places are in the WAL of the publisher. */
+  readonly isSubscriber: boolean;
 }
 
 /** The columns of `selectPgPlace`. */
@@ -20,17 +22,22 @@ export interface PgPlaceRow {
 
 export const pgSegmentNames = "select name from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'";
 
+/** Stands for the system identifier under logical replication, where each server has its own. */
+export const logicalSystem = 'logical';
+
 const knownFacts = new WeakMap<PgConnection, PgFacts>();
 
 export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
   const known = knownFacts.get(connection);
   if (known !== undefined) return known;
-  const [row] = await connection.query(`select system_identifier as system,
+  const [row] =
+    await connection.query(`select system_identifier as system, current_setting('replab.role', true) as role,
     pg_size_bytes(current_setting('wal_segment_size')) as segment,
     has_function_privilege('pg_ls_waldir()', 'execute') as lists,
     has_function_privilege('pg_read_file(text)', 'execute') as reads from pg_control_system()`);
   const facts = {
-    system: row!['system']!,
+    system: row!['role'] === null ? row!['system']! : logicalSystem,
+    isSubscriber: row!['role'] === 'subscriber',
     segmentBytes: Number(row!['segment']),
     mayListWal: row!['lists'] === 't',
     mayReadFiles: row!['reads'] === 't',
@@ -41,9 +48,15 @@ export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
 
 /**
  * A query for the place up to which reads show the log. The control file names a timeline only after a checkpoint, so
- * it is the last choice. The LSN comes first: an old LSN on a newer timeline is still a true place.
+ * it is the last choice. The LSN comes first: an old LSN on a newer timeline is still a true place. A
+ * subscriber has two places: later reads show at least `shown`, and earlier ones have seen at most `reached`.
  */
-export function selectPgPlace({ mayListWal }: PgFacts): string {
+export function selectPgPlace(
+  { mayListWal, isSubscriber }: PgFacts,
+  bound: 'shown' | 'reached' = 'shown',
+): string {
+  if (isSubscriber)
+    return `select true as standby, coalesce(max(replab.${bound}(oid)), '0/0') as lsn, '1' as timeline from pg_subscription`;
   const stored = mayListWal
     ? `(select left(max(name), 8) from (${pgSegmentNames}) as segments)`
     : `(select to_hex(greatest(timeline_id, min_recovery_end_timeline)) from pg_control_checkpoint(), pg_control_recovery())`;
@@ -83,4 +96,24 @@ export async function readOldestWal(connection: PgConnection): Promise<number> {
   );
   const name = row!['name']!;
   return Number.parseInt(name.slice(0, 8), 16) * 2 ** 32 + Number.parseInt(name.slice(8), 16) * segmentBytes;
+}
+
+/** Commits a record without data, so that the server flushes and sends all WAL before it. It waits for no standby. */
+export const flushWal =
+  "begin read write; set local synchronous_commit = local; select pg_logical_emit_message(true, 'replab', 'flush'); commit";
+
+export const walPageBytes = 8192;
+const longestPageHeader = 40;
+
+/**
+ * Reads write WAL too, for hint bits and pruning. No commit follows them, so a primary flushes only their full pages.
+ * Its position is then inside a record for up to 15 s, and no standby can reach it.
+ */
+export function endsInsideRecord({
+  standby,
+  lsn,
+  newest,
+}: Record<'standby' | 'lsn' | 'newest', string | null>): boolean {
+  const flushed = parseLsn(lsn!);
+  return standby === 'f' && flushed % walPageBytes === 0 && parseLsn(newest!) > flushed + longestPageHeader;
 }

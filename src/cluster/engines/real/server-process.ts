@@ -149,6 +149,7 @@ export class ServerProcess implements NodeProcess {
       ...view,
       ...world.planStart(id, control),
       dir,
+      logFile: this.#start.logFile,
       durability,
       signal,
       installation: world.installation,

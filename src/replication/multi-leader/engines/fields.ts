@@ -26,7 +26,12 @@ export function listMeshFields(unit: string): ModeFields {
       },
       {
         name: 'sources',
-        shape: objectShape({ node: text, isHeard: scalar('boolean'), halt: text }),
+        shape: objectShape({
+          node: text,
+          isHeard: scalar('boolean'),
+          halt: text,
+          needsSkip: scalar('boolean'),
+        }),
         title: 'HALTED AT',
         means: 'the nodes whose next transaction this one cannot apply',
         cell: ({ sources }) => {

@@ -3,13 +3,6 @@ import type { NodeId } from '../../node-id.ts';
 import type { HealthFinding } from '../../observer.ts';
 import { findBrokenPaths } from '../observer/findings.ts';
 import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
-import type { MeshStatus } from './status.ts';
-
-/** The first halt of a server, as a clause after its name; null if it applies the writes of all its sources. */
-export function describeMeshHalt({ sources }: MeshStatus): string | null {
-  const halted = sources.find(({ halt }) => halt !== null);
-  return halted === undefined ? null : `halted at a transaction from ${halted.node}: ${halted.halt}`;
-}
 
 /** The worst first. */
 export function listMeshFindings(round: MeshRound): readonly HealthFinding[] {
@@ -18,8 +11,11 @@ export function listMeshFindings(round: MeshRound): readonly HealthFinding[] {
   const found: HealthFinding[] = [];
   if (answered.length === 0) found.push({ level: 'bad', node: null, text: 'no node answers', next: null });
   for (const { id, status } of answered) {
-    const text = describeMeshHalt(status);
-    if (text !== null) found.push({ level: 'bad', node: id, text, next: `skip ${id}` });
+    const halted = status.sources.find(({ halt }) => halt !== null);
+    if (halted === undefined) continue;
+    // One conflict halts several nodes, and all findings share one line.
+    const text = `halted at a transaction from ${halted.node}${found.length === 0 ? `: ${halted.halt}` : ''}`;
+    found.push({ level: 'bad', node: id, text, next: halted.needsSkip === false ? null : `skip ${id}` });
   }
   if (contents === 'diverged')
     found.push({ level: 'bad', node: null, text: `diverged: ${difference}`, next: 'diff' });
@@ -33,7 +29,7 @@ export function listMeshFindings(round: MeshRound): readonly HealthFinding[] {
 }
 
 /** The sources that run, and that a node does not hear. A halt explains a silence, so it does not count. */
-export function listUnheard({ status }: MeshNode, { answered }: MeshRound): readonly NodeId[] {
+function listUnheard({ status }: MeshNode, { answered }: MeshRound): readonly NodeId[] {
   return status.sources.flatMap(({ node, isHeard, halt }) =>
     !isHeard && halt === null && answered.some(({ id }) => id === node) ? [node] : [],
   );

@@ -24,4 +24,6 @@ export interface MeshSource {
   readonly isHeard: boolean;
   /** The engine's error, in one line, if it cannot apply the next transaction from this source. */
   readonly halt: string | null;
+  /** False if the text of `halt` names a better remedy than `skip`. */
+  readonly needsSkip?: boolean;
 }

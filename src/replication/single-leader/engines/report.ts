@@ -227,7 +227,10 @@ function findTrouble(
   { unit, leading }: SeenServers,
 ): HealthFinding | null {
   const caution = (text: string, next: string | null = null) => finding('caution', id, text, next);
-  if (status.stopped !== null) return caution(status.stopped, `kill ${id} --wipe`);
+  if (status.stopped !== null && status.needsSkip === undefined)
+    return caution(status.stopped, `kill ${id} --wipe`);
+  if (status.stopped !== null)
+    return caution(status.stopped, status.needsSkip === true ? `skip ${id}` : null);
   if (view.keptOut)
     return caution('stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=discard');
   if (view.copy !== null) return caution(describeJoin(view, null)!);

@@ -54,7 +54,11 @@ export function judgeServer(
 export function listHeirs<T extends AnsweredServer>(answered: readonly T[], lineage: Lineage): readonly T[] {
   const able = answered.filter(
     ({ status }) =>
-      !status.leads && status.branch !== null && status.copy === null && status.stopped === null,
+      !status.leads &&
+      status.cannotLead !== true &&
+      status.branch !== null &&
+      status.copy === null &&
+      status.stopped === null,
   );
   return sortByLog(able, lineage);
 }

@@ -28,6 +28,10 @@ export interface ServerStatus extends ReplicaStatus {
   readonly copy: { readonly bytes: number; readonly totalBytes: number } | null;
   /** A leader acknowledges writes although fewer followers have them than `sync` asks for. */
   readonly degraded: boolean;
+  /** The engine cannot turn this follower into a leader. */
+  readonly cannotLead?: true;
+  /** Whether `skip` is the remedy for `stopped`. False: its text names another one. Absent: the node needs a new disk. */
+  readonly needsSkip?: boolean;
   /** A hash of all data at `applied`; null if it is not known. The host of the server fills it in. */
   readonly digest: string | null;
 }

@@ -8,10 +8,10 @@ import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig
 import { PgLine } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
 import { pgNodeRole } from '../data-dir.ts';
-import { readOldestWal, readPgFacts } from '../wal-place.ts';
+import { flushWal, readOldestWal, readPgFacts } from '../wal-place.ts';
 import { PhysicalProbe } from './probe.ts';
 import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './settings.ts';
-import { askPgSource, flushWal } from './source.ts';
+import { askPgSource } from './source.ts';
 import { reserveTimelines } from './timelines.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;

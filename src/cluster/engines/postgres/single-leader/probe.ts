@@ -3,14 +3,16 @@ import type { LogPlace, ServerStatus } from '../../../../replication/single-lead
 import type { ServerView } from '../../real/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
 import {
+  endsInsideRecord,
+  flushWal,
   parseLsn,
   readPgFacts,
   readTimeline,
   selectPgPlace,
   toPgPlace,
+  walPageBytes,
   type PgPlaceRow,
 } from '../wal-place.ts';
-import { flushWal } from './source.ts';
 import { readPgAncestors } from './timelines.ts';
 
 interface ProbeRow extends PgPlaceRow {
@@ -22,9 +24,6 @@ interface ProbeRow extends PgPlaceRow {
   readonly pending: string;
   readonly starved: string;
 }
-
-const pageBytes = 8192;
-const longestPageHeader = 40;
 
 /** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
 export class PhysicalProbe {
@@ -98,18 +97,9 @@ export class PhysicalProbe {
   }
 }
 
-/**
- * Reads write WAL too, for hint bits and pruning. No commit follows them, so a primary flushes only their full pages.
- * Its position is then inside a record for up to 15 s, and no standby can reach it.
- */
-function endsInsideRecord({ standby, lsn, newest }: ProbeRow): boolean {
-  const flushed = parseLsn(lsn);
-  return standby === 'f' && flushed % pageBytes === 0 && parseLsn(newest!) > flushed + longestPageHeader;
-}
-
 /** The first part of a record whose rest will not come does not count: a promotion drops it. */
 function findReceived({ newest, receiver, starved }: ProbeRow, applied: number): number {
   const received = newest === null ? 0 : parseLsn(newest);
-  const isTorn = receiver === null && starved === 't' && received % pageBytes === 0;
+  const isTorn = receiver === null && starved === 't' && received % walPageBytes === 0;
   return isTorn ? applied : Math.max(received, applied);
 }

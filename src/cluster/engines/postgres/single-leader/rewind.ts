@@ -4,7 +4,8 @@ import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ServerNode } from '../../real/server.ts';
 import { buildPgConninfo } from '../config.ts';
 import { changePgData, listPgSyncFlags, locatePgFiles, runPgAlone } from '../data-dir.ts';
-import { askPgSource, flushWal } from './source.ts';
+import { flushWal } from '../wal-place.ts';
+import { askPgSource } from './source.ts';
 
 /** Takes back the part of the log that `source` lacks. False: that is not possible, and the node needs a new copy. */
 export async function rewindPgData(node: ServerNode, source: NodeId): Promise<boolean> {

@@ -3,10 +3,6 @@ import type { ServerNode } from '../../real/server.ts';
 import { buildPgControlEndpoint } from '../config.ts';
 import { PgConnection } from '../connection.ts';
 
-/** Commits a record without data, so that the server flushes and sends all WAL before it. It waits for no standby. */
-export const flushWal =
-  "begin read write; set local synchronous_commit = local; select pg_logical_emit_message(true, 'replab', 'flush'); commit";
-
 /** Talks to another node through the link of this node, so that faults apply. */
 export async function askPgSource<T>(
   node: ServerNode,

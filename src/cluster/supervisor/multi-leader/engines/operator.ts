@@ -25,11 +25,9 @@ export function createMeshOperator(dependencies: OperatorDependencies): ClusterO
       return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail, advice }));
     },
     skip: (node) =>
-      skipTransaction<MeshStatus, MeshControl>(dependencies, node, ({ sources, applied }) =>
+      skipTransaction<MeshStatus, MeshControl>(dependencies, node, ({ sources }) =>
         sources.flatMap(({ node: source, halt }) =>
-          halt === null
-            ? []
-            : [{ source, reason: halt, progress: JSON.stringify(applied), skip: (one) => one.skip(source) }],
+          halt === null ? [] : [{ source, reason: halt, skip: (one) => one.skip(source) }],
         ),
       ),
     members: createMeshMembers(dependencies),

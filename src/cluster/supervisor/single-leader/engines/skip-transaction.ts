@@ -16,9 +16,8 @@ const passMs = 5000;
 /** A transaction that a database server cannot apply. */
 export interface ServerHalt<C> {
   readonly source: NodeId;
+  /** It names the transaction, so another halt has another reason. */
   readonly reason: string;
-  /** A text that changes when the server applies something. */
-  readonly progress: string;
   skip(control: C): Promise<void>;
 }
 
@@ -42,11 +41,11 @@ export async function skipTransaction<S extends ReplicaStatus, C extends ServerC
   const [halt] = halts;
   if (halt === undefined)
     return { changed: false, event: events.last, skipped: null, reason: null, halted: null };
-  const { source, reason, progress } = halt;
+  const { source, reason } = halt;
   if ((await within(halt.skip(control), 2 * passMs)) === null)
     throw new ReplabError('no-answer', { ...facts, within: `${(2 * passMs) / 1000}s` });
   const event = events.append(id, 'skipped', { from: source, reason });
-  const isSame = (one: ServerHalt<C>): boolean => one.source === source && one.progress === progress;
+  const isSame = (one: ServerHalt<C>): boolean => one.source === source && one.reason === reason;
   for (const endMs = performance.now() + passMs; performance.now() < endMs; await wait(30)) {
     halts = (await look()) ?? halts;
     if (!halts.some(isSame)) break;
@@ -60,13 +59,13 @@ export function skipAtFollower(
   dependencies: OperatorDependencies,
   id: NodeId,
 ): Promise<Methods['skip']['result']> {
-  return skipTransaction<ServerStatus, LeaderControl>(dependencies, id, ({ stopped, source, applied }) => {
+  return skipTransaction<ServerStatus, LeaderControl>(dependencies, id, ({ stopped, source }) => {
     if (stopped === null || source === null) return [];
     const skip = (control: LeaderControl): Promise<void> =>
       control.skip?.() ??
       Promise.reject(
         new ReplabError('not-skippable', { cluster: dependencies.spec.name, node: id, detail: stopped }),
       );
-    return [{ source, reason: stopped.replace(/^halted[^:]*: /, ''), progress: String(applied), skip }];
+    return [{ source, reason: stopped.replace(/^halted[^:]*: /, ''), skip }];
   });
 }

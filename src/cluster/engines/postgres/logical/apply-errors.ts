@@ -1,0 +1,73 @@
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { parseLsn } from '../wal-place.ts';
+
+/** An error with which an apply worker has ended. */
+export interface ApplyError {
+  readonly reason: string;
+  /** The LSN of the transaction's commit at the publisher. */
+  readonly finish: number;
+}
+
+const logLine = /^\S+ \S+ UTC \[(\d+)\] ([A-Z]+): {2}(.*)$/;
+const applyContext = /^processing remote data for replication origin "pg_(\d+)" .* finished at (\w+\/\w+)$/;
+/** A worker repeats its error twice a second, so older parts of the log do not matter. */
+const maxReadBytes = 256 * 1024;
+const maxDetailChars = 200;
+
+/** Finds the last error of each subscription. PostgreSQL has its text and its LSN only in the server's log. */
+export class ApplyErrors {
+  readonly #file: string;
+  readonly #errors = new Map<string, ApplyError>();
+  #offset: number;
+  /** The last message, if it is an error. The server writes all lines of a message at once. */
+  #open: { readonly pid: string; readonly message: string; detail: string } | null = null;
+
+  /** The file also has the lines of earlier starts, which may belong to other data. */
+  constructor(file: string) {
+    this.#file = file;
+    this.#offset = statSync(file).size;
+  }
+
+  /** The last errors by the OID of the subscription. */
+  read(): ReadonlyMap<string, ApplyError> {
+    for (const line of this.#readLines()) {
+      const [, pid, kind, text = ''] = logLine.exec(line) ?? [];
+      // The last line of a longer detail has the rows.
+      if (line.startsWith('\t') && this.#open !== null) this.#open.detail = line.slice(1);
+      if (pid === undefined || kind === 'HINT') continue;
+      const open = this.#open?.pid === pid ? this.#open : null;
+      if (kind === 'DETAIL') {
+        if (open !== null) open.detail = text;
+        continue;
+      }
+      const [, oid, finish] = (kind === 'CONTEXT' && applyContext.exec(text)) || [];
+      if (open !== null && oid !== undefined)
+        this.#errors.set(oid, { reason: describeError(open, finish!), finish: parseLsn(finish!) });
+      // The next attempt gets past a deadlock.
+      this.#open =
+        kind === 'ERROR' && text !== 'deadlock detected' ? { pid, message: text, detail: '' } : null;
+    }
+    return this.#errors;
+  }
+
+  #readLines(): readonly string[] {
+    const file = openSync(this.#file, 'r');
+    try {
+      const { size } = fstatSync(file);
+      const from = Math.max(size < this.#offset ? 0 : this.#offset, size - maxReadBytes);
+      const bytes = Buffer.alloc(size - from);
+      readSync(file, bytes, { position: from });
+      const whole = bytes.lastIndexOf('\n') + 1;
+      this.#offset = from + whole;
+      return bytes.toString('utf8', 0, whole).split('\n');
+    } finally {
+      closeSync(file);
+    }
+  }
+}
+
+/** The LSN tells two transactions with the same error apart. */
+function describeError({ message, detail }: Record<'message' | 'detail', string>, finish: string): string {
+  const rows = detail === '' ? '' : `${detail.replace(/\.$/, '').slice(0, maxDetailChars)}; `;
+  return `${message} (${rows}LSN ${finish})`;
+}
