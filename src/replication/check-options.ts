@@ -25,7 +25,8 @@ export function checkOptions(
     const expected = option.check(value, members);
     if (expected !== null) return { kind: 'value', name, value, expected };
     const now = inForce === null ? value : (inForce[name] ?? defaultOf(option, members));
-    if (!option.live && now !== value) return { kind: 'fixed', name };
+    const isFixed = !option.live || option.fixedValues?.some((one) => one === now || one === value) === true;
+    if (isFixed && now !== value) return { kind: 'fixed', name };
   }
   const known = Object.entries(inForce ?? {}).filter((one): one is [string, string] => one[1] !== null);
   const detail = mode.findOptionsMistake({ ...Object.fromEntries(known), ...given }, members);

@@ -13,6 +13,8 @@ export interface OptionSpec {
   fallbackFor?(members: readonly NodeId[]): string;
   /** True if `set NAME=VALUE` can change it on a running cluster. */
   readonly live: boolean;
+  /** The values of a live option that only `up` can choose. A cluster that has one of them keeps it. */
+  readonly fixedValues?: readonly string[];
   /** In a value that begins with this, the path of a file follows. Nodes get it as an absolute path. */
   readonly pathAfter?: string;
   /** Null if `text` is valid; otherwise what was expected. */

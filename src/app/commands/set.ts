@@ -119,7 +119,8 @@ function parseSetting(
   if (option === undefined) throw new ReplabError('bad-setting', facts);
   const expected = option.check(value, nodes);
   if (expected !== null) throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${expected}` });
-  if (option.live) return [name, value];
+  const isFixed = option.fixedValues?.some((one) => (one === value) !== (one === options[name])) === true;
+  if (option.live && !isFixed) return [name, value];
   // The advice removes the data, so it must lead to a cluster that can start.
   const detail = findModeOf(spec)!.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);

@@ -5,11 +5,12 @@ import { etcdEngine } from './etcd/etcd.ts';
 import { mariadbEngine } from './mariadb/mariadb.ts';
 import { postgresEngine } from './postgres/postgres.ts';
 import type { RealEngine, RealMode } from './real/real-engine.ts';
+import { redisEngine } from './redis/redis.ts';
 
 export { builtInEngine };
 
 /** One row for each real engine. README.md says what a new one needs. */
-export const realEngines: readonly RealEngine[] = [postgresEngine, mariadbEngine, etcdEngine];
+export const realEngines: readonly RealEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];
 
 export const engineNames: readonly string[] = [builtInEngine, ...realEngines.map(({ name }) => name)];
 

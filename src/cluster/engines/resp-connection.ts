@@ -35,12 +35,25 @@ interface Open {
  */
 export function openResp(address: string): RespConnection {
   const split = address.lastIndexOf(':');
-  const socket = createConnection({
-    host: address.slice(0, split),
-    port: Number(address.slice(split + 1)),
-    noDelay: true,
-  });
-  const decoder = new RespReplyDecoder();
+  const port = Number(address.slice(split + 1));
+  return speakResp(createConnection({ host: address.slice(0, split), port, noDelay: true }));
+}
+
+/** The options for servers that keep any bytes, and that may need TLS. */
+interface RespWire {
+  /** The stream inside the TCP connection. */
+  readonly stream?: Socket;
+  /** Arguments and bulks have one character for each byte. */
+  readonly isBinary?: boolean;
+}
+
+/** `socket` must still be connecting. */
+export function speakResp(
+  socket: Socket,
+  { stream = socket, isBinary = false }: RespWire = {},
+): RespConnection {
+  const encoding = isBinary ? 'latin1' : 'utf8';
+  const decoder = new RespReplyDecoder(encoding);
   const open: Open[] = [];
   let connected = false;
   let ended: string | null = null;
@@ -48,6 +61,7 @@ export function openResp(address: string): RespConnection {
   const end = (how: 'silent' | 'lost', detail: string): void => {
     ended ??= detail;
     destroy(socket);
+    if (stream !== socket) stream.destroy();
     for (const [i, { settle, timer }] of open.splice(0).entries()) {
       clearTimeout(timer);
       if (!connected) settle({ type: 'unreachable', detail });
@@ -56,8 +70,9 @@ export function openResp(address: string): RespConnection {
   };
   socket.once('connect', () => (connected = true));
   socket.on('error', (error) => end('lost', error.message));
-  socket.once('close', () => end('lost', 'the node closed the connection'));
-  socket.on('data', (chunk) => {
+  if (stream !== socket) stream.on('error', (error) => end('lost', error.message));
+  stream.once('close', () => end('lost', 'the node closed the connection'));
+  stream.on('data', (chunk) => {
     decoder.push(chunk);
     for (let next = decoder.next(); next !== null; next = decoder.next()) {
       if (next.type === 'fault') return end('lost', `an answer that is no RESP: ${next.detail}`);
@@ -82,7 +97,7 @@ export function openResp(address: string): RespConnection {
         // Whichever timer fires, the node is silent about the oldest open command.
         const timer = setTimeout(() => end('silent', 'no answer in time'), withinMs);
         open.push({ prefaces: prefaces.length, settle: resolve, timer });
-        socket.write([...prefaces, args].map((words) => encodeCommand(words)).join(''));
+        stream.write([...prefaces, args].map((words) => encodeCommand(words, encoding)).join(''), encoding);
       }),
     close: () => end('lost', 'closed'),
   };

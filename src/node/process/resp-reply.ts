@@ -35,6 +35,12 @@ export class RespReplyDecoder {
   #items = 0;
   #bytes = 0;
   #fault: DecodedReply | null = null;
+  readonly #encoding: 'utf8' | 'latin1';
+
+  /** With `latin1`, the text of a bulk has one character for each byte, so that bytes that are no UTF-8 survive. */
+  constructor(encoding: 'utf8' | 'latin1' = 'utf8') {
+    this.#encoding = encoding;
+  }
 
   push(chunk: Buffer): void {
     if (this.#fault === null) this.#feed.push(chunk);
@@ -108,7 +114,7 @@ export class RespReplyDecoder {
     if (!feed.ensure(this.#bulkBytes + 2)) return null;
     const end = feed.offset + this.#bulkBytes;
     if (feed.bytes[end] !== 13 || feed.bytes[end + 1] !== 10) return fault('a bulk longer than its length');
-    const text = feed.bytes.toString('utf8', feed.offset, end);
+    const text = feed.bytes.toString(this.#encoding, feed.offset, end);
     feed.offset = end + 2;
     this.#bulkBytes = -1;
     return { kind: 'bulk', text };

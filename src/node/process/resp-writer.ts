@@ -30,9 +30,12 @@ export function encodeReply(value: Reply, version: RespVersion): string {
   }
 }
 
-/** Encodes a command as an array of bulk strings. Send the text in UTF-8. */
-export function encodeCommand(args: readonly string[]): string {
-  return args.reduce((text, arg) => `${text}$${Buffer.byteLength(arg)}\r\n${arg}\r\n`, `*${args.length}\r\n`);
+/** Encodes a command as an array of bulk strings. Send the text in `encoding`. */
+export function encodeCommand(args: readonly string[], encoding: 'utf8' | 'latin1' = 'utf8'): string {
+  return args.reduce(
+    (text, arg) => `${text}$${Buffer.byteLength(arg, encoding)}\r\n${arg}\r\n`,
+    `*${args.length}\r\n`,
+  );
 }
 
 function encodeBulk(latin1: string): string {

@@ -1,0 +1,19 @@
+import { findProgram, readProgramVersion } from '../real/find-program.ts';
+import type { RealEngine } from '../real/real-engine.ts';
+import { redisLeaderMode } from './single-leader/mode.ts';
+
+export const redisEngine: RealEngine = {
+  name: 'redis',
+  title: 'Redis',
+  packages: { debian: 'redis-server', brew: 'redis' },
+  schemes: ['redis', 'rediss', 'valkey', 'valkeys'],
+  // redis-cli sends the user of a URL even if it is empty.
+  login: { user: 'default', database: null },
+  modes: { 'single-leader': redisLeaderMode },
+  async find(env) {
+    const server = findProgram(['redis-server', 'valkey-server'], env);
+    const version = server === null ? null : await readProgramVersion(server);
+    return server === null || version === null ? null : { version, server, programs: {} };
+  },
+  loadDriver: async () => (await import('./single-leader/driver.ts')).openRedisDriver,
+};
