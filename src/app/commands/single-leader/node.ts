@@ -153,7 +153,7 @@ function describeCopy({
 }: CopyReport): readonly string[] {
   return [
     // A snapshot without keys may contain tables, and must not look empty.
-    `snapshot  of ${from} at ${at}${keys === 0 ? '' : `, ${count(keys, 'key')}`}`,
+    `snapshot  of ${from}${at === null ? '' : ` at ${at}`}${keys === 0 || keys === null ? '' : `, ${count(keys, 'key')}`}`,
     `copy      ${describeBytes(bytes)} in ${formatDuration(copyMs)}${meanwhile === null ? '' : `; meanwhile the log grew by ${count(meanwhile, 'entry')}`}`,
     ...(backlog === null || catchUpMs === null
       ? []

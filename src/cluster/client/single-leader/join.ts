@@ -15,8 +15,9 @@ import { withLeaders } from './snapshot.ts';
 export interface CopyReport {
   readonly shard: number;
   readonly from: NodeId;
-  readonly at: string;
-  readonly keys: number;
+  /** Null if a real engine does not report it; the same holds for `keys`. */
+  readonly at: string | null;
+  readonly keys: number | null;
   readonly bytes: number;
   readonly copyMs: number;
   /** The entries that the leader appended during the copy; null if it did not see the end of the copy. */
@@ -93,8 +94,8 @@ export async function readCopies(
     return {
       shard,
       from: String(from),
-      at: String(at),
-      keys: Number(keys),
+      at: at === undefined ? null : String(at),
+      keys: keys === undefined ? null : Number(keys),
       bytes: Number(bytes),
       copyMs: Number(ms),
       meanwhile: sent !== undefined && sent['at'] === at ? Number(sent['meanwhile']) : null,

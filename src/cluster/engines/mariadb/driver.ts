@@ -33,8 +33,10 @@ const noData = { type: 'refused', code: 'copying' } as const;
 /** `gtid_binlog_pos` grows before a transaction becomes visible, so it covers all that a read has seen. */
 const selectPositions =
   'SELECT @@gtid_domain_id, @@gtid_binlog_pos, @@gtid_slave_pos, @@last_gtid, @@read_only';
-const showSemiSync =
-  "SHOW GLOBAL STATUS WHERE Variable_name IN ('Rpl_semi_sync_master_no_tx', 'Rpl_semi_sync_master_status')";
+/** With LIKE, the server computes only the variables that match; with WHERE it computes all. */
+const showSemiSync = ['no_tx', 'status'].map(
+  (name) => `SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_master_${name}'`,
+);
 
 export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
   signal.throwIfAborted();
@@ -190,10 +192,13 @@ class MariaDriver implements Driver {
     isSemiSync: boolean,
   ): Promise<{ domain: unknown; own: unknown; end: Place | null; isReadOnly: boolean; semiSync: string }> {
     const answers = await this.#connection.ask(
-      [first, ...(isSemiSync ? [showSemiSync] : []), selectPositions].join(';'),
+      [first, ...(isSemiSync ? showSemiSync : []), selectPositions].join(';'),
     );
     const [domain, logged, applied, own, readOnly] = answers.at(-1)!.rows[0]!;
-    const semiSync = answers.at(-2)!.rows.join();
+    const semiSync = answers
+      .slice(0, -1)
+      .flatMap(({ rows }) => rows)
+      .join();
     return { domain, own, end: toPlace(domain, logged, applied), isReadOnly: !isOff(readOnly), semiSync };
   }
 }

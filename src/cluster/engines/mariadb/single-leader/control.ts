@@ -71,6 +71,15 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     this.#admin.close();
   }
 
+  /** It logs an empty transaction with that GTID. `sql_slave_skip_counter` would leave a gap, which a later follower cannot pass. */
+  async skip(): Promise<void> {
+    const { server, sequence } = (await this.#readState()).at(-1)!;
+    await this.#ask(`STOP SLAVE; SET SESSION server_id = ${server}, gtid_seq_no = ${sequence + 1};
+      /* ${this.#node.id} skips this transaction */ CREATE DATABASE IF NOT EXISTS replab;
+      SET SESSION server_id = @@global.server_id;
+      SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos; START SLAVE`);
+  }
+
   async detach(): Promise<void> {
     await this.#ask('STOP SLAVE IO_THREAD');
   }

@@ -1,0 +1,114 @@
+import { describe, expect, test } from 'vitest';
+import type { SingleLeaderSnapshot } from '../../../src/cluster/client/single-leader/view.ts';
+import { until } from '../../support/until.ts';
+import { cluster, type Shell } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const slow = { timeout: 180_000 };
+
+function awaitStatus({ ok }: Shell, text: RegExp): Promise<unknown> {
+  return until(`status says ${text}`, async () => text.test(await ok('status')));
+}
+
+async function select({ json }: Shell, sql: string, node: string): Promise<unknown> {
+  return (await json('sql', sql, '--read', node))['value'];
+}
+
+describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
+  test(
+    'semi-synchronous replication falls back in silence, and a failover then loses the write',
+    slow,
+    async () => {
+      const shell = await cluster(
+        '--engine',
+        'mariadb',
+        '--nodes',
+        '2',
+        '--sync',
+        '1',
+        '--sync-timeout',
+        '1m',
+      );
+      const { ok, json, say } = shell;
+      expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
+      await ok('sql', 'create table t (v text); insert into t values (uuid())');
+      await ok('wait', 'caught-up');
+      await ok('diff');
+
+      await ok('set', 'on-sync-lost=block', 'sync-timeout=50ms', 'write-timeout=500ms');
+      await ok('isolate', 'n2');
+      expect((await say(['put', 'blocked', '1'])).exit).toBe(9);
+      await ok('set', 'on-sync-lost=degrade', 'write-timeout=1m');
+      expect(await json('put', 'lost', '1')).toMatchObject({ copies: 1 });
+      await until('the fallback is an event', async () => (await ok('events')).includes('sync-degraded'));
+
+      await ok('kill', 'n1');
+      await ok('failover');
+      await ok('heal');
+      await ok('start', 'n1');
+      await ok('wait', 'caught-up');
+      expect(await ok('events')).toMatch(/n1 +rewound +entries=2/);
+      expect(await select(shell, 'select group_concat(`key`) from replab_kv', 'n1')).toBe('kept');
+
+      // The second leadership of n1 is a branch of its own, also for a client that was connected before it.
+      await ok('switchover', 'n1');
+      await ok('put', 'later', '1');
+      await ok('wait', 'caught-up');
+      await ok('diff');
+      expect(await select(shell, 'select @@gtid_binlog_pos', 'n2')).toMatch(/^0-1025-/);
+      expect((await json<SingleLeaderSnapshot>('status')).nodes.map(({ role }) => role)).toEqual([
+        'leader',
+        'follower',
+      ]);
+    },
+  );
+
+  test('under a statement log, UUID() diverges, and a follower halts until it skips', slow, async () => {
+    const shell = await cluster('--engine', 'mariadb', '--nodes', '2', '--log', 'statement');
+    const { ok, say } = shell;
+    await ok(
+      'sql',
+      'create table t (id int primary key, v text); insert into t values (1, concat(now(6), rand()))',
+    );
+    await ok('wait', 'caught-up');
+    await ok('diff');
+    const unsafe = await say(['sql', 'insert into t values (2, uuid())']);
+    expect(unsafe.stdout + unsafe.stderr).toContain('Unsafe statement');
+    await awaitStatus(shell, /contents diverged/);
+
+    await ok('sql', 'insert into t values (if(@@global.read_only, 1, 3), null)');
+    await awaitStatus(shell, /halted at .*Duplicate entry/);
+    await ok('skip', 'n2');
+    await ok('put', 'after', '1');
+    await until(
+      'n2 goes on',
+      async () => (await select(shell, 'select count(*) from replab_kv', 'n2')) === 1,
+    );
+  });
+
+  test('in a ring, ids do not collide, updates diverge in silence, and inserts halt', slow, async () => {
+    const shell = await cluster('--engine', 'mariadb', '--mode', 'multi-leader', '--topology', 'circular');
+    const { ok } = shell;
+    await ok('sql', 'create table t (id int auto_increment primary key)', '--at', 'n1');
+    await ok('put', 'x', 'old', '--at', 'n1');
+    await ok('wait', 'caught-up');
+
+    await ok('isolate', 'n2');
+    for (const node of ['n1', 'n2']) {
+      await ok('sql', 'insert into t values ()', '--at', node);
+      await ok('put', 'x', node, '--at', node);
+    }
+    await ok('heal');
+    await awaitStatus(shell, /contents diverged/);
+    expect(await select(shell, 'select group_concat(id order by id) from t', 'n3')).toBe('1,2');
+    expect(await select(shell, 'select value from replab_kv', 'n1')).toBe('n2');
+    expect(await select(shell, 'select value from replab_kv', 'n2')).toBe('n1');
+
+    await ok('isolate', 'n2');
+    for (const node of ['n1', 'n2']) await ok('put', 'y', node, '--at', node);
+    await ok('heal');
+    await until('n2 halts', async () => /n2, from n1: .*Duplicate entry/.test(await ok('conflicts')));
+    await ok('skip', 'n2');
+    expect(await ok('conflicts')).not.toContain('n2, from n1');
+  });
+});
