@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { SingleLeaderSnapshot } from '../../../src/cluster/client/single-leader/view.ts';
+import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
