@@ -13,6 +13,9 @@ import { build, type BuildOptions, type Plugin } from 'esbuild';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 
+/** Commands and supervisors both load these on demand. With a file of its own, each is in the package only once. */
+const clientLibraries = ['pg', 'mysql2'];
+
 /**
  * Name in dist/ → the module each process or thread starts with. Entries of one group share chunks. What starts with each
  * cluster has groups of its own: it then reads a few files instead of dozens, and needs a fifth less processor time.
@@ -33,6 +36,7 @@ const groups: readonly Readonly<Record<string, string>>[] = [
     reaper: 'src/cluster/supervisor/reaper.ts',
   },
   { node: 'src/node/process/main.ts' },
+  ...clientLibraries.map((name) => ({ [name]: name })),
 ];
 
 /**
@@ -52,10 +56,11 @@ const builtinsOfCommonJs: Plugin = {
 };
 
 /**
- * mysql2 brings the tables of all character sets, and the certificates of Amazon: 0.7 MB that replab does not need. Its
- * connections use only UTF-8, whose three-byte form mysql2 calls CESU-8.
+ * mysql2 brings the tables of all character sets, the names of all errors, and the certificates of Amazon, which replab
+ * does not need. Its connections use only UTF-8, whose three-byte form mysql2 calls CESU-8.
  */
 const standIns: Readonly<Record<string, string>> = {
+  '../constants/errors.js': 'export {};',
   'aws-ssl-profiles': 'export const ca = [];',
   'iconv-lite': `
     const coder = (encoding, write) => {
@@ -66,13 +71,15 @@ const standIns: Readonly<Record<string, string>> = {
     export const getEncoder = (encoding) => coder(encoding, (text) => Buffer.from(text));`,
 };
 
-const smallMysql: Plugin = {
-  name: 'small-mysql',
+const smallClients: Plugin = {
+  name: 'small-clients',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^(?:aws-ssl-profiles|iconv-lite)$/ }, ({ path }) => ({
-      path,
-      namespace: 'stand-in',
-    }));
+    onResolve({ filter: /^[\w-]+$|constants\/errors/ }, ({ path, importer, kind }) => {
+      if (kind === 'import-statement' && clientLibraries.includes(path))
+        return { path: `./${path}.js`, external: true };
+      const hasStandIn = Object.hasOwn(standIns, path) && importer.includes('/node_modules/mysql2/');
+      return hasStandIn ? { path, namespace: 'stand-in' } : null;
+    });
     onLoad({ filter: /.*/, namespace: 'stand-in' }, ({ path }) => ({ contents: standIns[path]! }));
   },
 };
@@ -91,7 +98,7 @@ const options = {
   define: { 'process.env.NODE_ENV': '"production"' },
   // Ink's developer tools ask for it, when they are asked for; nobody has it.
   external: ['react-devtools-core'],
-  plugins: [smallMysql, builtinsOfCommonJs],
+  plugins: [smallClients, builtinsOfCommonJs],
   legalComments: 'eof',
   // Comments and indentation are a large part of the package. Names stay, so that a stack trace is still readable.
   minifyWhitespace: true,

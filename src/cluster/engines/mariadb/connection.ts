@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { createConnection, type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2';
+import mysql, { type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2';
 import type { Endpoint } from '../real/real-engine.ts';
 
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
@@ -36,7 +36,7 @@ export class MariaConnection {
 
   constructor({ host, port, user, password, database }: Endpoint) {
     this.#socket = connect({ host, port, noDelay: true });
-    this.#client = createConnection({
+    this.#client = mysql.createConnection({
       stream: this.#socket,
       user: user ?? '',
       password: password ?? '',
