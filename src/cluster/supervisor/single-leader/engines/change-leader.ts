@@ -110,6 +110,10 @@ async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | n
   const heldAtMs = performance.now();
   try {
     await finishStep(old.control.steps!.holdWrites(true));
+    // The old leader may still log something that is no write, such as a checkpoint. A follower that got it would fork.
+    const others = listHeirs(first.servers, first.lineage).filter((one) => one.id !== id);
+    for (const other of others) world.detached.add(other.id);
+    await Promise.allSettled(others.map(({ control }) => finishStep(control.steps!.detach())));
     const mark = findServer(await lookAtAll(world), old.id);
     if (mark === null) throw new ReplabError('node-silent', { cluster: world.spec.name, node: old.id });
     const look = await lookUntil(world, handoverMs, (one) => hasAll(one, mark));
