@@ -39,4 +39,6 @@ export interface FailoverSteps {
    * covers every write that it has acknowledged or will acknowledge. `false` ends that, and so do `follow` and a restart.
    */
   holdWrites(isHeld: boolean): Promise<void>;
+  /** `holdWrites` stops reads too. So an old leader that stays out (`rejoin=refuse`) restarts as a follower instead. */
+  readonly holdsReads?: true;
 }

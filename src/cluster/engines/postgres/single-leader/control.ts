@@ -45,6 +45,7 @@ export class PhysicalControl implements LeaderControl {
           promote: (taken) => this.#promote(taken),
           follow: (source, isForked) => this.#follow(source, isForked),
           holdWrites: (isHeld) => this.#holdWrites(isHeld),
+          holdsReads: true,
         };
   }
 
@@ -118,16 +119,13 @@ export class PhysicalControl implements LeaderControl {
 
   async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
     const { leads } = await this.#probe.read();
-    const mayRewind = !isForked || this.#node.readSetting().options['rejoin'] !== 'refuse';
-    // A primary writes a checkpoint when it stops, so its log forks even in a switchover.
-    const rewinds = (leads || isForked) && mayRewind;
-    const copies = this.#needsCopy && source === this.#source && mayRewind;
-    if (!leads && !rewinds && !copies) {
+    const needsCopy = this.#needsCopy && source === this.#source;
+    if (!leads && !isForked && !needsCopy) {
       await this.#setSource(source);
       return 'done';
     }
-    const repair = rewinds ? 'rewind' : null;
-    writeStandbyPlan(this.#node.dir, { source, repair: copies ? 'copy' : repair });
+    // A primary writes a checkpoint when it stops, so its log forks even in a switchover.
+    writeStandbyPlan(this.#node.dir, { source, repair: needsCopy ? 'copy' : 'rewind' });
     return 'restart';
   }
 

@@ -75,15 +75,17 @@ export class Reconciler {
     const [leader, { process }] = [look.leader!, node];
     if (steps === undefined || process === null) return;
     if (status.leads && look.options['fencing'] === 'off' && !this.#world.handedOver.has(id)) return;
-    if (isForked && look.options['rejoin'] === 'refuse' && !this.#world.handedOver.has(id))
+    const staysOut = isForked && look.options['rejoin'] === 'refuse' && !this.#world.handedOver.has(id);
+    if (staysOut && !(status.leads && steps.holdsReads === true))
       return await finishStep(status.leads ? steps.holdWrites(true) : steps.detach());
     recordFollower(this.#world, node.disk);
     const fields = { leader: leader.id, epoch: epochOfServer(look, leader) };
-    if ((await finishStep(steps.follow(leader.id, isForked))) === 'restart') await node.restart(process);
+    if (staysOut || (await finishStep(steps.follow(leader.id, isForked))) === 'restart')
+      await node.restart(process);
     detached.delete(id);
     this.#world.handedOver.delete(id);
     if (status.leads)
       events.append(id, 'stepped-down', { epoch: epochOfServer(look, server), for: leader.id });
-    events.append(id, 'following', fields);
+    if (!staysOut) events.append(id, 'following', fields);
   }
 }

@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
+import { PgConnection } from '../../../src/cluster/engines/postgres/connection.ts';
+import { postgresEngine } from '../../../src/cluster/engines/postgres/postgres.ts';
+import { buildEndpoint } from '../../../src/cluster/engines/real/login.ts';
+import type { Endpoint } from '../../../src/cluster/engines/real/real-engine.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { atEnd } from '../../support/until.ts';
+import type { Shell } from '../replab.ts';
+
+export function locateOnlyCluster({ env }: Shell, ...names: readonly string[]): string {
+  return join(env['XDG_STATE_HOME']!, 'replab/c1', ...names);
+}
+
+/** The way to a node through the proxy. */
+export async function findPgEndpoint(replab: Shell, node: string): Promise<Endpoint> {
+  const { nodes } = await replab.json<Snapshot>('status');
+  const record = JSON.parse(readFileSync(locateOnlyCluster(replab, 'cluster.json'), 'utf8')) as ClusterRecord;
+  return buildEndpoint(postgresEngine, record, nodes.find(({ id }) => id === node)!.address.client!);
+}
+
+/** A connection of an application, which knows nothing of replab's driver. */
+export async function connectAsApp(replab: Shell, node: string): Promise<PgConnection> {
+  const connection = await PgConnection.open(await findPgEndpoint(replab, node), AbortSignal.timeout(30_000));
+  atEnd(() => connection.close());
+  return connection;
+}
