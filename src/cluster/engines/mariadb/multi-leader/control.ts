@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { MeshStatus } from '../../../../replication/multi-leader/engines/status.ts';
 import { listMeshSources } from '../../../../replication/multi-leader/engines/topology.ts';
 import { diskOf, nodeOfDisk, type NodeId } from '../../../../replication/node-id.ts';
@@ -53,7 +56,7 @@ class MariaMeshControl implements MeshControl {
   async begin(node: ServerNode): Promise<void> {
     // The links may have other ports than before, so `configure` sets up all channels again.
     for (const { name } of await this.#admin.listChannels()) await this.#removeChannel(name);
-    if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting());
+    await this.#join(node);
     await this.configure();
     await this.#admin.acting().ask('SET GLOBAL read_only = OFF');
   }
@@ -79,6 +82,16 @@ class MariaMeshControl implements MeshControl {
 
   close(): void {
     this.#admin.close();
+  }
+
+  /** Only a new disk takes a copy. At a restart, a copy would replace writes that no other node has yet. */
+  async #join(node: ServerNode): Promise<void> {
+    const mark = join(node.dir, 'joined');
+    if (existsSync(mark)) return;
+    if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting());
+    else if (!node.isFirstStart && node.readSetting().members.length > 1)
+      throw new Error('its disk is empty, and no other node runs from which it could copy the data');
+    await writeFile(mark, '');
   }
 
   /** With three servers, n1 gives out the ids 1, 4, 7 and n2 the ids 2, 5, 8, so that their inserts do not conflict. */
