@@ -80,11 +80,13 @@ function about(scene: Scene, columns: number): Line {
   const options = findModeOf(snapshot)?.fields.briefOptions?.(snapshot.options) ?? [];
   const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
+  const isCounted = !('unit' in snapshot && snapshot.unit === 'byte');
   const facts = [
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
     ...(columns < 100 ? options.slice(0, 2) : options),
-    `${Math.round(writes)} writes/s`,
+    // An engine whose positions are bytes does not count its writes.
+    ...(isCounted ? [`${Math.round(writes)} writes/s`] : []),
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
     // The first line already names the nodes that are behind.
     ...(snapshot.divergence.state === 'behind' ? [] : [`contents ${snapshot.divergence.state}`]),
