@@ -2,7 +2,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
 import { count } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
-import type { Cell, ModeFields, ReplicaField, ShownReplica } from '../../observer.ts';
+import type { Cell, ClusterReport, ModeFields, ReplicaField, ShownReplica } from '../../observer.ts';
 import { singleLeaderFields } from '../observer/fields.ts';
 import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
@@ -33,6 +33,11 @@ export function createServerFields(unit: string, options: readonly OptionSpec[])
   return {
     ...singleLeaderFields,
     replica: singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
+    // With a logical log, no command can make a follower take over.
+    recount: (snapshot) =>
+      (snapshot as Pick<ClusterReport, 'options'>).options['log'] === 'logical'
+        ? []
+        : singleLeaderFields.recount!(snapshot),
     briefOptions: (inForce) =>
       options.flatMap(({ name, fallback }) =>
         name === 'sync' || (inForce[name] ?? fallback) !== fallback

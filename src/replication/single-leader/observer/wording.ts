@@ -57,10 +57,7 @@ export function recountFailovers({
   readonly options: ClusterReport['options'];
 }): readonly string[] {
   const waitsForUser =
-    leaders.length === 0 &&
-    options['failover'] === 'manual' &&
-    (options['publish'] ?? 'all') === 'all' &&
-    options['log'] !== 'logical';
+    leaders.length === 0 && options['failover'] === 'manual' && (options['publish'] ?? 'all') === 'all';
   const manual = 'failover is manual: no follower takes over until you run `failover` or `promote`';
   return [...describeFailovers(failovers), ...(waitsForUser ? [manual] : [])];
 }
