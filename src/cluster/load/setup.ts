@@ -3,11 +3,12 @@ import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { endsPromises } from '../../verify/checkers/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
+import { builtInEngine } from '../engines/engines.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
 
 /** Reads the settings that a load's promises depend on, as they are when the load begins. */
 export function setupOf(
-  { mode, options, health, nodes }: Snapshot,
+  { mode, engine, options, health, nodes }: Snapshot,
   shards: number,
   { read, guarantee, levels }: LoadPlan,
 ): ClusterSetup {
@@ -17,6 +18,7 @@ export function setupOf(
   );
   return {
     mode,
+    ...(engine !== builtInEngine && { engine }),
     shards,
     options: { ...options, ...levels },
     writers: health.shards.map(({ writers }) => writers),

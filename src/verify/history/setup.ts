@@ -6,6 +6,8 @@ import { isList, type Value } from './value.ts';
 /** The settings of a cluster and its clients when a load began. The promises of the cluster depend on them. */
 export interface ClusterSetup {
   readonly mode: string;
+  /** Absent for the built-in nodes. */
+  readonly engine?: string;
   readonly shards: number;
   /** The mode's options in force; null: not known. */
   readonly options: Readonly<Record<string, string | null>>;
@@ -77,6 +79,7 @@ function isSetup(value: {
     names !== undefined && isList(names) && names.every((name) => typeof name === 'string');
   return (
     typeof mode === 'string' &&
+    ['string', 'undefined'].includes(typeof value['engine']) &&
     typeof shards === 'number' &&
     options !== undefined &&
     isFields(options) &&

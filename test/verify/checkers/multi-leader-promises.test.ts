@@ -13,6 +13,7 @@ const setup = {
   read: 'nearest',
   guarantees: [],
 };
+const onEngine = { ...setup, engine: 'mariadb', options: {} };
 const claims = [
   'causal',
   'causal-convergence',
@@ -30,6 +31,9 @@ test.for<readonly [ModeOptions, Partial<RecordedLoad>, string]>([
   [{ conflict: 'record' }, { happened: [{ name: 'reset', node: null, fields: {} }] }, ''],
   [{ conflict: 'lww-wall' }, {}, 'convergence'],
   [{ conflict: 'priority', eager: 'on' }, {}, ''],
+  [{}, { setup: onEngine }, ''],
+  [{}, { setup: onEngine, model: 'set' }, 'read-your-writes lost-writes convergence'],
+  [{}, { setup: onEngine, model: 'set', happened: [{ name: 'skipped', node: 'n2', fields: {} }] }, ''],
 ])('%j with %j promises: %s', ([options, more, expected]) => {
   const promiseOf = multiLeaderPromises.of({
     setup: { ...setup, options },

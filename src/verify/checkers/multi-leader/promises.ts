@@ -11,6 +11,7 @@ import {
   type Promised,
   type RecordedLoad,
 } from '../promise.ts';
+import { judgeMeshClaim, meshEndingEvents } from './mesh-promises.ts';
 
 /** Each text is a clause that says why there is no promise; null: there is one. */
 interface Doubts {
@@ -106,13 +107,21 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   staleness: () => allowed('leaders replicate asynchronously'),
 };
 
-const endingEvents = ['reset', 'promoted', 'rewound', 'snapshot-installed', 'stamp-ignored'];
+const endingEvents = [
+  'reset',
+  'promoted',
+  'rewound',
+  'snapshot-installed',
+  'stamp-ignored',
+  ...meshEndingEvents,
+];
 
 /** The promises of multi-leader replication. They follow from the conflict policy, and from where sessions went. */
 export const multiLeaderPromises: ModePromises = {
   permanent: [],
   isEnding: (event) => endingEvents.includes(event.name) || diskLossBy(event) !== null,
   of(load) {
+    if (load.setup.engine !== undefined) return (claim) => judgeMeshClaim(load, claim);
     const doubts = findDoubts(load);
     return (claim) => rules[claim](doubts);
   },

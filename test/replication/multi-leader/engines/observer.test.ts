@@ -14,7 +14,11 @@ function describeServer(id: string, [positions, digest, haltedAt]: Server): Mesh
   return {
     written: positions[members.indexOf(id)]!,
     applied: Object.fromEntries(others.map((other) => [other, positions[members.indexOf(other)]!])),
-    sources: others.map((node) => ({ node, isHeard: true, halt: node === haltedAt ? 'duplicate key' : null })),
+    sources: others.map((node) => ({
+      node,
+      isHeard: true,
+      halt: node === haltedAt ? 'duplicate key' : null,
+    })),
     conflicts: null,
     digest,
     keys: 0,
@@ -24,7 +28,11 @@ function describeServer(id: string, [positions, digest, haltedAt]: Server): Mesh
   };
 }
 
-function judge(servers: readonly (Server | null)[], topology = 'all-to-all', rules?: Partial<MeshRules>): ShardReport {
+function judge(
+  servers: readonly (Server | null)[],
+  topology = 'all-to-all',
+  rules?: Partial<MeshRules>,
+): ShardReport {
   const cluster = { shards: 1, options: { topology }, replaced: [] };
   const nodes = servers.map((server, i) => ({
     id: members[i]!,
