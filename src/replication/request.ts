@@ -214,8 +214,9 @@ export type Outcome =
       readonly detail?: string;
       /** For `unavailable`: the replicas that the node suspects, if that is the reason. */
       readonly suspects?: readonly NodeId[];
-      /** For `write-lost`. `forkedAt` is the last position of this log that the lost branch may contain as well. */
-      readonly lost?: { readonly token: Position; readonly forkedAt: Position };
+      /** For `write-lost`. `forkedAt` is the last position of this log that the lost branch may contain as well.
+       * `perhaps`: the write itself may be earlier than `token`, as on a real engine, so the log may still have it. */
+      readonly lost?: { readonly token: Position; readonly forkedAt: Position; readonly perhaps?: true };
     }
   | {
       readonly type: 'unknown';

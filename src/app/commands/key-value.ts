@@ -1,4 +1,5 @@
 import { openCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine } from '../../cluster/client/engines/drivers.ts';
 import {
   historyValues,
   ManualHistory,
@@ -165,7 +166,7 @@ export interface Written {
     readonly copies: number;
     readonly of: number;
     readonly as: string | null;
-    /** The number of the write in its session, which is its idempotency key. */
+    /** The number of the write in its session, which is its idempotency key. Real engines have none. */
     readonly seq: number | null;
     readonly lost: readonly Lost[];
   };
@@ -220,7 +221,7 @@ export async function writeKeys(
     const position = positionView(answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
-    const seq = session.as === null ? null : answered.seq;
+    const seq = session.as === null || isOnRealEngine(cluster.spec) ? null : answered.seq;
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
     const why =
       typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
@@ -254,8 +255,8 @@ export async function writeKeys(
 export function lostNote(lost: readonly Lost[]): string {
   return lost
     .map(
-      ({ token, forkedAt }) =>
-        `the cluster lost the write ${token}, which this session had seen: the log has other entries after ${forkedAt}`,
+      ({ token, forkedAt, perhaps }) =>
+        `the cluster ${perhaps ? 'may have lost' : 'lost'} the write ${token}, which this session had seen: the log has other entries after ${forkedAt}`,
     )
     .join('; ');
 }

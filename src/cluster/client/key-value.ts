@@ -6,9 +6,12 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
+import { findRealEngine } from '../engines/engines.ts';
 import { awaitWriter, type Attempt } from './await-writer.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
+import { openDriverSpeech } from './engines/driver-speech.ts';
+import { isOnRealEngine } from './engines/drivers.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
 import { openNodeSpeech } from './node-speech.ts';
@@ -204,14 +207,21 @@ class LinkedClient implements KeyValueClient {
     const { address } = target;
     const end = performance.now() + withinMs;
     const kept = this.#speeches.get(address);
-    const speech = kept ?? openNodeSpeech(address);
+    const speech = kept ?? this.#open(target);
     this.#speeches.set(address, speech);
     const exchange = await speech.ask(op, parts, withinMs);
-    if (exchange.type !== 'answer' && exchange.type !== 'late') this.#speeches.delete(address);
+    const hasEnded = exchange.type !== 'answer' && exchange.type !== 'late';
+    // Another operation of a pipeline may have opened a new connection already.
+    if (hasEnded && this.#speeches.get(address) === speech) this.#speeches.delete(address);
     // A kept connection may have ended with an earlier process of the node. Nothing was sent on it then.
     if (kept !== undefined && exchange.type === 'unreachable')
       return await this.#ask(target, op, parts, end - performance.now());
     return exchange;
+  }
+
+  #open(target: ClientTarget): Speech {
+    const cluster = this.#cluster;
+    return isOnRealEngine(cluster.spec) ? openDriverSpeech(cluster, target) : openNodeSpeech(target.address);
   }
 
   #shardOf(op: ClientOp): number {
@@ -240,6 +250,8 @@ class LinkedClient implements KeyValueClient {
   /** An error names the shard only if there are several. */
   #factsOf(shard: number): Facts {
     const { name, spec } = this.#cluster;
+    const program = findRealEngine(spec.engine)?.title;
+    if (program !== undefined) return { cluster: name, program };
     return spec.shards === 1 ? { cluster: name } : { cluster: name, shard };
   }
 }

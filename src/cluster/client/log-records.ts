@@ -1,18 +1,20 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
 import { ReplabError } from '../control/errors.ts';
+import { isOnRealEngine } from './engines/drivers.ts';
 import { clientRules } from './modes.ts';
 import { openNodeReader, type ReaderOf } from './node-reader.ts';
 
 /**
  * Reads which positions the logs of all nodes contain now, for every shard; null for a node that does not answer. The
- * result is empty in a mode without logs.
+ * result is empty in a mode without logs. It is empty on a real engine too: there a position may be later than its write,
+ * so checkers must judge by values.
  */
 export async function readLogRecords(
   { nodes, engine, mode }: Pick<Snapshot, 'nodes' | 'engine' | 'mode'>,
   cluster: string,
 ): Promise<readonly LogRecord[]> {
-  if (!clientRules({ engine, mode }).hasCommonLog) return [];
+  if (!clientRules({ engine, mode }).hasCommonLog || isOnRealEngine({ engine })) return [];
   const replicas = nodes.flatMap((view) => view.replicas.map(({ shard, role }) => ({ view, shard, role })));
   return Promise.all(
     replicas.map(async ({ view, shard, role }) => ({

@@ -19,6 +19,7 @@ import { multiLeaderClient } from './multi-leader/client-rules.ts';
 import { meshClient } from './multi-leader/engines/client-rules.ts';
 import type { Guarantee } from './session/guarantees.ts';
 import { singleLeaderClient } from './single-leader/client-rules.ts';
+import { leaderServerClient } from './single-leader/engines/client-rules.ts';
 import type { WriterSearch } from './single-leader/find-writer.ts';
 
 /** The rules for clients that depend on the mode. */
@@ -113,7 +114,10 @@ const modes: Readonly<Record<ModeName, ClientRules>> = {
 };
 
 /** The rules that differ on a real engine. */
-const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = { 'multi-leader': meshClient };
+const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = {
+  'single-leader': leaderServerClient,
+  'multi-leader': meshClient,
+};
 
 export function clientRules({ engine, mode }: EngineAndMode): ClientRules {
   const rules = findRules(mode);

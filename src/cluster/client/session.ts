@@ -9,6 +9,7 @@ import { parsePosition, type Position } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
+import { requireBuiltInNodes } from './engines/drivers.ts';
 import { createKeyValueClient, type Answered, type KeyValueClient, type ReadOptions } from './key-value.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
 import type {
@@ -52,11 +53,9 @@ const defaultWaitMs = 1000;
 /** If a node is silent for this time plus the round trip, a read goes on to another node, if there is one. */
 const silentReadMs = 1000;
 
-/**
- * Opens a session over a cluster. If data that the session has seen is lost, the next operation reports the loss, and
- * the session goes on.
- */
+/** Opens a session. If data that it has seen is lost, the next operation reports the loss, and the session goes on. */
 export function openSession(cluster: ClusterConnection, options: SessionOptions): Session {
+  if (options.showEpoch === true) requireBuiltInNodes(cluster, 'Fencing by the epoch of a client');
   return new ClusterSession(cluster, options);
 }
 

@@ -1,10 +1,11 @@
 import type { ColumnValue, Row } from '../../replication/entry.ts';
 import { replicationModes } from '../../replication/modes.ts';
+import { isKeyword, tokenizeSql } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError } from '../control/errors.ts';
-import { findModeOf } from '../engines/engines.ts';
+import { findModeOf, findRealEngine } from '../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { hasOneWriter } from './modes.ts';
 
@@ -58,9 +59,28 @@ function isExactValue(value: unknown): value is ColumnValue {
   return isColumnValue(value) && Number.isInteger(value) === Number.isSafeInteger(value);
 }
 
+/**
+ * Whether a real engine can run the request in a transaction that only reads. The text does not show whether a function
+ * writes, so a request that begins with BEGIN counts as a write.
+ */
+export function onlyReadsAtServer(sql: string): boolean {
+  if (isKeyword(tokenizeSql(sql)[0], 'begin')) return false;
+  return splitStatements(sql).every(
+    ({ tokens }) =>
+      isKeyword(tokens[0], 'show', 'describe', 'desc') ||
+      (isKeyword(tokens[0], 'select', 'values', 'with', 'explain', 'table', '(') &&
+        !tokens.some((token) => isKeyword(token, 'into', 'update', 'delete', 'share', 'nextval', 'setval'))),
+  );
+}
+
 /** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
 export function requireTables({ name, spec }: Pick<ClusterConnection, 'name' | 'spec'>, what = 'SQL'): void {
   if (hasOneWriter(spec.mode) || findModeOf(spec)!.accepted.operations.includes('sql')) return;
+  const engine = findRealEngine(spec.engine);
+  if (engine !== null) {
+    const advice = `Use keys: \`replab put -c ${name} x 1\`.`;
+    throw new ReplabError('unsupported', { cluster: name, detail: `${engine.title} has no SQL`, advice });
+  }
   const neededMode = replicationModes.find((mode) => hasOneWriter(mode.name))!.name;
   throw new ReplabError('unsupported', {
     cluster: name,

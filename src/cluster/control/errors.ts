@@ -161,11 +161,12 @@ export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError
 }
 
 /** The facts of `write-lost`. */
-function lostFacts({ token, forkedAt }: Lost): Facts {
-  return { token: formatPosition(token), forkedAt: formatPosition(forkedAt) };
+function lostFacts({ token, forkedAt, perhaps }: Lost): Facts {
+  return { token: formatPosition(token), forkedAt: formatPosition(forkedAt), ...(perhaps && { perhaps }) };
 }
 
 interface Lost {
   readonly token: Position;
   readonly forkedAt: Position;
+  readonly perhaps?: true;
 }

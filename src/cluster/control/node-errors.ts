@@ -75,8 +75,11 @@ export const nodeErrors = {
   ),
   'sql-error': row(
     refused,
-    (f) => `SQLite: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
-    'No statement of the request has changed anything.',
+    (f) => `${f.program ?? 'SQLite'}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
+    (f) =>
+      f.program === undefined
+        ? 'No statement of the request has changed anything.'
+        : 'The server has rolled back the open transaction. Some servers commit at a change of the schema.',
     'Correct the statement, and send it again.',
   ),
   'sql-not-allowed': row(

@@ -44,7 +44,8 @@ export const sessionErrors = {
   ),
   'write-lost': row(
     refused,
-    (f) => `The cluster lost a write that this session had made or read: ${f.token}.`,
+    (f) =>
+      `The cluster ${f.perhaps ? 'may have lost' : 'lost'} a write that this session had made or read: ${f.token}.`,
     (f) => `The log of ${f.node ?? 'the node'} has other entries after ${f.forkedAt}.`,
     'The session goes on without it. `replab events --name discarded` lists the entries that nodes discarded.',
   ),

@@ -1,5 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
+import { isOnRealEngine } from '../client/engines/drivers.ts';
+import { readServerKeys } from '../client/engines/server-keys.ts';
 import { readLogRecords } from '../client/log-records.ts';
 import { openNodeReader, type NodeReader } from '../client/node-reader.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
@@ -45,11 +47,12 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     cluster,
     plan: { settleMs, levels, repair },
   } = options;
-  const rules = loadRules(cluster.spec.mode);
+  const rules = isOnRealEngine(cluster.spec) ? null : loadRules(cluster.spec.mode);
   const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs)) === true;
   const settled = await settle(cluster, settleMs);
   const { readings, doubt } =
-    rules?.planFinals({ ...settled, options: { ...settled.options, ...levels } }) ?? planByNode(settled);
+    rules?.planFinals({ ...settled, options: { ...settled.options, ...levels } }) ??
+    planByNode(cluster, settled);
   const keys = options.generator.keys();
   const operations: Operation[] = [];
   const nodes: string[] = [];
@@ -95,11 +98,14 @@ function isSettled({ state, replicas }: NodeView): boolean {
 }
 
 /** Each node that is not behind has all keys, so it is read by itself. */
-function planByNode({ nodes, cluster }: Snapshot): FinalPlan {
-  const readings = nodes.filter(isSettled).map((view): FinalReading => ({
+function planByNode(cluster: ClusterConnection, snapshot: Snapshot): FinalPlan {
+  const readings = snapshot.nodes.filter(isSettled).map((view): FinalReading => ({
     nodes: [view.id],
     async read(prefix) {
-      const page = await readPairs(view, cluster, prefix).catch((error: unknown) => {
+      const pairs = isOnRealEngine(snapshot)
+        ? readServerKeys(cluster, snapshot, view, prefix)
+        : readPairs(view, cluster.name, prefix);
+      const page = await pairs.catch((error: unknown) => {
         if (error instanceof ReplabError) return null;
         throw error;
       });

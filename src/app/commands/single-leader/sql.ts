@@ -1,7 +1,8 @@
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
 import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/speech.ts';
-import { parseSqlText, requireTables, summarizeSql } from '../../../cluster/client/sql.ts';
+import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
 import { usageError } from '../../../cluster/control/errors.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
@@ -24,7 +25,7 @@ import { checkWord, valueOfBytes } from '../values.ts';
 
 const schema = 'replab.sql/1';
 
-const args = { statements: optional('STATEMENTS', 'SQL for SQLite, or - for standard input') };
+const args = { statements: optional('STATEMENTS', 'SQL for SQLite or the engine, or - for standard input') };
 
 const options = {
   file: completing(files, text('PATH', 'read the statements from a file')),
@@ -47,6 +48,7 @@ export const sqlCommand = defineCommand({
   summary: 'run SQL statements on your own tables, as one transaction',
   notes: [
     'The cluster needs the mode single-leader. Statements that only read can run at any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL.',
+    'On PostgreSQL and MariaDB, the statements go to the server as they are, also with several leaders, and the keys are in the table `replab_kv`. To call a function that writes, put BEGIN and COMMIT around the SELECT.',
     'Exit 8: the transaction was refused, and changed nothing. Exit 9: it may have committed, or may still commit.',
     'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, `replab sql COMMIT` commits at once, and prints the outcome. Otherwise the leader commits when the time is over; `replab wait transactions` waits for that, but reports no outcome.',
     '`--json` describes the last statement that returns rows: `rows` has an object for each row, `count` is their number, and `value` is the first column of the first row. `statements` has the results of all statements.',
@@ -68,17 +70,31 @@ export const sqlCommand = defineCommand({
   async run(context, input) {
     const sql = await readStatements(context, input.args.statements, input.options.file);
     const asked = parseSqlText(sql, parseParams(input.options.params));
-    const reads = onlyReads(sql);
-    checkOptions(input.options, reads);
+    // A mistake that does not depend on the engine is found without a cluster.
+    if (onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(input.options, onlyReads(sql));
     return withUser(context, input.options, (user) => {
       requireTables(user.cluster);
-      return (reads ? query : write)(context, user, asked, input.options);
+      if (input.options.background)
+        requireBuiltInNodes(
+          user.cluster,
+          '--background',
+          'Leave out `--background`, and run the command in another terminal.',
+        );
+      const isReal = isOnRealEngine(user.cluster.spec);
+      const reads = (isReal ? onlyReadsAtServer : onlyReads)(sql);
+      checkOptions(input.options, reads);
+      const own = isReal && sql === listTables ? { sql: listServerTables } : asked;
+      return (reads ? query : write)(context, user, own, input.options);
     });
   },
 });
 
 const listTables = `select name, sql from sqlite_schema
   where type in ('table', 'view') and name not glob 'replab_*' and name not glob 'sqlite_*' order by name`;
+
+const listServerTables = `select table_name as name from information_schema.tables
+  where table_schema not in ('information_schema', 'pg_catalog', 'mysql', 'performance_schema', 'sys')
+  and left(table_name, 7) <> 'replab_' order by 1`;
 
 async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');

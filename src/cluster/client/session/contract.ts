@@ -84,6 +84,8 @@ export interface Lost {
   readonly node: NodeId;
   readonly token: string;
   readonly forkedAt: string;
+  /** Only on real engines, where a position may be later than its write: the log may still have the write. */
+  readonly perhaps?: true;
 }
 
 interface Done extends Answered {

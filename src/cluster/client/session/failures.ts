@@ -7,8 +7,13 @@ const lossCode: ErrorCode = 'write-lost';
 /** The loss that the answer of a node reports, or null. */
 export function lossIn(error: unknown): Lost | null {
   if (!(error instanceof ReplabError) || error.code !== lossCode) return null;
-  const { node, token, forkedAt } = error.facts;
-  return { node: String(node), token: String(token), forkedAt: String(forkedAt) };
+  const { node, token, forkedAt, perhaps } = error.facts;
+  return {
+    node: String(node),
+    token: String(token),
+    forkedAt: String(forkedAt),
+    ...(perhaps === true && { perhaps }),
+  };
 }
 
 /**

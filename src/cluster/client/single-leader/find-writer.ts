@@ -3,13 +3,18 @@ import { longestRoundTripMs } from '../../../model/regions.ts';
 import { compareEpochs, parseEpoch, type Epoch } from '../../../replication/position.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../cluster-view.ts';
+import { isOnRealEngine, tryDriver } from '../engines/drivers.ts';
 import { openNodeSpeech } from '../node-speech.ts';
+import { resolvePlace } from './engines/places.ts';
 
 /**
  * The time that a node has to answer, in addition to the round trip. A node that is paused, or whose messages are held
  * back, is left out.
  */
 const answerMs = 500;
+
+/** The login at a real engine takes several round trips. */
+const loginFactor = 3;
 
 export interface WriterSearch {
   readonly shard: number;
@@ -23,16 +28,30 @@ export async function findWriter(
   { shard, place, withinMs }: WriterSearch,
 ): Promise<ClientTarget | null> {
   const snapshot = await cluster.recentSnapshot();
-  const patienceMs = Math.min(answerMs + longestRoundTripMs(cluster.spec.regions), withinMs);
+  const factor = isOnRealEngine(snapshot) ? loginFactor : 1;
+  const patienceMs = Math.min(factor * (answerMs + longestRoundTripMs(cluster.spec.regions)), withinMs);
   const answers = await Promise.all(
     snapshot.nodes.map(async ({ id }) => {
       const target = targetIn(snapshot, id, place);
-      const epoch = target === null ? null : await epochLedBy(target, shard, patienceMs);
-      return epoch === null ? null : { target: target!, epoch };
+      if (target === null) return null;
+      const epoch = await (isOnRealEngine(snapshot)
+        ? askServerForEpoch(cluster, target, patienceMs)
+        : epochLedBy(target, shard, patienceMs));
+      return epoch === null ? null : { target, epoch };
     }),
   );
   const leaders = answers.filter((answer) => answer !== null);
   return leaders.toSorted((a, b) => compareEpochs(b.epoch, a.epoch))[0]?.target ?? null;
+}
+
+async function askServerForEpoch(
+  cluster: ClusterConnection,
+  { address }: ClientTarget,
+  withinMs: number,
+): Promise<Epoch | null> {
+  const done = await tryDriver(cluster, { address, withinMs }, (driver) => driver.locate());
+  if (typeof done === 'string' || !done.answer.leads || done.answer.place === null) return null;
+  return (await resolvePlace(cluster, await cluster.recentSnapshot(), done.answer.place)).epoch;
 }
 
 async function epochLedBy({ address }: ClientTarget, shard: number, withinMs: number): Promise<Epoch | null> {

@@ -212,8 +212,17 @@ export const leaderErrors = {
   ),
   'not-sent': row(
     refused,
-    (f) => `No leader was found within ${f.within}.`,
-    (f) => because(f, 'replab searched for it until the time was up, and sent nothing.'),
+    (f) =>
+      f.program && f.node
+        ? `${f.node} did not let the client in within ${f.within}.`
+        : `No leader was found within ${f.within}.`,
+    (f) =>
+      because(
+        f,
+        f.program && f.node
+          ? 'The login did not end, so replab sent nothing.'
+          : 'replab searched for it until the time was up, and sent nothing.',
+      ),
     (f) => endCause(f, 'Give it more time: `--timeout 30s`.'),
   ),
 } as const satisfies Record<string, ErrorRow>;
