@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
-import { readdir, readFile, readlink } from 'node:fs/promises';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
 
 /** One end of a TCP connection. */
 export interface PortPair {
@@ -26,7 +27,7 @@ export async function listSockets(roots: ProcessRoots): Promise<ReadonlyMap<stri
  */
 export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoots): Promise<string | null> {
   const findKey = async (): Promise<string> => {
-    const row = (await readSocketTable()).find(
+    const row = (await shareSocketTable()).find(
       ({ localPort, remotePort }) => localPort === end.localPort && remotePort === end.remotePort,
     );
     if (row === undefined) throw new Error(`no process has the connection from port ${end.localPort}`);
@@ -35,10 +36,45 @@ export async function findSocketOwner(end: PortPair, readRoots: () => ProcessRoo
   // The kernel's table can omit a row while other rows change.
   const key = await findKey().catch(findKey);
   const owner =
-    (await findHolder(key, readRoots())) ?? (await findHolder(key, await addDescendants(readRoots())));
+    (await findHolder(key, addChildren(readRoots()))) ??
+    (await findHolder(key, await addDescendants(readRoots())));
   // An owner that closed the socket during the search must not count as another process.
   if (owner === null) await findKey();
   return owner;
+}
+
+const shareSocketTable = shareRuns(readSocketTable);
+const shareParents = shareRuns(readParents);
+
+/**
+ * Sentinels open dozens of connections at once, and give up on slow ones. So all callers that come during one run share
+ * the next one. None gets a result from before its call.
+ */
+function shareRuns<T>(read: () => Promise<T>): () => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  let next: Promise<T> | null = null;
+  return () => {
+    if (next !== null) return next;
+    next = last.then(() => {
+      next = null;
+      return read();
+    });
+    last = next.catch(() => {});
+    return next;
+  };
+}
+
+/** A short cut to companions, which spares the search through all processes. Some systems lack this file. */
+function addChildren(roots: ProcessRoots): ProcessRoots {
+  const withChildren = (pid: number): readonly number[] => {
+    try {
+      const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1').match(/\d+/g) ?? [];
+      return [pid, ...children.map(Number)];
+    } catch {
+      return [pid];
+    }
+  };
+  return new Map([...roots].map(([owner, pids]) => [owner, pids.flatMap(withChildren)]));
 }
 
 async function findHolder(key: string, roots: ProcessRoots): Promise<string | null> {
@@ -81,8 +117,8 @@ async function readKeys(pids: readonly number[]): Promise<ReadonlySet<string>> {
   const targets = pids.map(async (pid) => {
     const dir = `/proc/${pid}/fd`;
     try {
-      const names = await readdir(dir);
-      return await Promise.all(names.map((name) => readlink(`${dir}/${name}`).catch(ifGone(''))));
+      // Each call takes microseconds, and far longer through the pool of threads.
+      return readdirSync(dir).map((name) => readTarget(`${dir}/${name}`));
     } catch (error) {
       // The files of a process that is ending belong to root.
       const stat = await readFile(`/proc/${pid}/stat`, 'latin1').catch(ifGone(''));
@@ -93,8 +129,16 @@ async function readKeys(pids: readonly number[]): Promise<ReadonlySet<string>> {
   return new Set((await Promise.all(targets)).flat());
 }
 
+function readTarget(link: string): string {
+  try {
+    return readlinkSync(link);
+  } catch (error) {
+    return ifGone('')(error as NodeJS.ErrnoException);
+  }
+}
+
 async function addDescendants(roots: ProcessRoots): Promise<ProcessRoots> {
-  const children = Map.groupBy(await readParents(), ([, parent]) => parent);
+  const children = Map.groupBy(await shareParents(), ([, parent]) => parent);
   const listTree = (pid: number): readonly number[] => [
     pid,
     ...(children.get(pid) ?? []).flatMap(([child]) => listTree(child!)),
