@@ -73,7 +73,7 @@ export class RedisControl implements LeaderControl {
 
   async begin(node: ServerNode): Promise<void> {
     this.#own = { dir: node.dir, resyncs: new ResyncWatcher(node) };
-    await this.#sentinel?.awaitStart(node.signal);
+    await this.#sentinel?.awaitStart(node);
   }
 
   async configure(): Promise<void> {

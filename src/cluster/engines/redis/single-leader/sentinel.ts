@@ -38,7 +38,7 @@ export async function prepareSentinel(node: ServerNode, leader: NodeId): Promise
   const old = await readFile(join(node.dir, 'sentinel.conf'), 'utf8').catch(() => '');
   const epochs = old.match(/^sentinel (?:current|config|leader)-epoch .*$/gm) ?? [];
   const setting = node.readSetting();
-  const { quorum, ...times } = listSentinelSettings(setting);
+  const { quorum } = listSentinelSettings(setting);
   const at = (id: NodeId, service: string) => ['127.0.0.1', setting.hubs[id]![service]!];
   const master = setting.members.includes(leader) ? leader : node.id;
   const but = (id: NodeId): readonly NodeId[] => setting.members.filter((member) => member !== id);
@@ -49,7 +49,6 @@ export async function prepareSentinel(node: ServerNode, leader: NodeId): Promise
     ['monitor', masterName, ...at(master, 'server'), quorum],
     ['auth-pass', masterName, node.endpoint.password!],
     ['parallel-syncs', masterName, 64],
-    ...Object.entries(times).map(([name, ms]) => [name, masterName, ms]),
     ...but(master).map((id) => ['known-replica', masterName, ...at(id, 'server')]),
     ...but(node.id).map((id) => ['known-sentinel', masterName, ...at(id, 'sentinel'), nameSentinel(id)]),
   ];
@@ -79,11 +78,16 @@ export class SentinelControl {
     this.#members = view.readSetting().members;
   }
 
-  async awaitStart(signal: AbortSignal): Promise<void> {
-    for (const endMs = performance.now() + startMs; ; await wait(15, undefined, { signal })) {
+  /** `configure` shortens the timeouts only after this, so that a slow start of a cluster is no reason for a failover. */
+  async awaitStart({ signal, source, reaches }: ServerNode): Promise<void> {
+    for (const lastMs = performance.now() + startMs; ; await wait(15, undefined, { signal })) {
       if ((await this.#line.connect().catch(() => null)) !== null) break;
-      if (performance.now() > endMs) throw new Error('its Sentinel does not answer');
+      if (performance.now() > lastMs) throw new Error('its Sentinel does not answer');
     }
+    const endMs = performance.now() + handoverMs;
+    const expectsMaster = (): boolean => source !== null && reaches(source) && performance.now() < endMs;
+    while (expectsMaster() && (await this.#readMaster()).get('runid') === '')
+      await wait(15, undefined, { signal });
     const port = this.#view.readSetting().hubs[this.#view.id]!['sentinel']!;
     this.#view.note('sentinel-started', { address: `127.0.0.1:${port}`, master: masterName });
   }
