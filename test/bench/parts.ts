@@ -5,6 +5,7 @@ import { checkers } from './checkers.ts';
 import type { Bench } from './cluster.ts';
 import { cut } from './cut.ts';
 import { delay } from './delay.ts';
+import { engineStarts } from './engines.ts';
 import { hop } from './hop.ts';
 import { joinAt } from './join.ts';
 import { antiEntropyCost, quorumLevels, siblingGrowth } from './leaderless.ts';
@@ -27,6 +28,7 @@ export const parts = {
   commands,
   down,
   reset,
+  engines: engineStarts,
   stores,
   resp,
   writes,
