@@ -106,6 +106,7 @@ export class ServerLink {
 }
 
 function stateOf(status: ReplicaStatus): string {
+  if ('dataVersion' in status) return JSON.stringify(status.dataVersion);
   return JSON.stringify({ ...status, keys: 0, digest: null });
 }
 

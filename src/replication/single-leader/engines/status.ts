@@ -32,6 +32,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly cannotLead?: true;
   /** Whether `skip` is the remedy for `stopped`. False: its text names another one. Absent: the node needs a new disk. */
   readonly needsSkip?: boolean;
+  /** Changes whenever the data change. An engine whose log grows without writes has it, so that its digest stays valid. */
+  readonly dataVersion?: string;
   /** A hash of all data at `applied`; null if it is not known. The host of the server fills it in. */
   readonly digest: string | null;
 }

@@ -15,6 +15,20 @@ import { SentinelControl } from './sentinel.ts';
 
 const hourMs = 3_600_000;
 
+/** The data change only together with one of these fields of INFO. A snapshot or a full copy resets the first one. */
+const changeMarks = [
+  'rdb_changes_since_last_save',
+  'rdb_bgsave_in_progress',
+  'rdb_last_save_time',
+  'rdb_saves',
+  'expired_keys',
+  'expired_subkeys',
+  'evicted_keys',
+  'loading',
+  'master_replid',
+  'repl_backlog_first_byte_offset',
+];
+
 /** The supervisor's connection to one Redis server, and to the Sentinel beside it. */
 export class RedisControl implements LeaderControl {
   readonly steps: FailoverSteps | undefined;
@@ -62,6 +76,7 @@ export class RedisControl implements LeaderControl {
       hearsSource: !leads && this.#hears(info),
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,
+      dataVersion: changeMarks.map((name) => info.get(name)).join(),
       digest: null,
       keys: countKeys(info),
       suspects: [],

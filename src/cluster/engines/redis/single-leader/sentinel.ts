@@ -68,14 +68,12 @@ export class SentinelControl {
   readonly #view: ServerView;
   readonly #line: RedisLine;
   readonly #server: RedisLine;
-  #members: readonly NodeId[];
-  #hasRemoved = false;
+  #checkDueMs = 0;
 
   constructor(view: ServerView, server: RedisLine) {
     this.#view = view;
     this.#server = server;
     this.#line = new RedisLine({ ...view.endpoint, port: view.ports['sentinel']! });
-    this.#members = view.readSetting().members;
   }
 
   /** `configure` shortens the timeouts only after this, so that a slow start of a cluster is no reason for a failover. */
@@ -94,8 +92,6 @@ export class SentinelControl {
 
   async configure(): Promise<void> {
     const setting = this.#view.readSetting();
-    this.#hasRemoved ||= this.#members.some((id) => !setting.members.includes(id));
-    this.#members = setting.members;
     const words = Object.entries(listSentinelSettings(setting)).flat().map(String);
     await this.#line.call(['SENTINEL', 'SET', masterName, ...words]);
   }
@@ -105,15 +101,13 @@ export class SentinelControl {
    * again, so the reset waits for a master that answers. Never rejects.
    */
   async forgetRemoved(): Promise<void> {
-    if (!this.#hasRemoved) return;
-    this.#hasRemoved = false;
-    try {
-      if ((await this.#readMaster()).get('flags') === 'master')
-        await this.#line.call(['SENTINEL', 'RESET', masterName]);
-      else this.#hasRemoved = true;
-    } catch {
-      this.#hasRemoved = true;
-    }
+    if (performance.now() < this.#checkDueMs) return;
+    this.#checkDueMs = Infinity;
+    const master = await this.#readMaster().catch(() => null);
+    const hasMore = Number(master?.get('num-other-sentinels')) >= this.#view.readSetting().members.length;
+    if (hasMore && master?.get('flags') === 'master')
+      await this.#line.call(['SENTINEL', 'RESET', masterName]).catch(() => {});
+    this.#checkDueMs = performance.now() + 1000;
   }
 
   async elect(to: NodeId | null): Promise<void> {
