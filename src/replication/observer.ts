@@ -123,7 +123,9 @@ export interface HealthFinding {
 }
 
 /** The facts about a replica that all modes have. A mode adds its own, with the names of `ModeFields.replica`. */
-export interface ReplicaReport extends ReplicaStatus {
+export interface ReplicaReport extends Omit<ReplicaStatus, 'keys'> {
+  /** Null if the keys were not counted. */
+  readonly keys: number | null;
   readonly role: string;
   /** The number of writes that it lacks and another replica has; null if this is not known. */
   readonly behind: number | null;

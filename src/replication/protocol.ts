@@ -197,7 +197,7 @@ export type ModeOptions = Readonly<Record<string, string>>;
 
 /** The status of a replica, as plain data. Each mode adds its own fields. */
 export interface ReplicaStatus {
-  /** The number of keys that have a value on this node. */
+  /** The number of keys that have a value on this node. An attached server that has not counted them reports -1. */
   readonly keys: number;
   /** Nodes from which it has heard nothing for a while, so that they may have failed. */
   readonly suspects: readonly NodeId[];

@@ -150,7 +150,9 @@ describe('examples work as they stand', () => {
     const own = await cluster('--regions', 'us,eu,ap', '--latency', '0ms');
     const others = new Map<string, Shell>();
     const healthy = await openCluster({ name: 'c1', root: join(own.env['XDG_STATE_HOME']!, 'replab') });
-    const all = await examplesOf(commandNames.filter((name) => !alone.some((one) => one === name)));
+    // The examples of `attach` need servers. They run in engines/attach.test.ts.
+    const apart: readonly CommandName[] = [...alone, 'attach'];
+    const all = await examplesOf(commandNames.filter((name) => !apart.includes(name)));
     const ordered = all.toSorted((a, b) => Number(early.includes(b.run)) - Number(early.includes(a.run)));
     for (const example of ordered) {
       const { run } = example;

@@ -23,6 +23,7 @@ export interface CommandRow {
 export const commands = {
   lab: { group: 'lab', load: async () => (await import('./lab.ts')).labCommand },
   up: { group: 'cluster', load: async () => (await import('./up.ts')).upCommand },
+  attach: { group: 'cluster', load: async () => (await import('./attach.ts')).attachCommand },
   down: { group: 'cluster', load: async () => (await import('./down.ts')).downCommand },
   reset: { group: 'cluster', load: async () => (await import('./reset.ts')).resetCommand },
   ls: { group: 'cluster', load: async () => (await import('./ls.ts')).lsCommand },

@@ -3,6 +3,8 @@ import { takeDownCluster } from '../../cluster/control/take-down.ts';
 import { defineCommand } from './command.ts';
 import { count } from '../../lib/text.ts';
 import { flag } from './params.ts';
+import { readRecord } from '../../cluster/control/cluster-record.ts';
+import { clusterDir } from '../../cluster/control/state-dir.ts';
 
 export const downCommand = defineCommand({
   name: 'down',
@@ -22,6 +24,8 @@ export const downCommand = defineCommand({
   async run(context, { options: { keep } }) {
     const cluster = context.cluster ?? onlyCluster(context.root);
     const { root, signal, timeoutMs: withinMs, progress } = context;
+    const read = readRecord(clusterDir(root, cluster));
+    const wasAttached = read.type === 'record' && read.record.attached !== undefined;
     const { was, ended, event } = await takeDownCluster(root, cluster, {
       keep,
       signal,
@@ -42,6 +46,8 @@ export const downCommand = defineCommand({
         event,
       },
       text: () => {
+        if (wasAttached)
+          return `${cluster} is detached: its servers run on; the logins are ${keep ? 'kept' : 'removed'}`;
         const processes =
           ended === 0 ? 'it had no processes' : `${count(ended, 'process')} ended, none is left`;
         const how = was === 'silent' ? ' by force, since its supervisor did not answer' : '';

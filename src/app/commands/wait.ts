@@ -46,6 +46,8 @@ export const waitCommand = defineCommand({
   ],
   run: (context, { args, options }) =>
     withCluster(opening(context), async (cluster) => {
+      if (args.condition === 'converged' && cluster.attached !== undefined)
+        throw refuseConverged(cluster.name);
       const nodes =
         args.nodes.length === 0
           ? []
@@ -92,6 +94,14 @@ export const waitCommand = defineCommand({
       };
     }),
 });
+
+function refuseConverged(cluster: string): ReplabError {
+  return new ReplabError('unsupported', {
+    cluster,
+    detail: `${cluster} is attached, and replab does not read all its data again and again`,
+    advice: `Use \`replab wait -c ${cluster} caught-up\`, and then compare once: \`replab diff -c ${cluster}\`.`,
+  });
+}
 
 function describeResult(name: ConditionName, snapshot: Snapshot): string {
   const condition = conditionIn(snapshot, name);

@@ -6,12 +6,15 @@ import type { RequestOptions } from '../control/client.ts';
 import type { Method, Methods } from '../control/message.ts';
 import { stateRoot } from '../control/state-dir.ts';
 import { explained } from './explain.ts';
+import type { Attachment } from '../control/attachment.ts';
 
 /** The connection to a cluster that is up. */
 export interface ClusterConnection {
   readonly name: string;
   readonly spec: ClusterSpec;
   readonly dir: string;
+  /** Only for a cluster that runs elsewhere. It contains logins, which no output may show. */
+  readonly attached?: Attachment | undefined;
   /**
    * Identifies the cluster's present data. It changes with a `reset`, and differs for another cluster of the same name.
    */
@@ -55,7 +58,7 @@ export async function openCluster({
   root = stateRoot(),
   withinMs = helloMs,
 }: OpenOptions): Promise<ClusterConnection> {
-  const { client, spec, life, dir } = await attach(
+  const { client, spec, life, dir, attached } = await attach(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs),
@@ -65,6 +68,7 @@ export async function openCluster({
     name: spec.name,
     spec,
     dir,
+    attached,
     progress,
     life() {
       const now = readRecord(dir);

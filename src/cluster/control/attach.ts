@@ -18,6 +18,8 @@ import {
 
 /** A connection to a cluster whose supervisor has answered. */
 export interface Attached {
+  /** Only for a cluster that runs elsewhere. */
+  readonly attached: ClusterRecord['attached'];
   readonly client: ControlClient;
   readonly spec: ClusterSpec;
   /** The id of its data (see `ClusterRecord`) at the time of attaching. */
@@ -44,7 +46,8 @@ export async function attach(root: string, name: string, deadlineMs = helloMs): 
       throw new ReplabError('supervisor-gone', { cluster: name, reaped: ended });
     }
     const client = await connect(name, record, Math.max(1, end - performance.now()));
-    if (client !== null) return { client, dir, spec: record.spec, life: record.life };
+    if (client !== null)
+      return { client, dir, spec: record.spec, life: record.life, attached: record.attached };
     if (performance.now() > end) throw unresponsiveError(name, record);
     // The supervisor does not listen yet, or no longer. Look again.
     await wait(20);

@@ -26,6 +26,15 @@ export const clusterErrors = {
     (f) => `The usage is \`replab ${f.usage ?? 'COMMAND [arguments] [options]'}\`.`,
     (f) => (f.command ? `See \`replab ${f.command} --help\`.` : 'See `replab --help`.'),
   ),
+  'attach-failed': row(
+    refused,
+    'The cluster was not attached.',
+    (f) => detail(f, 'A server does not answer, or refuses the login.'),
+    (f) =>
+      f.isTaken === true
+        ? 'Choose another name with `-c NAME`.'
+        : 'Check the URL, and that the server accepts this login from this machine.',
+  ),
   'bad-setting': row(
     usage,
     (f) =>

@@ -7,6 +7,7 @@ import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { stateFileError } from './errors.ts';
 import type { ProcessIdentity } from './process-identity.ts';
 import type { Configuration } from '../../replication/layout.ts';
+import type { Attachment } from './attachment.ts';
 
 export const recordSchema = 'replab.cluster/1';
 
@@ -46,6 +47,8 @@ export interface ClusterRecord {
   readonly writers?: WriterRecord;
   /** The process that cleans up after the servers of a real engine if the supervisor dies. */
   readonly reaper?: ProcessIdentity;
+  /** The servers and their logins, if the cluster runs elsewhere. */
+  readonly attached?: Attachment;
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
 }
@@ -207,6 +210,7 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
   writers: (value) =>
     value === undefined || (isObject(value) && isText(value.node) && isList(value.former, isCount)),
   reaper: (value) => value === undefined || isIdentity(value),
+  attached: (value) => value === undefined || (isObject(value) && isObject(value.servers)),
   loads: (value) => value === undefined || isList(value, isIdentity),
 };
 

@@ -58,7 +58,8 @@ export interface NodeStart {
  * Signals go to exactly this process, or to none.
  */
 export interface NodeProcess {
-  readonly identity: ProcessIdentity;
+  /** Null for a server that runs elsewhere. */
+  readonly identity: ProcessIdentity | null;
   /** Resolves when the process has ended, for whatever reason. Never rejects. */
   readonly exited: Promise<NodeExit>;
   /** The connection to the server of a real engine; null while it does not serve. */
@@ -117,6 +118,8 @@ export class BootError extends Error {
 
 export interface NodeReady {
   readonly boot: number;
+  /** Only a server that runs elsewhere has another host than 127.0.0.1. */
+  readonly host?: string;
   readonly replicationPort: number;
   readonly clientPort: number;
   /** The ports of the requested `listeners`, by name. */

@@ -21,6 +21,7 @@ import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } 
 import { happenedSince, setupOf } from './setup.ts';
 import { loadRules, type WriteWatch } from './modes.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
+import { ownKeyPrefix } from '../engines/attached/attachment.ts';
 
 export interface LoadRunOptions {
   readonly id: string;
@@ -44,7 +45,9 @@ export async function runLoad(
   const workload: Workload = workloads[plan.workload as WorkloadName];
   assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
   const { id, startTMs } = options;
-  const generator = workload.create({ ...plan, prefix: id, rng: createRng(plan.seed) });
+  // An attached cluster still has the keys of earlier attachments, whose loads had the same ids.
+  const prefix = cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.life()}/${id}`;
+  const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
   const opening = await cluster.freshSnapshot();
   const nodes = opening.nodes.map((node) => node.id);
   const model = modelIn(cluster, workload);
@@ -69,7 +72,7 @@ export async function runLoad(
     const tookMs = nowMs();
     const finals = await finalReads({
       cluster,
-      prefix: id,
+      prefix,
       workload,
       generator,
       history,

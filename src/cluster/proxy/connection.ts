@@ -16,6 +16,7 @@ export interface ConnectionLink extends PipeLink {
   scanners(): { readonly forward: Scanner; readonly back: Scanner };
   /** The port on which the dialled node listens now; null while it is down. */
   upstreamPort(service: string | null): number | null;
+  upstreamHost(): string;
   /** Called when both sockets are closed. */
   forget(connection: ProxyConnection): void;
 }
@@ -119,7 +120,7 @@ export class ProxyConnection implements Guest {
     if (this.#link.forward.state !== 'pass') return;
     const port = this.#link.upstreamPort(this.#service);
     if (port === null) return this.#refuse();
-    this.#dialled = connect({ host: '127.0.0.1', port, ...socketOptions });
+    this.#dialled = connect({ host: this.#link.upstreamHost(), port, ...socketOptions });
     this.#watch(this.#dialled, this.#back, this.#forward);
     this.#back.readFrom(this.#dialled);
     this.#forward.writeTo(this.#dialled);

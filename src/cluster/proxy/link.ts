@@ -63,6 +63,7 @@ export function createLink(
     timers,
     scanners: () => scannersOf(forward.flow),
     upstreamPort: (service) => choosePort(id, upstreamOf(to), service),
+    upstreamHost: () => upstreamOf(to)?.host ?? '127.0.0.1',
     room: isClientPlace(from) ? () => roomFor(clients.size) : () => wholeRoom,
     forget(connection) {
       connections.delete(connection);

@@ -12,6 +12,8 @@ export interface OpenLink extends LinkId {
 
 /** The ports of a running node, on 127.0.0.1. */
 export interface UpstreamPorts {
+  /** Only a server that runs elsewhere has another host. */
+  readonly host?: string;
   /** Both are null while the node starts, and only its hubs lead to it. */
   readonly replicationPort: number | null;
   readonly clientPort: number | null;

@@ -30,6 +30,8 @@ import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
 import { openRecordFile, type RecordFile } from './record-file.ts';
 import { completeSpec } from './spec.ts';
+import type { Attachment } from '../control/attachment.ts';
+import { keepKnownOptions } from './attached.ts';
 
 /** The directory of a cluster, which this process has locked. */
 export interface Claim {
@@ -46,7 +48,12 @@ export interface Claim {
  * supervisor has left. Existing data stay, and must match `spec`. Null accepts any data, but refuses a directory
  * without data.
  */
-export async function claimCluster(dir: string, name: string, spec: ClusterSpec | null): Promise<Claim> {
+export async function claimCluster(
+  dir: string,
+  name: string,
+  spec: ClusterSpec | null,
+  attached?: Attachment,
+): Promise<Claim> {
   refuseForeignDirectory(dir);
   const lock = await lockMade(dir);
   if (lock === null) throw new ReplabError('cluster-exists', { cluster: name });
@@ -56,10 +63,12 @@ export async function claimCluster(dir: string, name: string, spec: ClusterSpec 
     makePrivateDir(dirname(paths.supervisorLog(dir)));
     const existing = existingRecord(readRecord(dir), name, dir);
     if (existing === null && spec === null) throw noSuchCluster(dirname(dir), name);
+    if (existing !== null && attached !== undefined)
+      throw new ReplabError('cluster-exists', { cluster: name });
     const reaped = existing === null ? 0 : (await endProcesses(name, existing)).ended;
     const record = openRecordFile(
       dir,
-      existing === null ? freshRecord(dir, spec!) : takenOver(dir, existing, spec),
+      existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec),
       lock,
     );
     for (const node of record.now.nodes) {
@@ -93,11 +102,11 @@ function existingRecord(read: ReadRecord, name: string, dir: string): ClusterRec
   return recordOrThrow(read, name, dirname(dir));
 }
 
-function freshRecord(dir: string, spec: ClusterSpec): ClusterRecord {
+function freshRecord(dir: string, spec: ClusterSpec, attached: Attachment | undefined): ClusterRecord {
   const complete = completeSpec(spec);
   return {
     schema: recordSchema,
-    spec: complete,
+    ...(attached === undefined ? { spec: complete } : { spec: keepKnownOptions(complete), attached }),
     token: newToken(),
     life: newLife(),
     phase: 'starting',

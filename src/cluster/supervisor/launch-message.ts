@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { Facts } from '../control/message.ts';
+import type { Attachment } from '../control/attachment.ts';
 
 /**
  * The message of `up` to the supervisor that it starts, over the IPC channel. If the channel closes before the cluster
@@ -9,6 +10,7 @@ export interface ToSupervisor {
   readonly type: 'start';
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
+  readonly attached?: Attachment | undefined;
   /** The cluster also ends when the channel closes later. */
   readonly bound: boolean;
 }

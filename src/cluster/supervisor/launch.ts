@@ -14,6 +14,7 @@ import { entryFile } from '../engines/entries.ts';
 import { lastWords } from '../engines/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
+import type { Attachment } from '../control/attachment.ts';
 
 /** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
 const orderlyMs = 1000;
@@ -23,6 +24,8 @@ export interface LaunchOptions {
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
+  /** The servers of a cluster that runs elsewhere. */
+  readonly attached?: Attachment;
   /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
   readonly bound?: boolean;
   /** An abort takes down the cluster that is starting, and `launchCluster` rejects with the reason of the signal. */
@@ -137,7 +140,7 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
 function greet(
   child: ChildProcess,
   dir: string,
-  { name, spec, bound = false }: LaunchOptions,
+  { name, spec, attached, bound = false }: LaunchOptions,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
     const failed = (): void => {
@@ -151,7 +154,7 @@ function greet(
       if (answer.type === 'listening') resolve(answer);
       else reject(errorFromWire(answer.code, answer.facts));
     });
-    const start: ToSupervisor = { type: 'start', spec, bound };
+    const start: ToSupervisor = { type: 'start', spec, attached, bound };
     child.send(start, () => {});
   });
 }

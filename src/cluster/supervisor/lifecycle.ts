@@ -26,12 +26,22 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
   const started = await Promise.allSettled(nodes.map((node) => node.start()));
   for (const one of started) if (one.status === 'rejected') throw one.reason;
   await cluster.operator.setUp(kept);
-  await catchUp(cluster, kept, progress);
-  // A kept node may refuse to follow, for example after a split brain.
-  await verifyLinks(cluster, kept ? [] : cluster.spec.nodes);
+  if (record.now.attached === undefined) {
+    await catchUp(cluster, kept, progress);
+    // A kept node may refuse to follow, for example after a split brain.
+    await verifyLinks(cluster, kept ? [] : cluster.spec.nodes);
+  } else await awaitAnswers(cluster);
   record.change({ phase: 'ready' });
   events.append(null, 'ready');
   sampler.start();
+}
+
+/** A cluster that runs elsewhere may be busy or broken, so it need not catch up. The first probes also have to log in. */
+async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
+  for (let rounds = 1; rounds <= 6; rounds += 1) {
+    const { reports } = await sampler.fresh();
+    if (rounds > 1 && nodes.every(({ id }) => reports.has(id))) return;
+  }
 }
 
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {

@@ -37,7 +37,8 @@ function tell(message: FromSupervisor): Promise<void> {
 async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promise<void> {
   let supervisor: Supervisor;
   try {
-    supervisor = await startSupervisor({ dir: dir!, name: basename(dir!), spec: message.spec, proxy });
+    const { spec, attached } = message;
+    supervisor = await startSupervisor({ dir: dir!, name: basename(dir!), spec, attached, proxy });
   } catch (error) {
     const { code, facts } = toReplabError(error);
     if (code === 'internal') console.error(error);

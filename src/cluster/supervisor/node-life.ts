@@ -76,16 +76,20 @@ export class NodeLife {
     this.#process = process;
     this.endedBy = null;
     this.#expectsEnd = false;
-    reaper.watch(process.identity);
     // Rejects only when the proxy has ended, which ends the supervisor.
-    this.#world.proxy.identify(this.#id, process.identity.pid).catch(() => {});
+    this.#world.proxy.identify(this.#id, process.identity?.pid ?? null).catch(() => {});
+    if (process.identity !== null) reaper.watch(process.identity);
     void process.exited.then((exit) => this.#onExit(process, exit));
     const ready = await this.#boot(process);
     return { ...unchanged, changed: true, event: this.#serve(process, ready) };
   }
 
   #serve(process: NodeProcess, { boot }: NodeReady): number {
-    return this.#event('started', { pid: process.identity.pid, disk: diskName(this.#storage.id), boot });
+    return this.#event('started', {
+      pid: process.identity?.pid ?? null,
+      disk: diskName(this.#storage.id),
+      boot,
+    });
   }
 
   async die(process: NodeProcess, keeps: boolean, lostUnsynced: LostUnsynced | null): Promise<Acted> {
@@ -99,7 +103,7 @@ export class NodeLife {
     await Promise.all([unreachable, process.exited]);
     if (lostUnsynced !== null) this.#storage.countDeath(lostUnsynced);
     const event = this.#event('killed', {
-      pid: process.identity.pid,
+      pid: process.identity?.pid ?? null,
       ...(keeps ? { process: true } : { lostFrames: lost.frames, lostBytes: lost.bytes }),
       ...(lostUnsynced && { unsyncedCommits: lostUnsynced.commits, unsyncedBytes: lostUnsynced.bytes }),
     });
@@ -133,7 +137,7 @@ export class NodeLife {
       this.#world.engine.bootMs,
     );
     try {
-      await this.#world.record.started(this.#id, process.identity);
+      if (process.identity !== null) await this.#world.record.started(this.#id, process.identity);
       const ready = await Promise.race([
         process.boot(this.#world.init(this.#id, this.#storage.id)),
         late.promise,
@@ -164,7 +168,7 @@ export class NodeLife {
     this.#process = null;
     this.#ready = null;
     this.#rest = signal === 'SIGKILL' ? 'killed' : 'stopped';
-    this.#world.reaper.ended(process.identity);
+    if (process.identity !== null) this.#world.reaper.ended(process.identity);
     if (!this.#expectsEnd) this.#event('exited', { code, signal, reason });
     // Rejects only when the proxy has ended, which ends the supervisor.
     this.#world.proxy.upstream(this.#id, null).catch(() => {});
@@ -182,7 +186,7 @@ export class NodeLife {
     if (graceMs > 0) await Promise.race([process.stop(), wait(graceMs, undefined, { ref: false })]);
     process.kill();
     await process.exited;
-    return true;
+    return process.identity !== null;
   }
 
   #event(name: string, fields: Parameters<EventLog['append']>[2] = {}): number {

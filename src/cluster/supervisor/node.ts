@@ -200,7 +200,7 @@ export class ManagedNode {
     if (process === null) return null;
     const answer = process.condition(conditions, deadlineMs);
     const hits = process.state() === 'paused' ? null : await answer;
-    return hits === null ? null : { process: process.identity, hits };
+    return hits === null || process.identity === null ? null : { process: process.identity, hits };
   }
 
   /**
@@ -264,5 +264,5 @@ export class ManagedNode {
 }
 
 function nameOf({ identity }: NodeProcess): string {
-  return `${identity.pid} ${identity.startTime}`;
+  return `${identity?.pid} ${identity?.startTime}`;
 }

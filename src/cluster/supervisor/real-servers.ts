@@ -11,6 +11,7 @@ import { chooseServerUser } from '../engines/real/server-user.ts';
 import { replabEngine } from '../engines/replab/replab.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { RecordFile } from './record-file.ts';
+import { loadAttachedEngine } from './attached.ts';
 
 export interface ClusterEngine {
   readonly engine: Engine;
@@ -23,6 +24,8 @@ export async function loadEngine(record: RecordFile, cluster: () => RunningClust
   const { spec } = record.now;
   const real = findRealEngine(spec.engine);
   if (real === null) return { engine: replabEngine, services: [] };
+  const { attached } = record.now;
+  if (attached !== undefined) return { engine: await loadAttachedEngine(spec, attached), services: [] };
   const installation = await requireFit(real, spec);
   const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
   const engine = createServerEngine({

@@ -175,7 +175,7 @@ export class Sampler {
       const { process } = node;
       const report = (await process?.probe(probeMs)) ?? null;
       if (process === null || report === null) return;
-      this.#options.hits.note(process.identity, report.hits);
+      if (process.identity !== null) this.#options.hits.note(process.identity, report.hits);
       const atMs = performance.now();
       this.#seenAt.set(node.id, atMs);
       const answer = { report, atMs: report.replicas.map(() => atMs) };

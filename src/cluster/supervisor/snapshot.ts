@@ -3,6 +3,7 @@ import type { ProbeReport } from '../engines/engine.ts';
 import { compareNodes, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import type { ClusterReport, ModeFields, NodeState, ShardReport } from '../../replication/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
+import { formatServerAddress } from '../engines/attached/attachment.ts';
 
 /** All observations of a cluster at one time. */
 export interface Observations {
@@ -38,6 +39,8 @@ export interface NodeObservation {
   /** The ports for clients in a region, by region. */
   readonly clientPortAt: Readonly<Record<string, number>>;
   /** The client port of the node itself, behind the proxy. */
+  /** Only for a server that runs elsewhere. */
+  readonly directHost?: string | undefined;
   readonly directPort: number | null;
   /** The answer in this round; null if the node did not answer. */
   readonly report: ProbeReport | null;
@@ -119,7 +122,10 @@ function nodeView(
     busyMs: report !== null || node.silentSince === null ? 0 : Math.round(nowMs - node.silentSince),
     address: {
       client: address(node.clientPort),
-      direct: address(node.directPort),
+      direct:
+        node.directHost === undefined
+          ? address(node.directPort)
+          : formatServerAddress({ host: node.directHost, port: node.directPort! }),
       clientAt: Object.fromEntries(
         Object.entries(node.clientPortAt).map(([region, port]) => [region, `127.0.0.1:${port}`]),
       ),

@@ -12,6 +12,8 @@ import { bringUp, takeDown } from './lifecycle.ts';
 import { type Life, createHandlers } from './methods.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/error-table.ts';
+import type { Attachment } from '../control/attachment.ts';
+import { limitToAttached } from './attached.ts';
 
 export interface SupervisorOptions {
   /** The cluster's directory. */
@@ -19,13 +21,20 @@ export interface SupervisorOptions {
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
+  readonly attached?: Attachment | undefined;
   /** The proxy. It starts while the cluster is claimed. */
   readonly proxy: Promise<Proxy>;
 }
 
 /** Claims the cluster, listens on its control socket, and begins to start the nodes. Throws if that is not possible. */
-export async function startSupervisor({ dir, name, spec, proxy }: SupervisorOptions): Promise<Supervisor> {
-  const claim = await claimCluster(dir, name, spec);
+export async function startSupervisor({
+  dir,
+  name,
+  spec,
+  attached,
+  proxy,
+}: SupervisorOptions): Promise<Supervisor> {
+  const claim = await claimCluster(dir, name, spec, attached);
   try {
     const cluster = await createCluster(dir, claim.record, await proxy);
     const supervisor = new Supervisor(cluster, claim);
@@ -71,9 +80,10 @@ export class Supervisor implements Life {
 
   async begin(): Promise<void> {
     const { record, events, proxy } = this.#cluster;
-    const { socket, token, spec } = record.now;
+    const { socket, token, spec, attached } = record.now;
     if (this.claim.reaped > 0) events.append(null, 'reaped', { processes: this.claim.reaped });
-    const handlers = createHandlers(this.#cluster, this);
+    const all = createHandlers(this.#cluster, this);
+    const handlers = attached === undefined ? all : limitToAttached(all, spec.name, attached);
     this.#server = await serveControl({ socketPath: socket, token, handlers });
     const { kept } = this.claim;
     this.event = events.append(null, 'up', { nodes: spec.nodes.length, mode: spec.mode, kept });

@@ -55,7 +55,7 @@ function listRealServers({ nodes }: RunningCluster): readonly RealServer[] {
   return nodes.flatMap(({ id, process, ready }) =>
     process === null || ready?.servicePorts === undefined
       ? []
-      : [{ id, pid: process.identity.pid, ports: Object.values(ready.servicePorts) }],
+      : [{ id, pid: process.identity!.pid, ports: Object.values(ready.servicePorts) }],
   );
 }
 

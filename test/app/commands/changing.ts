@@ -46,6 +46,7 @@ export const others: readonly CommandName[] = [
 
 /** These change a cluster too, but need another mode or much time, so they have tests of their own. */
 export const changingApart: readonly CommandName[] = [
+  'attach',
   'repair',
   'chaos',
   'offline',

@@ -67,7 +67,7 @@ describe('a built-in node', () => {
     expect(node.silentSince()).toBeNull();
     await node.stop();
     expect(await node.exited).toEqual({ code: 0, signal: null, reason: null });
-    expect([node.state(), isAlive(node.identity)]).toEqual([null, false]);
+    expect([node.state(), isAlive(node.identity!)]).toEqual([null, false]);
     expect([await node.probe(5000), await node.operate({ kind: 'set', settings: {} }, 0, 20)]).toEqual([
       null,
       null,
@@ -128,7 +128,7 @@ describe('a built-in node', () => {
   test.runIf(process.platform === 'linux')('runs under its own pid, whatever started it', async () => {
     const { node, init } = start();
     await node.boot(init);
-    const command = readFileSync(`/proc/${node.identity.pid}/cmdline`, 'utf8').split('\0');
+    const command = readFileSync(`/proc/${node.identity!.pid}/cmdline`, 'utf8').split('\0');
     expect([command[0], command.at(-2)]).toEqual([process.execPath, entryFile('node')]);
   });
 

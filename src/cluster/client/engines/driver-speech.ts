@@ -10,6 +10,8 @@ import type { ClientTarget } from '../cluster-view.ts';
 import { awaitBranch, findUnseen, resolvePlace } from '../single-leader/engines/places.ts';
 import type { ClientOp, Exchange, RequestParts, Speech } from '../speech.ts';
 import { openDriverAt } from './drivers.ts';
+import { hideLogin } from '../../engines/attached/attachment.ts';
+import { guardAttached } from '../../engines/attached/guard.ts';
 
 const pauseMs = 10;
 
@@ -32,16 +34,17 @@ class DriverSpeech implements Speech {
     this.#target = target;
   }
 
-  ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
+  async ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
     const end = performance.now() + withinMs;
-    const { spec } = this.#cluster;
+    const { spec, attached } = this.#cluster;
     if (!findModeOf(spec)!.accepted.operations.includes(op.kind)) {
       const detail = `${findRealEngine(spec.engine)!.title} does not have the operation \`${op.kind}\``;
-      return Promise.resolve(answerWith({ type: 'refused', code: 'unsupported', detail }));
+      return answerWith({ type: 'refused', code: 'unsupported', detail });
     }
+    if (attached !== undefined) guardAttached(attached, spec, op);
     const turn = this.#last.then(() => this.#askNow(op, parts, end));
     this.#last = turn.catch(() => {});
-    return turn;
+    return await turn;
   }
 
   close(): void {
@@ -76,7 +79,9 @@ class DriverSpeech implements Speech {
       if (late.signal.aborted && !isSent) return { type: 'late' };
       this.close();
       if (late.signal.aborted) return { type: 'silent' };
-      return { type: isSent ? 'lost' : 'unreachable', detail: (error as Error).message };
+      const login = this.#cluster.attached?.servers[this.#target.node];
+      const { message } = error as Error;
+      return { type: isSent ? 'lost' : 'unreachable', detail: login ? hideLogin(message, login) : message };
     } finally {
       clearTimeout(timer);
     }
@@ -87,7 +92,7 @@ class DriverSpeech implements Speech {
     if (this.#driver?.isOpen() === true) return this.#driver;
     this.#driver?.close();
     this.#driver = null;
-    const driver = await openDriverAt(this.#cluster, this.#target.address, signal);
+    const driver = await openDriverAt(this.#cluster, this.#target, signal);
     if (signal.aborted) driver.close();
     signal.throwIfAborted();
     this.#driver = driver;

@@ -8,6 +8,8 @@ import type { Driver } from '../../engines/real/driver.ts';
 import { buildEndpoint } from '../../engines/real/login.ts';
 import type { Endpoint } from '../../engines/real/real-engine.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
+import type { ClientTarget } from '../cluster-view.ts';
+import { formatServerAddress } from '../../engines/attached/attachment.ts';
 
 export type EngineCluster = Pick<ClusterConnection, 'name' | 'dir' | 'spec'>;
 
@@ -19,24 +21,30 @@ export function isOnRealEngine({ engine }: { readonly engine: string }): boolean
 }
 
 /** The login for a server of the cluster. All clients get it here. */
-export function findClientEndpoint({ name, dir, spec }: EngineCluster, address: string): Endpoint {
+export function findClientEndpoint(
+  { name, dir, spec }: EngineCluster,
+  { node, address }: ClientTarget,
+): Endpoint {
   const record = recordOrThrow(readRecord(dir), name, stateRoot());
-  return buildEndpoint(findRealEngine(spec.engine)!, record, address);
+  const server = record.attached?.servers[node];
+  if (server === undefined) return buildEndpoint(findRealEngine(spec.engine)!, record, address);
+  if (address === formatServerAddress(server)) return server;
+  return { ...server, host: '127.0.0.1', port: Number(address.split(':').at(-1)) };
 }
 
 export async function openDriverAt(
   cluster: EngineCluster,
-  address: string,
+  target: ClientTarget,
   signal: AbortSignal,
 ): Promise<Driver> {
   const open = await findRealEngine(cluster.spec.engine)!.loadDriver();
-  return await open(findClientEndpoint(cluster, address), signal);
+  return await open(findClientEndpoint(cluster, target), signal);
 }
 
 /** Uses a connection of its own for at most `withinMs`. The result is a word if the server gave no answer. */
 export async function tryDriver<T>(
   cluster: EngineCluster,
-  { address, withinMs }: { readonly address: string; readonly withinMs: number },
+  { withinMs, ...target }: ClientTarget & { readonly withinMs: number },
   use: (driver: Driver) => Promise<T>,
 ): Promise<{ readonly answer: T } | 'silent' | 'down'> {
   // The time to load the client library must not count as the silence of a server.
@@ -44,7 +52,7 @@ export async function tryDriver<T>(
   const signal = AbortSignal.timeout(Math.max(1, Math.ceil(withinMs)));
   let driver: Driver | undefined;
   try {
-    driver = await openDriverAt(cluster, address, signal);
+    driver = await openDriverAt(cluster, target, signal);
     signal.addEventListener('abort', () => driver?.close());
     signal.throwIfAborted();
     return { answer: await use(driver) };
@@ -66,7 +74,7 @@ export async function askDirectly<T>(
   const facts = { cluster: cluster.name, node: id, state };
   if (state === 'paused') throw new ReplabError('node-silent', facts);
   if (address.direct === null) throw new ReplabError('node-down', facts);
-  const done = await tryDriver(cluster, { address: address.direct, withinMs: directMs }, use);
+  const done = await tryDriver(cluster, { node: id, address: address.direct, withinMs: directMs }, use);
   if (typeof done !== 'string') return done.answer;
   throw new ReplabError(done === 'silent' ? 'node-silent' : 'node-down', facts);
 }

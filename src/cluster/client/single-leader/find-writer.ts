@@ -46,10 +46,10 @@ export async function findWriter(
 
 async function askServerForEpoch(
   cluster: ClusterConnection,
-  { address }: ClientTarget,
+  target: ClientTarget,
   withinMs: number,
 ): Promise<Epoch | null> {
-  const done = await tryDriver(cluster, { address, withinMs }, (driver) => driver.locate());
+  const done = await tryDriver(cluster, { ...target, withinMs }, (driver) => driver.locate());
   if (typeof done === 'string' || !done.answer.leads || done.answer.place === null) return null;
   return (await resolvePlace(cluster, await cluster.recentSnapshot(), done.answer.place)).epoch;
 }

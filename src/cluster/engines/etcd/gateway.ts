@@ -157,16 +157,7 @@ function readFailure(answer: string): EtcdError {
   return new EtcdError(message === undefined ? answer.trim().slice(0, 200) : (JSON.parse(message) as string));
 }
 
-/** Makes one call on a connection of its own. */
-export async function callEtcdOnce<T = EtcdReply>(
-  endpoint: Endpoint,
-  signal: AbortSignal,
-  path: string,
-  body: object = {},
-): Promise<T> {
-  return withEtcdGateway(endpoint, signal, (gateway) => gateway.call<T>(path, body, true));
-}
-
+/** Lends a connection of its own, which ends when `signal` aborts. */
 export async function withEtcdGateway<T>(
   endpoint: Endpoint,
   signal: AbortSignal,

@@ -3,6 +3,7 @@ import type { ModeName } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { OpenDriver } from './driver.ts';
 import type { ServerRecipe } from './server.ts';
+import type { Endpoint } from '../../control/attachment.ts';
 
 /**
  * A database that replab did not write. Every command imports the row of each engine, so a row loads the code that
@@ -41,14 +42,4 @@ export interface Installation {
   readonly programs: Readonly<Record<string, string>>;
 }
 
-/** The way to one server. */
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-  readonly user: string | null;
-  /** Other users of the machine can reach every port, so servers that can ask for a password do. */
-  readonly password: string | null;
-  readonly database: string | null;
-  /** Only for clusters that replab did not start. `name`: the host in the certificate. */
-  readonly tls?: { readonly name: string; readonly verifies: boolean };
-}
+export type { Endpoint };

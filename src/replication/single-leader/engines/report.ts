@@ -117,7 +117,7 @@ function viewServer(server: AnsweredServer, seen: SeenServers): LogReplicaReport
     committed: applied,
     lag,
     digest: status.digest === null ? null : { kind: 'rows', at: applied.text, value: status.digest },
-    keys: status.keys,
+    keys: status.keys < 0 ? null : status.keys,
     suspects: status.suspects,
     stopped: status.stopped,
     pending: status.pending,

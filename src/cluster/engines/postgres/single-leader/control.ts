@@ -50,7 +50,7 @@ export class PhysicalControl implements LeaderControl {
   }
 
   async status(): Promise<ServerStatus> {
-    const status = { ...(await this.#probe.read()), keys: this.#keys };
+    const status = { ...(await this.#probe.read()), keys: this.#view.isAttached ? -1 : this.#keys };
     if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
     // The supervisor calls `follow` for a follower without a source, and that asks for a restart.
     return this.#needsCopy ? { ...status, source: null, hearsSource: false } : status;

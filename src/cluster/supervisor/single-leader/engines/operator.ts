@@ -31,7 +31,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
   return {
     async setUp(kept) {
       await configuration.setUp(kept);
-      if (kept) return [];
+      if (kept || dependencies.record.now.attached !== undefined) return [];
       const look = await awaitFirstLeader(dependencies);
       if (look.leader === null) return [];
       recordWriter(dependencies, look.leader.id, look.leader.control.elect !== undefined);
@@ -171,7 +171,7 @@ class LeaderKeeper {
     events.append(leader.id, 'failover-chosen', {
       epoch,
       from: before.epoch,
-      by: options['failover']!,
+      by: options['failover'] ?? 'outside',
       votes: null,
       ms,
     });

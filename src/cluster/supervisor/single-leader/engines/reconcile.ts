@@ -38,7 +38,7 @@ export class Reconciler {
       const relation = judgeServer(look.lineage, leader.status, status);
       const isForked = relation === 'forked' || (relation === 'unrelated' && status.source !== chosen);
       const isAimed = status.source === chosen && !this.#world.detached.has(id);
-      const order = `${node.process?.identity.pid} ${chosen} ${isForked} ${isAimed} ${look.options['rejoin']} ${look.options['fencing']}`;
+      const order = `${node.process?.identity?.pid} ${chosen} ${isForked} ${isAimed} ${look.options['rejoin']} ${look.options['fencing']}`;
       const last = this.#last.get(id);
       const isNew = last?.order !== order;
       const isFine = isAimed && (status.hearsSource || status.copy !== null || status.stopped !== null);

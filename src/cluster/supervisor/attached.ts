@@ -1,0 +1,100 @@
+import type { FaultParams } from '../../faults/fault.ts';
+import { isClientPlace, type Place } from '../../model/place.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
+import { ReplabError } from '../control/errors.ts';
+import type { Handlers } from '../control/server.ts';
+import { AttachedServer } from '../engines/attached/attached-server.ts';
+import { findAttachedNode } from '../engines/attached/attachment.ts';
+import { requireWriteLeave } from '../engines/attached/guard.ts';
+import { nothingSynced, type Engine } from '../engines/engine.ts';
+import { findRealMode } from '../engines/engines.ts';
+import type { Attachment } from '../control/attachment.ts';
+
+/** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
+export async function loadAttachedEngine(spec: ClusterSpec, attached: Attachment): Promise<Engine> {
+  const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
+  const setting = { members: spec.nodes, options: spec.options, peers: {}, hubs: {} };
+  const refuse = (): never => refuseAttached(spec.name, 'reach the disks of its servers');
+  return {
+    bootMs: 30_000,
+    disk: { copy: refuse, loseUnsynced: refuse, sync: () => Promise.resolve(nothingSynced) },
+    start({ node: id, onEvent }) {
+      const endpoint = attached.servers[id]!;
+      return new AttachedServer(recipe, {
+        id,
+        endpoint,
+        ports: { server: endpoint.port },
+        isAttached: true,
+        readSetting: () => setting,
+        findNode: (host, port) => findAttachedNode(attached, host, port),
+        note: (name, fields = {}) => onEvent(name, fields),
+      });
+    },
+  };
+}
+
+/**
+ * replab does not know the settings of the servers, and the defaults of `up` would be false claims. An option stays if
+ * it has only one value, or if replab's clients apply it.
+ */
+export function keepKnownOptions(spec: ClusterSpec): ClusterSpec {
+  const known = findRealMode(spec)!.face.options.filter(
+    ({ name, placeholder, fallback }) => placeholder === fallback || name === 'read-level',
+  );
+  return { ...spec, options: Object.fromEntries(known.map(({ name, fallback }) => [name, fallback])) };
+}
+
+/** Lists the methods that work from outside. The compiler asks for a decision about each new one. */
+export function limitToAttached(handlers: Handlers, cluster: string, attached: Attachment): Handlers {
+  const refuse = (what: string) => (): never => refuseAttached(cluster, what);
+  const { hello, ready, snapshot, watch, events, heal, loads, down } = handlers;
+  return {
+    ...{ hello, ready, snapshot, watch, events, heal, loads, down },
+    fault(params, call) {
+      if (!isOnClientLinks(params.fault)) refuseFault(cluster);
+      return handlers.fault(params, call);
+    },
+    load(params, call) {
+      requireWriteLeave(attached, cluster);
+      return handlers.load(params, call);
+    },
+    'load-start'(params, call) {
+      requireWriteLeave(attached, cluster);
+      return handlers['load-start'](params, call);
+    },
+    'load-end': handlers['load-end'],
+    'load-stop': handlers['load-stop'],
+    node: refuse('end, pause or start its servers'),
+    disk: refuse('reach the disks of its servers'),
+    promote: refuse('choose which server takes the writes'),
+    set: refuse('change its settings'),
+    reset: refuse('delete its data'),
+    skip: refuse('change its replication'),
+    repair: refuse('change its replication'),
+    'node-add': refuse('add servers'),
+    'node-keys': refuse('add servers'),
+    'node-rm': refuse('remove servers'),
+  };
+}
+
+function isOnClientLinks(fault: FaultParams): boolean {
+  const areClients = (places: readonly Place[]): boolean => places.every(isClientPlace);
+  if (fault.kind === 'cut' || fault.kind === 'link') return areClients(fault.from) || areClients(fault.to);
+  return fault.kind === 'partition' && fault.groups.filter((group) => !areClients(group)).length <= 1;
+}
+
+function refuseFault(cluster: string): never {
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `${cluster} is attached: its servers run elsewhere, and the traffic between them does not pass replab`,
+    advice: `Put a fault on the links of clients: \`replab cut -c ${cluster} client:n1\`.`,
+  });
+}
+
+function refuseAttached(cluster: string, what: string): never {
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `${cluster} is attached: it runs elsewhere, and replab does not ${what}`,
+    advice: `Use the tools of the database, and see the effect with \`replab watch -c ${cluster}\`.`,
+  });
+}
