@@ -1,0 +1,103 @@
+import { spawnSync } from 'node:child_process';
+import { chmodSync, cpSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
+import { processesOf } from '../../../src/cluster/control/leftovers.ts';
+import { realEngines } from '../../../src/cluster/engines/engines.ts';
+import type { RealEngine } from '../../../src/cluster/engines/real/real-engine.ts';
+import { root } from '../../support/root.ts';
+import { atEnd, tempDir, until } from '../../support/until.ts';
+import { shell } from '../replab.ts';
+import { noteFootprint, showsFootprints } from './footprint.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const long = { timeout: 120_000 };
+const asUser =
+  process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : ['env'];
+const hasUser = spawnSync(asUser[0]!, [...asUser.slice(1), process.execPath, '--version']).status === 0;
+if (!hasUser) console.warn('tests without root are skipped, because the user nobody cannot run this Node.js');
+
+function findRecord(stateHome: string): ClusterRecord {
+  const read = readRecord(join(stateHome, 'replab', 'c1'));
+  if (read.type !== 'record') throw new Error(`the record is ${read.type}`);
+  return read.record;
+}
+
+/** Runs replab as a user who is not root. That user may be unable to read the repository, so it gets a copy. */
+function openUserShell() {
+  const home = tempDir();
+  chmodSync(home, 0o777);
+  for (const name of ['bin', 'dist', 'package.json'])
+    cpSync(join(root, name), join(home, name), { recursive: true, filter: (path) => !path.endsWith('.map') });
+  const env = {
+    XDG_STATE_HOME: join(home, 'my state'),
+    HOME: home,
+    XDG_RUNTIME_DIR: undefined,
+    NODE_COMPILE_CACHE: undefined,
+  };
+  const run = (...args: string[]) =>
+    execa(asUser[0]!, [...asUser.slice(1), process.execPath, join(home, 'bin/replab.js'), ...args], {
+      env,
+      cwd: home,
+    });
+  atEnd(async () => void (await run('down', '-c', 'c1').catch(() => {})));
+  return { run, stateHome: env.XDG_STATE_HOME };
+}
+
+async function supervisorDies({ name }: RealEngine): Promise<void> {
+  const { run, stateHome } = openUserShell();
+  await run('up', '--engine', name, '--nodes', '2');
+  await run('pause', 'n2');
+  const { supervisor, nodes } = findRecord(stateHome);
+  expect(statSync(`/proc/${nodes[0]!.process!.pid}`).uid).not.toBe(0);
+  const listLeft = noteFootprint(supervisor.pid);
+  process.kill(supervisor.pid, 'SIGKILL');
+  await until('the end of the cluster', () => listLeft().length === 0, {
+    show: listLeft,
+    deadlineMs: 30_000,
+  });
+}
+
+async function upIsInterrupted(engine: RealEngine): Promise<void> {
+  const stateHome = tempDir();
+  const server = realpathSync((await engine.find(process.env))!.server);
+  // With `--foreground`, the signal also ends a cluster that gets ready before it.
+  const up = shell(stateHome).start(['up', '--engine', engine.name, '--nodes', '2', '--foreground']);
+  const readProgram = (): string => readlinkSync(`/proc/${findRecord(stateHome).nodes[0]!.process!.pid}/exe`);
+  await until('the first server', () => readProgram() === server, {
+    deadlineMs: 60_000,
+    show: () => up.seen,
+  });
+  const record = findRecord(stateHome);
+  const listLeft = noteFootprint(record.supervisor.pid);
+  up.child.kill('SIGINT');
+  expect((await up.ended).exit).not.toBe(0);
+  await until('the end of the cluster', () => listLeft().length + processesOf(record).length === 0, {
+    show: listLeft,
+  });
+}
+
+for (const engine of realEngines) {
+  test(`without ${engine.name}, up exits with 7, and up and engines print the command that installs it`, async () => {
+    const { run } = shell();
+    const env = { REPLAB_ENGINE_PATH: tempDir() };
+    const [up, listed] = await Promise.all([
+      run(['up', '--engine', engine.name], { env }),
+      run(['engines', engine.name], { env }),
+    ]);
+    const command = expect.stringContaining(`apt-get install ${engine.packages.debian}`);
+    expect(up).toMatchObject({ exit: 7, stderr: command });
+    expect(listed).toMatchObject({ exit: 0, stdout: command });
+  });
+
+  describe.skipIf(!(showsFootprints && (await isEngineInstalled(engine.name))))(engine.name, () => {
+    test.skipIf(!hasUser)(
+      'it runs without root, and SIGKILL of the supervisor leaves nothing, even of a paused node',
+      long,
+      () => supervisorDies(engine),
+    );
+    test('Ctrl-C during up leaves nothing', long, () => upIsInterrupted(engine));
+  });
+}

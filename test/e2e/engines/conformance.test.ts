@@ -1,0 +1,121 @@
+import { beforeAll, describe, expect, test } from 'vitest';
+import { processStateOf } from '../../../src/cluster/control/process-identity.ts';
+import { realEngines } from '../../../src/cluster/engines/engines.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { until } from '../../support/until.ts';
+import { shell, type Shell } from '../replab.ts';
+import { listProcessTree, noteFootprint } from './footprint.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const long = { timeout: 120_000 };
+
+async function readRoles({ json }: Shell) {
+  const { nodes } = await json<Snapshot>('status');
+  const [follower, other] = nodes.filter(({ role }) => role === 'follower');
+  return { leader: nodes.find(({ role }) => role === 'leader')!, follower: follower!, other: other! };
+}
+
+/** Waits until every running node has the value. */
+async function expectEverywhere({ ok, json }: Shell, key: string, value: string): Promise<void> {
+  await ok('wait', 'caught-up', '--timeout', '60s');
+  for (const { id } of (await json<Snapshot>('status')).nodes)
+    expect(await json('get', key, '--read', id), id).toMatchObject({ value });
+}
+
+async function startsBehindLinks({ json }: Shell, flags: readonly string[]): Promise<void> {
+  const { verified } = await json<{ verified: { links: number; direct: number | null } }>('up', ...flags);
+  expect(verified.direct).toBe(0);
+  expect(verified.links).toBeGreaterThanOrEqual(2);
+}
+
+async function faultsHitAndCount(own: Shell): Promise<void> {
+  const { ok, json, say } = own;
+  const { leader, follower } = await readRoles(own);
+  const readHit = async () => (await json<Snapshot>('status')).faults[0]!.hit;
+  await ok('link', `${leader.id}:${follower.id}`, '--delay', '20ms');
+  await ok('put', 'fault', 'slow');
+  await expectEverywhere(own, 'fault', 'slow');
+  expect((await readHit()).payload).toBeGreaterThan(0);
+  await ok('heal');
+  await ok('cut', `${leader.id}:${follower.id}`);
+  const value = 'held'.repeat(100);
+  await ok('put', 'fault', value);
+  await until('the cut to hold bytes', async () => (await readHit()).bytes > 0);
+  expect((await json<Snapshot>('status')).nodes.find(({ id }) => id === follower.id)!.behind).not.toBe(0);
+  await ok('heal');
+  await expectEverywhere(own, 'fault', value);
+  for (const line of ['skew n1 --offset 1s', 'link n1:n2 --duplicate 5%', 'disk n1 full'])
+    expect((await say(line.split(' '))).stderr).toContain('does not work on');
+  expect((await json<Snapshot>('status')).faults).toEqual([]);
+}
+
+async function pauseAndKillReachAll(own: Shell): Promise<void> {
+  const { ok } = own;
+  const { id, pid } = (await readRoles(own)).follower;
+  await ok('pause', id);
+  expect(new Set(listProcessTree(pid!).map(processStateOf))).toEqual(new Set(['paused']));
+  await ok('resume', id);
+  expect(listProcessTree(pid!).map(processStateOf)).not.toContain('paused');
+  const listLeft = noteFootprint(pid!);
+  await ok('kill', id);
+  expect(listLeft()).toEqual([]);
+  await ok('put', 'after', 'kill');
+  await ok('start', id);
+  await expectEverywhere(own, 'after', 'kill');
+}
+
+async function survivesLeader(own: Shell, hasSql: boolean): Promise<void> {
+  const { ok } = own;
+  const { leader, other } = await readRoles(own);
+  if (hasSql) await ok('sql', 'create table t(id int primary key, v text)');
+  await (hasSql ? ok('sql', "insert into t values (1, 'kept')") : ok('put', 'v', 'kept'));
+  await ok('isolate', other.id);
+  await ok('heal');
+  await ok('wait', 'caught-up');
+  await ok('kill', '@leader');
+  await ok('failover');
+  const read = hasSql ? ['sql', 'select v from t'] : ['get', 'v'];
+  expect(await ok(...read, '--read', 'leader')).toContain('kept');
+  await ok('start', leader.id);
+  await ok('put', 'after', 'failover');
+  await expectEverywhere(own, 'after', 'failover');
+}
+
+async function keepsAndResets(own: Shell): Promise<void> {
+  const { ok, json } = own;
+  await ok('put', 'after', 'keep');
+  await ok('down', '--keep');
+  await ok('up');
+  await expectEverywhere(own, 'after', 'keep');
+  await ok('reset');
+  expect(await json('get', 'after')).toMatchObject({ value: null });
+}
+
+async function endsWithoutRest({ ok, json }: Shell): Promise<void> {
+  const { clusters } = await json<{ clusters: { pid: number }[] }>('ls');
+  const listLeft = noteFootprint(clusters[0]!.pid);
+  expect(listLeft().length).toBeGreaterThan(3);
+  await ok('down');
+  await until('the end of the supervisor', () => listLeft().length === 0, { show: listLeft });
+}
+
+for (const { name, modes } of realEngines) {
+  const { options, accepted } = modes['single-leader']!.face;
+  const sync = options.find((option) => option.name === 'sync')?.check('1', ['n1', 'n2', 'n3']) === null;
+  const flags = ['--engine', name, '--nodes', '3', ...(sync ? ['--sync', '1'] : [])];
+
+  // The tests of an engine share one cluster, because its start takes seconds. Each leaves it healthy.
+  describe.skipIf(!(await isEngineInstalled(name)))(name, () => {
+    const own = shell();
+    beforeAll(() => startsBehindLinks(own, flags), long.timeout);
+    test('faults hit the traffic between servers and count it, or are refused', long, () =>
+      faultsHitAndCount(own),
+    );
+    test('pause and kill reach every process of a node', long, () => pauseAndKillReachAll(own));
+    test('a write survives the death of the leader, which then follows', long, () =>
+      survivesLeader(own, accepted.operations.includes('sql')),
+    );
+    test('down --keep keeps the data, and reset removes them', long, () => keepsAndResets(own));
+    test('down leaves no process, port or shared memory', long, () => endsWithoutRest(own));
+  });
+}

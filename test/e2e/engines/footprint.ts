@@ -1,0 +1,58 @@
+import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import {
+  descendantsOf,
+  identify,
+  isAlive,
+  type ProcessIdentity,
+} from '../../../src/cluster/control/process-identity.ts';
+
+/** Only Linux shows the sockets and the shared memory of a process. */
+export const showsFootprints = process.platform === 'linux';
+
+/** A process and its descendants. */
+export function listProcessTree(pid: number): readonly ProcessIdentity[] {
+  const root = identify(pid);
+  return root === null ? [] : [root, ...descendantsOf(root)];
+}
+
+/**
+ * Notes the processes, listeners and shared memory of a process and its descendants. The result lists those that still
+ * exist. A listener is known by its inode, because another test may get its port.
+ */
+export function noteFootprint(pid: number): () => readonly string[] {
+  const processes = listProcessTree(pid);
+  const pids = processes.map((one) => String(one.pid));
+  const descriptors = new Set(pids.flatMap(listDescriptors));
+  const maps = pids.map((one) => orEmpty(() => readFileSync(`/proc/${one}/maps`, 'utf8'))).join('');
+  const files = [...new Set(maps.match(/\/dev\/shm\/\S+/g))];
+  return () => [
+    ...processes.filter(isAlive).map((one) => `process ${one.pid}`),
+    ...readTable('/proc/net/tcp')
+      .filter((row) => row[3] === '0A' && descriptors.has(`socket:[${row[9]}]`))
+      .map((row) => `listener ${row[1]}`),
+    ...readTable('/proc/sysvipc/shm')
+      .filter((row) => pids.includes(row[4]!))
+      .map((row) => `segment ${row[1]}`),
+    ...files.filter((file) => existsSync(file)),
+  ];
+}
+
+function listDescriptors(pid: string): readonly string[] {
+  const names = orEmpty(() => readdirSync(`/proc/${pid}/fd`).join(' ')).split(' ');
+  return names.map((name) => orEmpty(() => readlinkSync(`/proc/${pid}/fd/${name}`)));
+}
+
+function readTable(path: string): readonly (readonly string[])[] {
+  return orEmpty(() => readFileSync(path, 'utf8'))
+    .split('\n')
+    .map((line) => line.trim().split(/\s+/));
+}
+
+/** A process may end while it is read. */
+function orEmpty(read: () => string): string {
+  try {
+    return read();
+  } catch {
+    return '';
+  }
+}
