@@ -154,7 +154,7 @@ function describeCopy({
   return [
     // A snapshot without keys may contain tables, and must not look empty.
     `snapshot  of ${from}${at === null ? '' : ` at ${at}`}${keys === 0 || keys === null ? '' : `, ${count(keys, 'key')}`}`,
-    `copy      ${describeBytes(bytes)} in ${formatDuration(copyMs)}${meanwhile === null ? '' : `; meanwhile the log grew by ${count(meanwhile, 'entry')}`}`,
+    `copy      ${describeBytes(bytes)}${copyMs === null ? '' : ` in ${formatDuration(copyMs)}`}${meanwhile === null ? '' : `; meanwhile the log grew by ${count(meanwhile, 'entry')}`}`,
     ...(backlog === null || catchUpMs === null
       ? []
       : [`backlog   ${count(backlog, 'entry')} in ${formatDuration(catchUpMs)}`]),

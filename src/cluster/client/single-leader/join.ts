@@ -19,7 +19,7 @@ export interface CopyReport {
   readonly at: string | null;
   readonly keys: number | null;
   readonly bytes: number;
-  readonly copyMs: number;
+  readonly copyMs: number | null;
   /** The entries that the leader appended during the copy; null if it did not see the end of the copy. */
   readonly meanwhile: number | null;
   /** The entries after the snapshot that the node applied until it had caught up; null if it did not report them. */
@@ -97,7 +97,7 @@ export async function readCopies(
       at: at === undefined ? null : String(at),
       keys: keys === undefined ? null : Number(keys),
       bytes: Number(bytes),
-      copyMs: Number(ms),
+      copyMs: ms === undefined ? null : Number(ms),
       meanwhile: sent !== undefined && sent['at'] === at ? Number(sent['meanwhile']) : null,
       backlog: caughtUp === undefined ? null : Number(caughtUp['entries']),
       catchUpMs: caughtUp === undefined ? null : Number(caughtUp['ms']),
