@@ -142,7 +142,7 @@ export class ServerProcess implements NodeProcess {
     const { signal } = this.#ended;
     signal.throwIfAborted();
     const control = world.recipe.control(view);
-    const onFailure = (reason: string): void => void (signal.aborted || note('settings-failed', { reason }));
+    const onFailure = (reason: string): void => void (this.#serves && note('settings-failed', { reason }));
     this.#link = new ServerLink(control, { hasDigests: true, onFailure });
     const env = buildServerEnv(this.#start.mark);
     return {
