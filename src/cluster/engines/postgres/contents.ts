@@ -73,7 +73,7 @@ export function digestPgTables(connection: PgConnection): Promise<{ value: strin
     let keys = 0;
     for (const { name, path, columns } of await listPgTables(connection)) {
       const [row] = await connection.query(`select ${quotePgText(name)} as name, count(*),
-        sum(('x' || left(md5((t.*)::text), 15))::bit(60)::bigint) from only ${path} as t`);
+        sum(hashtextextended((t.*)::text collate "C", 0)) from only ${path} as t`);
       hash.update(JSON.stringify([columns, row]));
       if (name === pgKeyTableName) keys = Number(row!['count']);
     }
