@@ -92,6 +92,22 @@ export class NodeLife {
     });
   }
 
+  /**
+   * Kills a real server that is starting, and returns null if there is none. Its start may wait for a copy through a cut
+   * link, so a kill cannot wait for its turn.
+   */
+  abortStart(): Acted | null {
+    const process = this.#process;
+    if (process?.control === undefined || this.state !== 'starting') return null;
+    this.#expectsEnd = true;
+    process.kill();
+    return {
+      ...unchanged,
+      changed: true,
+      event: this.#event('killed', { pid: process.identity?.pid ?? null }),
+    };
+  }
+
   async die(process: NodeProcess, keeps: boolean, lostUnsynced: LostUnsynced | null): Promise<Acted> {
     this.#expectsEnd = true;
     const { proxy } = this.#world;

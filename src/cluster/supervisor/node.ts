@@ -77,11 +77,12 @@ export class ManagedNode {
    * recorded before that. So if there is no space for it, the kill is refused and the process lives on.
    */
   kill(options: KillOptions): Promise<Acted> {
+    const aborted = this.#life.abortStart() ?? unchanged;
     return this.#turns.run(async () => {
       const process = this.process;
-      if (process === null && !options.wipe) return unchanged;
+      if (process === null && !options.wipe) return aborted;
       const { lost, removeFormer } = await this.#prepareDeath(process, options);
-      const died = process === null ? unchanged : await this.#life.die(process, options.process, lost);
+      const died = process === null ? aborted : await this.#life.die(process, options.process, lost);
       await removeFormer();
       if (!options.wipe) return died;
       const event = this.#event('wiped', { disk: diskName(this.disk) });
@@ -106,8 +107,9 @@ export class ManagedNode {
   }
 
   stop(): Promise<Acted> {
+    const aborted = this.#life.abortStart() ?? unchanged;
     return this.#turns.run(async () =>
-      this.process === null ? unchanged : await this.#life.stop(this.process),
+      this.process === null ? aborted : await this.#life.stop(this.process),
     );
   }
 

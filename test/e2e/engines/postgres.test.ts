@@ -95,6 +95,13 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
     await ok('kill', 'n2');
     const [disk] = readdirSync(locateOnlyCluster(replab, 'nodes/n2'));
     writeFileSync(locateOnlyCluster(replab, 'nodes/n2', disk!, 'unfinished'), '');
+    // The copy waits for the link, and a kill must not wait for the copy.
+    await ok('cut', 'n1:n2');
+    const start = replab.run(['start', 'n2']);
+    await until('n2 to start', async () => /n2 +starting/.test(await ok('status')), patience);
+    await ok('kill', 'n2');
+    expect((await start).exit).not.toBe(0);
+    await ok('heal');
     await ok('start', 'n2');
     await converge(replab);
     expect(await keysAt(replab, 'n2')).toEqual(['a', 'b', 'c']);
