@@ -77,6 +77,8 @@ export interface NodeView extends ReplicaView {
     readonly direct: string | null;
     /** Like `client`, for clients in a region, by region. */
     readonly clientAt: Readonly<Record<string, string>>;
+    /** Only with `--failover sentinel`: the address of the node's Sentinel. */
+    readonly sentinel?: string;
   };
   /** Resident memory, in bytes. */
   readonly memory: number | null;

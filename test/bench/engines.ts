@@ -48,7 +48,7 @@ async function timePlainCluster(engine: string, server: string): Promise<number>
   await user.adopt(dir);
   const ports = (await findFreePorts(6)).map(String);
   const [program, ...args] = [...user.prefix, 'sh', script, engine, server, dir, ...ports];
-  const child = execa(program, args, { cwd: dir, env: { PATH: process.env['PATH'] }, extendEnv: false });
+  const child = execa(program!, args, { cwd: dir, env: { PATH: process.env['PATH'] }, extendEnv: false });
   try {
     const { ms } = await timed(() => Promise.race([once(child.stdout, 'data'), child]));
     child.stdin.end();

@@ -55,7 +55,7 @@ export const clusterErrors = {
     (f) => `${f.name} cannot change on a running cluster.`,
     'Nodes read this setting only when they start.',
     (f) =>
-      `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
+      `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)}${f.engine ? ` --engine ${f.engine}` : ''} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
   ),
   'settings-conflict': row(
     refused,

@@ -36,6 +36,7 @@ export interface RunningCluster {
   readonly reaper: Reaper;
   /** The port of every link, by the name of the link. */
   readonly ports: Readonly<Record<string, number>>;
+  readonly hubs: Roster['hubs'];
   readonly nodes: readonly ManagedNode[];
   readonly roster: Roster;
   readonly sampler: Sampler;
@@ -104,6 +105,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     proxy,
     reaper,
     ports,
+    hubs: roster.hubs,
     nodes,
     roster,
     sampler,

@@ -38,10 +38,11 @@ export interface NodeObservation {
   readonly clientPort: number | null;
   /** The ports for clients in a region, by region. */
   readonly clientPortAt: Readonly<Record<string, number>>;
-  /** The client port of the node itself, behind the proxy. */
   /** Only for a server that runs elsewhere. */
   readonly directHost?: string | undefined;
+  /** The client port of the node itself, behind the proxy. */
   readonly directPort: number | null;
+  readonly sentinelPort?: number | undefined;
   /** The answer in this round; null if the node did not answer. */
   readonly report: ProbeReport | null;
   /** The time of the last answer, in this round or before. */
@@ -126,6 +127,7 @@ function nodeView(
         node.directHost === undefined
           ? address(node.directPort)
           : formatServerAddress({ host: node.directHost, port: node.directPort! }),
+      ...(node.sentinelPort === undefined ? {} : { sentinel: address(node.sentinelPort)! }),
       clientAt: Object.fromEntries(
         Object.entries(node.clientPortAt).map(([region, port]) => [region, `127.0.0.1:${port}`]),
       ),

@@ -22,6 +22,8 @@ export interface StatusDependencies {
   readonly events: EventLog;
   /** The port of every link, by the name of the link. */
   readonly ports: Readonly<Record<string, number>>;
+  /** The ports of the hubs, by node and service. */
+  readonly hubs?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   readonly addresses: Snapshot['addresses'];
   nowMs(): number;
   phase(): Snapshot['phase'];
@@ -87,7 +89,7 @@ function reportOf({ id, process }: ManagedNode, { reports }: Round): ProbeReport
 function observe(
   node: ManagedNode,
   round: Round,
-  { spec, sampler, ports }: StatusDependencies,
+  { spec, sampler, ports, hubs }: StatusDependencies,
 ): NodeObservation {
   const { id, process, ready } = node;
   const report = reportOf(node, round);
@@ -105,6 +107,7 @@ function observe(
     ),
     directHost: ready?.host,
     directPort: ready?.clientPort ?? null,
+    sentinelPort: hubs?.[id]?.['sentinel'],
     report,
     seenAt,
     silentSince: process === null || report !== null ? null : (process.silentSince() ?? seenAt),

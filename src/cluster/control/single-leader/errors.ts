@@ -31,6 +31,11 @@ function refusedKind({ reads }: Facts): string {
   return reads === true ? 'reads at this read level' : 'writes';
 }
 
+/** Redis refuses in this way, and does not doubt that it leads. */
+function lacksReplicas(facts: Facts): boolean {
+  return String(facts.detail).includes('NOREPLICAS');
+}
+
 function inShard({ shard }: Facts): string {
   return typeof shard === 'number' ? ` --shard ${shard}` : '';
 }
@@ -182,9 +187,12 @@ export const leaderErrors = {
   ),
   'no-quorum': row(
     refused,
-    (f) => `${f.node ?? 'The leader'} cannot confirm that it still leads.`,
     (f) =>
-      `Too few followers answer it${f.because ? `: ${f.because}` : ''}. ${f.writer ? `${f.writer} has` : 'Another node may have'} replaced it.`,
+      `${f.node ?? 'The leader'} ${lacksReplicas(f) ? 'refuses writes' : 'cannot confirm that it still leads'}.`,
+    (f) =>
+      lacksReplicas(f)
+        ? `Fewer followers answer it than the setting min-replicas asks for, or it is handing over. ${because(f, '')}`.trim()
+        : `Too few followers answer it${f.because ? `: ${f.because}` : ''}. ${f.writer ? `${f.writer} has` : 'Another node may have'} replaced it.`,
     (f) => (f.writer ? leaveOutAt(f) : endCause(f, seeStatus(f))),
   ),
   copying: row(

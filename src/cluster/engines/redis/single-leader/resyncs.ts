@@ -11,6 +11,7 @@ export class ResyncWatcher {
   #position = 0;
   #source: NodeId | null = null;
   #bytes: number | null = null;
+  #copyFromMs = 0;
   #isReading = false;
 
   constructor(node: ServerNode) {
@@ -47,11 +48,13 @@ export class ResyncWatcher {
     if (port !== undefined) this.#source = this.#node.findNode('127.0.0.1', Number(port));
     const bytes = /sync: receiving (\d+) bytes/.exec(line)?.[1];
     if (bytes !== undefined) this.#bytes = Number(bytes);
+    const atMs = Date.parse(line.split(' ').slice(1, 5).join(' '));
+    if (line.includes('Full resync from')) this.#copyFromMs = atMs;
     const from = this.#source;
     if (line.includes('Successful partial resynchronization'))
       this.#node.note('subscribed', { from, resync: 'partial' });
     if (!line.includes('sync: Finished with success')) return;
-    this.#node.note('snapshot-installed', { from, bytes: this.#bytes });
+    this.#node.note('snapshot-installed', { from, bytes: this.#bytes, ms: atMs - this.#copyFromMs });
     this.#node.note('subscribed', { from, resync: 'full' });
   }
 }

@@ -86,8 +86,6 @@ export class SentinelControl {
     const expectsMaster = (): boolean => source !== null && reaches(source) && performance.now() < endMs;
     while (expectsMaster() && (await this.#readMaster()).get('runid') === '')
       await wait(15, undefined, { signal });
-    const port = this.#view.readSetting().hubs[this.#view.id]!['sentinel']!;
-    this.#view.note('sentinel-started', { address: `127.0.0.1:${port}`, master: masterName });
   }
 
   async configure(): Promise<void> {
