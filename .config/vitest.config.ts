@@ -30,8 +30,8 @@ export default defineConfig({
           // Starting a process and its modules for each of 170 files cost more than many files do.
           isolate: false,
           unstubEnvs: true,
-          // The example is a project of its own: test/e2e/package.test.ts runs it.
-          exclude: ['test/e2e/**', 'test/example/**', '**/*.seeds.test.ts'],
+          // The examples are projects of their own: test/e2e/package.test.ts runs them.
+          exclude: ['test/e2e/**', 'test/example/**', 'test/example-apps/**', '**/*.seeds.test.ts'],
         },
       },
       { extends: true, test: { name: 'seeds', include: ['test/**/*.seeds.test.ts'], testTimeout: 300_000 } },

@@ -5,7 +5,7 @@ import type { NodeId } from '../replication/node-id.ts';
 export interface LostReport {
   /** The number of lost writes that were acknowledged, including `unlisted` ones. */
   readonly count: number;
-  /** The number of further lost writes that may have been acknowledged. */
+  /** The number of further lost writes that may have been acknowledged; on a real engine, the `undecided` ones. */
   readonly perhaps: number;
   /** True if `count` is exact: `perhaps` is 0, and `unknown` is empty. */
   readonly complete: boolean;
@@ -20,6 +20,8 @@ export interface LostReport {
   }[];
   /** The reasons why more writes may be lost. */
   readonly unknown: readonly string[];
+  /** On a real engine: all figures are only about the writes of keys in the histories of replab's commands and loads. */
+  readonly onlyRecorded?: true;
 }
 
 export interface LostChange {
@@ -45,9 +47,10 @@ export interface LostChange {
   readonly acknowledged: true | null;
   /**
    * `stranded`: `nodes` still have it in their logs. `discarded` and `kept`: they have cut it off, and with `kept` it
-   * can be written back. `gone`: no disk has it.
+   * can be written back. `gone`: no disk has it. On a real engine, `missing`: the leader in `nodes` has lost it;
+   * `undecided`: it may have.
    */
-  readonly state: 'stranded' | 'discarded' | 'kept' | 'gone';
+  readonly state: 'stranded' | 'discarded' | 'kept' | 'gone' | 'missing' | 'undecided';
   /** The fate of the key of a `kept` write. Null for other writes, and if the log is trimmed too far to show it. */
   readonly since: 'untouched' | 'restored' | 'overwritten' | null;
   readonly nodes: readonly NodeId[];

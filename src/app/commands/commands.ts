@@ -27,6 +27,7 @@ export const commands = {
   down: { group: 'cluster', load: async () => (await import('./down.ts')).downCommand },
   reset: { group: 'cluster', load: async () => (await import('./reset.ts')).resetCommand },
   ls: { group: 'cluster', load: async () => (await import('./ls.ts')).lsCommand },
+  url: { group: 'cluster', load: async () => (await import('./url.ts')).urlCommand },
   status: { group: 'look', load: async () => (await import('./status.ts')).statusCommand },
   watch: { group: 'look', load: async () => (await import('./watch.ts')).watchCommand },
   events: { group: 'look', load: async () => (await import('./events.ts')).eventsCommand },

@@ -89,6 +89,19 @@ export class Cluster implements AsyncDisposable {
     throw new ReplabError('usage', { message: `${this.name} has no address for shard ${shard}${where}.` });
   }
 
+  /** The URL, with the password, for a client of the engine. Without a node, it always leads to the current leader. */
+  async url(
+    node?: string,
+    options: { readonly from?: string; readonly direct?: boolean } = {},
+  ): Promise<string> {
+    const { document } = await this.run([
+      'url',
+      ...(node === undefined ? [] : [node]),
+      ...optionWords(options),
+    ]);
+    return document['url'] as string;
+  }
+
   /**
    * The address of each node for any Redis client: `{ n1: '127.0.0.1:41001', … }`. Network faults affect these
    * connections.

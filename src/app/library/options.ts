@@ -5,6 +5,8 @@ import type { Settings } from './command-line.ts';
 export interface UpOptions extends Settings {
   /** If absent, the cluster gets a new name, so that several clusters can run at the same time. */
   readonly name?: string;
+  /** A real database instead of the built-in nodes, such as `postgres` or `redis`. It must be installed. */
+  readonly engine?: string;
   readonly nodes?: number;
   /** The number of parts into which the keys are divided. Each part has its own leader. */
   readonly shards?: number;

@@ -1,4 +1,5 @@
-import { diffCluster } from '../../cluster/client/diff-cluster.ts';
+import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
+import type { EngineCluster } from '../../cluster/client/engines/drivers.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toReplabError } from '../../cluster/control/errors.ts';
 import type { DiffView } from './scene.ts';
@@ -17,7 +18,7 @@ export interface DiffReader {
 }
 
 /** `onRead` gets the result of each read, also if it failed. */
-export function createDiffReader(onRead: (diff: DiffView) => void): DiffReader {
+export function createDiffReader(cluster: EngineCluster, onRead: (diff: DiffView) => void): DiffReader {
   let read = '';
   let busy = false;
   let stopped = false;
@@ -29,7 +30,7 @@ export function createDiffReader(onRead: (diff: DiffView) => void): DiffReader {
     const begun = performance.now();
     let diff: DiffView;
     try {
-      diff = { kind: 'read', diff: await diffCluster(snapshot) };
+      diff = { kind: 'read', diff: await diffFirstShard(cluster, snapshot) };
       read = contentsOf(snapshot);
     } catch (error) {
       diff = { kind: 'failed', reason: toReplabError(error).message };

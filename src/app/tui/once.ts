@@ -1,6 +1,6 @@
 import type { ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/watch.ts';
-import { diffCluster } from '../../cluster/client/diff-cluster.ts';
+import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
@@ -28,7 +28,8 @@ export async function frameOnce(
     const onItem = (event: ClusterEvent): void => void events.push(event);
     await cluster.request('events', { after: 0, follow: false }, { onItem });
     model.add(events);
-    if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffCluster(snapshot) });
+    if (options.view === 'keys')
+      model.compared({ kind: 'read', diff: await diffFirstShard(cluster, snapshot) });
     // The last two lines are for messages and keys.
     return model.frame().slice(0, -2).join('\n').trimEnd();
   } finally {

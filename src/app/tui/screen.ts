@@ -50,7 +50,7 @@ class Screen {
       model.resize(size);
       this.#stage.changed(true);
     });
-    this.#diffs = createDiffReader((diff) => {
+    this.#diffs = createDiffReader(screen.cluster, (diff) => {
       model.compared(diff);
       this.#stage.changed();
     });

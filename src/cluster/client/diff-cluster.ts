@@ -3,6 +3,8 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
+import { diffServers } from './engines/diff-servers.ts';
+import { isOnRealEngine, type EngineCluster } from './engines/drivers.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import { clientRules } from './modes.ts';
 
@@ -89,10 +91,19 @@ export type NodeResult =
   | { readonly node: NodeId; readonly state: 'unknown'; readonly reason: string };
 
 /** Compares the nodes of every shard. It takes one shard after the other, because the nodes may hold much data. */
-export async function diffShards(snapshot: Snapshot): Promise<readonly ClusterDiff[]> {
+export async function diffShards(
+  cluster: EngineCluster,
+  snapshot: Snapshot,
+): Promise<readonly ClusterDiff[]> {
+  if (isOnRealEngine(snapshot)) return [await diffServers(cluster, snapshot)];
   const diffs: ClusterDiff[] = [];
   for (const shard of eachShard(snapshot).keys()) diffs.push(await diffCluster(snapshot, shard));
   return diffs;
+}
+
+/** Compares the first shard of a cluster of any engine. */
+export function diffFirstShard(cluster: EngineCluster, snapshot: Snapshot): Promise<ClusterDiff> {
+  return isOnRealEngine(snapshot) ? diffServers(cluster, snapshot) : diffCluster(snapshot);
 }
 
 /** Reads every node past the proxy, and compares the contents in the way that the mode defines. */

@@ -75,7 +75,7 @@ export function onlyReadsAtServer(sql: string): boolean {
 
 /** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
 export function requireTables({ name, spec }: Pick<ClusterConnection, 'name' | 'spec'>, what = 'SQL'): void {
-  if (hasOneWriter(spec.mode) || findModeOf(spec)!.accepted.operations.includes('sql')) return;
+  if (findModeOf(spec)!.accepted.operations.includes('sql')) return;
   const engine = findRealEngine(spec.engine);
   if (engine !== null) {
     const advice = `Use keys: \`replab put -c ${name} x 1\`.`;

@@ -1,4 +1,6 @@
+import { serverEvents } from '../../verify/checkers/engine-promises.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
+import { isOnRealEngine } from '../client/engines/drivers.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { endsPromises } from '../../verify/checkers/promises.ts';
@@ -17,6 +19,7 @@ export function setupOf(
     Object.keys(roles).filter((role) => roles[role]!.length > 0),
   );
   return {
+    ...(isOnRealEngine({ engine }) && { engine }),
     mode,
     ...(engine !== builtInEngine && { engine }),
     shards,
@@ -42,7 +45,8 @@ export async function happenedSince(
     { after, follow: false },
     {
       onItem({ name, node, fields }) {
-        if (!endsPromises(cluster.spec.mode, { name, fields })) return;
+        const isOfServer = isOnRealEngine(cluster.spec) && serverEvents.includes(name);
+        if (!isOfServer && !endsPromises(cluster.spec.mode, { name, fields })) return;
         // The levels of the load count, whatever the settings become.
         happened.push({ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields });
       },

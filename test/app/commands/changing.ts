@@ -38,7 +38,20 @@ export const writing: readonly CommandName[] = ['put', 'del', 'incr', 'cas', 'sq
 
 /** Those that change no cluster, or only by the command lines that they run. */
 export const others: readonly CommandName[] = [
-  ...(['ls', 'status', 'watch', 'events', 'logs', 'log', 'diff', 'get', 'ring', 'token', 'faults'] as const),
+  ...([
+    'ls',
+    'url',
+    'status',
+    'watch',
+    'events',
+    'logs',
+    'log',
+    'diff',
+    'get',
+    'ring',
+    'token',
+    'faults',
+  ] as const),
   ...(['expect', 'wait', 'check', 'sim', 'modes', 'errors', 'doctor', 'completion', 'version'] as const),
   ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs', 'conflicts', 'checkpoint'] as const),
   'engines',

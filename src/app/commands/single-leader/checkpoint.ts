@@ -1,4 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
 import { tryReading } from '../../../cluster/client/node-reader.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
@@ -38,6 +39,7 @@ export const checkpointCommand = defineCommand({
   ],
   run: (context, { args }) =>
     withCluster(opening(context), async (cluster) => {
+      requireBuiltInNodes(cluster, '`checkpoint`');
       requireTables(cluster, '`checkpoint`');
       const snapshot = await cluster.freshSnapshot();
       const ids = selectNodes(args.nodes.length === 0 ? ['@all'] : args.nodes, snapshot, context);

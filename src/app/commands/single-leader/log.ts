@@ -1,4 +1,5 @@
 import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
 import { openNodeReader } from '../../../cluster/client/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { chooseLog } from '../../../cluster/client/single-leader/choose-log.ts';
@@ -6,10 +7,10 @@ import { followLog, listLog } from '../../../cluster/client/single-leader/log-fo
 import { withLeaders } from '../../../cluster/client/single-leader/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
-import type { SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
+import { type SingleLeaderSnapshot, hasSingleLeader } from '../../../model/single-leader/snapshot.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { type CommandResult, defineCommand } from '../command.ts';
+import { type CommandResult, defineCommand, type Context } from '../command.ts';
 import { nodeWords } from '../completes.ts';
 import { opening } from '../opening.ts';
 import { completing, flag, integer, optional } from '../params.ts';
@@ -17,6 +18,7 @@ import { checkedShard, shardOption } from '../shards.ts';
 import { listChanges } from './log/change-lines.ts';
 import { afterOption, type Cursor } from './log/cursor.ts';
 import { describeItems, listDiscarded } from './log/entry-items.ts';
+import { openServerLog } from './log/server-log.ts';
 import { sumUpLog } from './log/totals.ts';
 
 const shownAtFirst = 20;
@@ -41,6 +43,7 @@ export const logCommand = defineCommand({
     '--discarded lists the entries that nodes discarded when they began to follow another leader, and whether the write had been acknowledged. `perhaps acknowledged` means that the process that knew it has ended. If no running node has the value of a lost write, only its position is shown. `replab lost` also reads the disks of nodes that are down.',
     'A line shortens long values and lists; --json has the whole entry, with `bytes` and `rows`. The size is that of the entry as JSON, in which pages are base64. --totals adds up the entries of writes, in the whole log unless --after or --limit narrows it: `writes`, `bytes`, `rows`, `pages`, `bytesPerWrite`, `rowsPerWrite` and `pagesPerWrite`.',
     '--cdc (change data capture) prints one line of JSON for each change, from the beginning of the log: `op` is insert, update or delete with `table`, `old` and `new`, or schema with `sql`. Keys are rows of the table kv. `last` marks the last change of a transaction. `--after CURSOR` continues exactly after the line with this `cursor`, and refuses the cursor of another log; a bare position or index is not checked for that. --cdc needs `up --log logical` or `--log trigger`, because the other logs contain no rows.',
+    'On a real engine, the lines are the records of its own log: the offset, the position as the engine writes it, the type and the contents. --cdc, --discarded, --totals and --sizes need the built-in nodes.',
     'Without a node, --cdc --follow moves to the new leader after a failover. It also prints writes that are not acknowledged yet. It never skips a change: if a failover has discarded its position, or the log is trimmed beyond it, it ends with exit code 8 and says where to continue.',
   ],
   args: {
@@ -80,6 +83,7 @@ export const logCommand = defineCommand({
     checkOptions(options);
     const cluster = await openCluster(opening(context));
     try {
+      if (isOnRealEngine(cluster.spec)) return await readEngineLog(context, cluster, args.node, options);
       const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
       const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
       const shard = chooseShard(options, snapshot);
@@ -125,6 +129,26 @@ function chooseShard({ after, shard, cdc }: LogOptions, snapshot: SingleLeaderSn
     throw new ReplabError('usage', { message });
   }
   return checkedShard(named ?? 0, snapshot);
+}
+
+async function readEngineLog(
+  { chance, signal }: Context,
+  cluster: ClusterConnection,
+  selector: string | null,
+  options: LogOptions,
+): Promise<CommandResult> {
+  for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
+    if (options[name]) requireBuiltInNodes(cluster, `--${name}`, `Leave out \`--${name}\`.`);
+  const snapshot = await cluster.freshSnapshot();
+  checkedShard(options.shard ?? 0, snapshot);
+  const named = selector === null ? null : selectNode(selector, snapshot, { chance });
+  const view = hasSingleLeader(snapshot)
+    ? chooseLog(snapshot, named)
+    : (snapshot.nodes.find(({ id, role }) => (named === null ? role !== null : id === named)) ??
+      snapshot.nodes[0]!);
+  const limit = options.limit ?? (options.after === null ? shownAtFirst : null);
+  const items = closing(await openServerLog(cluster, view, { ...options, limit, signal }), cluster);
+  return { kind: 'stream', items, empty: 'There are no entries after this position.', paced: options.follow };
 }
 
 async function readLog(

@@ -1,4 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
@@ -16,6 +17,7 @@ export const lostCommand = defineCommand({
     'STATE `stranded`: an old leader or its follower still has the write, but the cluster has gone on without it. `discarded`: this node has rejoined. `kept`: it has rejoined under `--rejoin keep`. `gone`: only a history has the write.',
     'A write counts as acknowledged once the leader has sent `ok`. `perhaps acknowledged` means that the leader died before replab learned whether it had, or that the write timed out and was replicated later: its client then got `ok` only if it repeated the write.',
     '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
+    'On a real engine, replab knows only the writes of `put`, `del`, `incr`, `cas` and `load`, and compares them with the log and the values of the leader. STATE `missing`: the leader has lost the write. `undecided`: the write was near the fork of the logs, and its key has changed since.',
     'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
     '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it compares the values, and says so. It exits with 1 if it skips anything.',
     'A lost SQL transaction, and an entry of pages under `--log wal`, counts as one write, and is listed as `replab log` shows it. `--restore` writes only keys back, and says why it leaves out the rest: SQL, pages, and an `incr` under `--log statement`.',
@@ -34,7 +36,13 @@ export const lostCommand = defineCommand({
     withCluster(opening(context), async (cluster) => {
       // Help and completion load this command too, and should not have to load SQLite.
       const { findLostWrites } = await import('./lost/find-lost.ts');
-      const find = () => findLostWrites(cluster, (line) => context.progress(line));
+      const { findServerLosses } = await import('./lost/server-losses.ts');
+      if (options.restore)
+        requireBuiltInNodes(cluster, '--restore', 'Write the lost values again with `replab put`.');
+      const find = () =>
+        isOnRealEngine(cluster.spec)
+          ? findServerLosses(cluster)
+          : findLostWrites(cluster, (line) => context.progress(line));
       const report = await find();
       if (options.restore) return await restoreKept(context, report, find);
       return {

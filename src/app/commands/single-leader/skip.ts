@@ -1,4 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { builtInEngine } from '../../../cluster/engines/engines.ts';
@@ -23,6 +24,7 @@ export const skipCommand = defineCommand({
   examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
   run: (context, { args }) =>
     withCluster(opening(context), async (cluster) => {
+      requireBuiltInNodes(cluster, '`skip`');
       requireTables(cluster, '`skip`');
       const node = selectNode(args.node, await cluster.freshSnapshot(), context);
       const answer = await cluster.request('skip', { node });

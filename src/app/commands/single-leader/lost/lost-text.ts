@@ -17,6 +17,9 @@ export function formatLost(report: LostReport, limit: number | null, style: Styl
     ),
     formatVerdict(report, style),
     ...unknown.map((why) => style.caution(`the list may be incomplete: ${why}`)),
+    ...(report.onlyRecorded
+      ? [style.dim('replab does not see the writes of `sql`, of the library and of other clients')]
+      : []),
   ].join('\n');
 }
 
@@ -32,21 +35,30 @@ export function tabulateLost(writes: readonly LostChange[], style: Style): strin
   ].join('\n\n');
 }
 
-function formatVerdict({ count: known, perhaps, complete }: LostReport, style: Style): string {
+function formatVerdict({ count: known, perhaps, complete, onlyRecorded }: LostReport, style: Style): string {
   const more =
     perhaps === 0
       ? ''
-      : `; ${count(perhaps, known === 0 ? 'lost write' : 'other lost write')} may have been acknowledged`;
+      : onlyRecorded
+        ? `; ${count(perhaps, known === 0 ? 'write' : 'other write')} may be lost`
+        : `; ${count(perhaps, known === 0 ? 'lost write' : 'other lost write')} may have been acknowledged`;
   if (known > 0)
     return style.bad(
       `${complete ? '' : 'at least '}${count(known, 'acknowledged write')} ${known === 1 ? 'is' : 'are'} lost${more}`,
     );
   return complete
-    ? style.good('no acknowledged write is lost')
+    ? style.good(`no acknowledged write ${onlyRecorded ? 'in the histories ' : ''}is lost`)
     : style.caution(`no acknowledged write is known to be lost${more}`);
 }
 
-const prepositions = { stranded: 'on', discarded: 'by', kept: 'by', gone: 'from all disks' };
+const prepositions = {
+  stranded: 'on',
+  discarded: 'by',
+  kept: 'by',
+  gone: 'from all disks',
+  missing: 'at',
+  undecided: 'at',
+};
 
 function rowOf({
   shard,

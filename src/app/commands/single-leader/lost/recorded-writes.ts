@@ -16,7 +16,8 @@ export interface RecordedWrite {
   readonly value: string | null;
 }
 
-interface Line {
+export interface HistoryLine {
+  readonly load?: { readonly workload: string };
   readonly life?: string;
   readonly type?: string;
   readonly at?: string;
@@ -34,7 +35,9 @@ export async function findRecordedWrites(
 ): Promise<readonly RecordedWrite[]> {
   const found: RecordedWrite[] = [];
   for (const history of historiesOf(cluster.dir)) {
-    for await (const line of readAcknowledgements(paths.history(cluster.dir, history), cluster.life())) {
+    const file = paths.history(cluster.dir, history);
+    for await (const line of readHistoryLines(file, cluster.life(), (text) => text.includes('"at":'))) {
+      if (line.type !== 'ok') continue;
       const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
       if (at === undefined || !isLost(Number(shard), at)) continue;
       const { session, process, f = '', key = null, value = null } = line;
@@ -51,15 +54,19 @@ export async function findRecordedWrites(
   return found;
 }
 
-async function* readAcknowledgements(file: string, life: string): AsyncGenerator<Line> {
+/** Yields nothing for a history of other data. `isWanted` saves the time to parse a line. */
+export async function* readHistoryLines(
+  file: string,
+  life: string,
+  isWanted: (text: string) => boolean,
+): AsyncGenerator<HistoryLine> {
   const input = createReadStream(file);
   try {
     let isHeader = true;
     for await (const text of createInterface({ input })) {
       if (isHeader && parseLine(text).life !== life) return;
       isHeader = false;
-      const line = text.includes('"at":') ? parseLine(text) : {};
-      if (line.type === 'ok') yield line;
+      if (isWanted(text)) yield parseLine(text);
     }
   } finally {
     input.destroy();
@@ -67,9 +74,9 @@ async function* readAcknowledgements(file: string, life: string): AsyncGenerator
 }
 
 /** The last line is torn while a load writes it. */
-function parseLine(text: string): Line {
+function parseLine(text: string): HistoryLine {
   try {
-    return JSON.parse(text) as Line;
+    return JSON.parse(text) as HistoryLine;
   } catch {
     return {};
   }

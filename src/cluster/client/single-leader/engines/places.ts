@@ -80,3 +80,20 @@ export function findLastCommon(lineage: Lineage, a: LogPlace, b: LogPlace): Posi
   const owner = lineage.find(isShared);
   return owner === undefined ? zeroPosition : findPosition(lineage, { branch: owner.branch, offset })!;
 }
+
+/** Null if the snapshot does not know the branch. */
+export function locateIn(snapshot: Snapshot, place: LogPlace | null): Position | null {
+  return place === null ? null : findPosition(lineageIn(snapshot), place);
+}
+
+/** `forked`: the log that ends at `other` has entries that the log that ends at `end` will never get. */
+export function compareServerLogs(
+  snapshot: Snapshot,
+  end: LogPlace | null,
+  other: LogPlace | null,
+): 'same' | 'forked' | 'other' {
+  if (!hasSingleLeader(snapshot) || end === null || other === null) return 'other';
+  const verdict = judgePlace(lineageIn(snapshot), end, other);
+  if (verdict === 'forked') return verdict;
+  return verdict === 'yes' && end.offset === other.offset ? 'same' : 'other';
+}

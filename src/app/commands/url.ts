@@ -1,0 +1,62 @@
+import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import { placeIn, targetIn } from '../../cluster/client/cluster-view.ts';
+import { findClientEndpoint } from '../../cluster/client/engines/drivers.ts';
+import { selectNode } from '../../cluster/client/selectors.ts';
+import { ReplabError, usageError } from '../../cluster/control/errors.ts';
+import { findRealEngine } from '../../cluster/engines/engines.ts';
+import { defineCommand } from './command.ts';
+import { nodeWords, regionWords } from './completes.ts';
+import { opening } from './opening.ts';
+import { completing, flag, optional, text } from './params.ts';
+
+export const urlCommand = defineCommand({
+  name: 'url',
+  summary: 'print the URL, with the password, at which your own programs reach the cluster or a node',
+  notes: [
+    'Without a node, the URL is that of the cluster address, which always leads to a node that takes writes. The built-in nodes speak the protocol of Redis, and have no password.',
+    'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
+  ],
+  args: { node: completing(nodeWords, optional('NODE', 'a node, or a selector that matches one')) },
+  options: {
+    from: completing(
+      regionWords,
+      text('REGION', 'the region of the client; without it, there is no distance'),
+    ),
+    direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
+  },
+  examples: [
+    { run: 'replab url', does: 'the URL that follows the leader' },
+    { run: 'replab url n2 --direct', does: 'the URL of n2, past all faults of the network' },
+  ],
+  async run(context, { args, options: { from, direct } }) {
+    if (direct && args.node === null)
+      throw usageError('url', '--direct needs a node, such as n1 or @leader.');
+    if (direct && from !== null) throw usageError('url', 'Use either --direct or --from.');
+    return await withCluster(opening(context), async (cluster) => {
+      const place = placeIn(cluster, from);
+      const snapshot = await cluster.freshSnapshot();
+      const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      const view = snapshot.nodes.find(({ id }) => id === node);
+      const shared = snapshot.addresses.filter(({ region }) => region === from);
+      if (view === undefined && shared.length !== 1)
+        throw usageError('url', `${cluster.name} has no single address for all keys, so name a node.`);
+      const ofNode = view && (direct ? view.address.direct : targetIn(snapshot, view.id, place)?.address);
+      const address = view === undefined ? shared[0]!.address : ofNode;
+      if (typeof address !== 'string')
+        throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
+      const url = formatUrl(cluster, address);
+      const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url };
+      return { kind: 'document', json, text: () => url };
+    });
+  },
+});
+
+function formatUrl(cluster: ClusterConnection, address: string): string {
+  const engine = findRealEngine(cluster.spec.engine);
+  if (engine === null) return `redis://${address}`;
+  const { host, port, user, password, database } = findClientEndpoint(cluster, address);
+  const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
+  const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
+  const path = database === null ? '' : `/${encodeURIComponent(database)}`;
+  return `${engine.schemes[0]}://${login}${host}:${port}${path}`;
+}

@@ -1,0 +1,118 @@
+import { compareText } from '../../../lib/text.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { formatPosition } from '../../../replication/position.ts';
+import { nameValues } from '../../../replication/sql/values.ts';
+import { ReplabError } from '../../control/errors.ts';
+import type { EngineContents } from '../../engines/real/driver.ts';
+import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
+import { hasOneWriter } from '../modes.ts';
+import { diffTables } from '../single-leader/diff-tables.ts';
+import { compareServerLogs, locateIn } from '../single-leader/engines/places.ts';
+import { askDirectly, type EngineCluster } from './drivers.ts';
+
+interface ServerRead extends EngineContents {
+  readonly view: NodeView;
+  /** The log did not grow during the read, so the contents are exactly those at `place`. */
+  readonly isStill: boolean;
+}
+
+type Unread = Extract<NodeResult, { readonly state: 'unknown' }>;
+
+/** Compares the servers of a real engine. A write in progress can look like a divergence, so one must show twice. */
+export async function diffServers(cluster: EngineCluster, snapshot: Snapshot): Promise<ClusterDiff> {
+  const first = await diffOnce(cluster, snapshot);
+  return first.nodes.some(({ state }) => state === 'diverged') ? await diffOnce(cluster, snapshot) : first;
+}
+
+async function diffOnce(cluster: EngineCluster, snapshot: Snapshot): Promise<ClusterDiff> {
+  const writer = hasOneWriter(snapshot.mode) ? snapshot.health.shards[0]!.writers[0] : undefined;
+  const readAll = (isWriter: boolean) =>
+    Promise.all(
+      snapshot.nodes
+        .filter(({ id }) => (id === writer) === isWriter)
+        .map((view) => readServer(cluster, view)),
+    );
+  // The writer is read last, so that no node without a fork is ahead of it.
+  const all = [...(await readAll(false)), ...(await readAll(true))];
+  const reads = all.filter((one) => 'view' in one);
+  const best =
+    reads.find(({ view }) => view.id === writer) ??
+    reads.toSorted((a, b) =>
+      hasOneWriter(snapshot.mode)
+        ? (b.place?.offset ?? 0) - (a.place?.offset ?? 0)
+        : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
+    )[0];
+  const results = all.map((one) => ('view' in one ? compare(snapshot, best!, one) : one));
+  const nodes = snapshot.nodes.map(({ id }) => results.find(({ node }) => node === id)!);
+  if (best === undefined) return { reference: null, nodes };
+  const { view, place, pairs, tables } = best;
+  const [at, leads] = [locateIn(snapshot, place), view.id === writer];
+  const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);
+  const reference = {
+    name: view.id,
+    about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
+    node: view.id,
+    at,
+    keys: pairs.length,
+    ...(tables.length > 0 && { tables: { count: tables.length, rows, publish: null } }),
+    leads,
+  };
+  return { reference, nodes };
+}
+
+async function readServer(cluster: EngineCluster, view: NodeView): Promise<ServerRead | Unread> {
+  const unread = (reason: string): Unread => ({ node: view.id, state: 'unknown', reason });
+  if (view.state !== 'running') return unread(`it is ${view.state}`);
+  try {
+    return await askDirectly(cluster, view, async (driver) => {
+      const { place: before } = await driver.locate();
+      const contents = await driver.readContents();
+      if (contents.place === null && hasOneWriter(cluster.spec.mode)) return unread('it has no data yet');
+      return { ...contents, view, isStill: before?.offset === contents.place?.offset };
+    });
+  } catch (error) {
+    if (error instanceof ReplabError) return unread('it does not answer');
+    throw error;
+  }
+}
+
+/** Without the old values of a log, a node that lacks entries may have diverged too. */
+function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeResult {
+  const logs = compareServerLogs(snapshot, best.place, one.place);
+  // A leader does not show a commit that waits for followers, although its log has it.
+  const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
+  const hasDiverged = hasOneWriter(snapshot.mode)
+    ? logs === 'forked' || isSameLog
+    : snapshot.divergence.state === 'diverged' && best.view.behind === 0 && one.view.behind === 0;
+  const state = hasDiverged ? 'diverged' : 'behind';
+  const [expected, found] = [new Map(best.pairs), new Map(one.pairs)];
+  const keys = [...new Set([...expected.keys(), ...found.keys()])]
+    .filter((key) => expected.get(key) !== found.get(key))
+    .toSorted(compareText)
+    .map((key): KeyDiff => {
+      const [reference = null, node = null] = [expected.get(key), found.get(key)];
+      return { key, state, reference, node, changedAt: null };
+    });
+  const tables = diffTables(nameRows(best), nameRows(one));
+  const isEqual = keys.length + tables.length === 0 && logs !== 'forked';
+  return {
+    node: one.view.id,
+    at: locateIn(snapshot, one.place),
+    size: found.size,
+    state: isEqual ? 'equal' : state,
+    forked: logs === 'forked',
+    keys,
+    ...(best.tables.length + one.tables.length > 0 && { tables }),
+    ...(!isEqual && !hasDiverged && { mayHaveDiverged: true }),
+  };
+}
+
+function nameRows({ tables }: EngineContents) {
+  return {
+    objects: [],
+    tables: tables.map((table) => ({
+      ...table,
+      rows: table.rows.map((row) => nameValues(table.columns, row)),
+    })),
+  };
+}
