@@ -1,10 +1,11 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
+import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 
 /** The package as `npm publish` would publish it, installed in an empty folder without a registry. */
@@ -59,6 +60,27 @@ describe('the package', () => {
     const typeRoots = ['--typeRoots', join(root, 'node_modules/@types')];
     await execa(process.execPath, [tsc, '-p', dir, ...typeRoots]);
   });
+
+  test.for([
+    { engine: 'postgres', file: 'orders', tests: 5 },
+    { engine: 'redis', file: 'wallet', tests: 4 },
+  ])(
+    'tests an app on $engine: the example $file',
+    { timeout: 400_000 },
+    async ({ engine, file, tests }, { skip }) => {
+      if (!(await isEngineInstalled(engine))) skip();
+      const dir = tempDir();
+      cpSync(join(root, 'test/example-apps'), dir, { recursive: true });
+      // There is no registry, so the project gets the packages that are already installed.
+      mkdirSync(join(dir, 'node_modules'));
+      symlinkSync(join(installed.bin, '../../replab'), join(dir, 'node_modules/replab'));
+      for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
+        symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name));
+      const env = { ...shell().env, PATH, NO_COLOR: '1' };
+      const { stdout } = await execa('npm', ['test', '--', file], { cwd: dir, env, extendEnv: false });
+      expect(stdout).toContain(`${tests} passed (${tests})`);
+    },
+  );
 
   test('exports what src/app/library/ does', async () => {
     const exported = async (path: string): Promise<string[]> =>

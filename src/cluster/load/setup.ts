@@ -1,4 +1,4 @@
-import { serverEvents } from '../../verify/checkers/engine-promises.ts';
+import { serverEvents } from '../../verify/checkers/single-leader/engine-promises.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { isOnRealEngine } from '../client/engines/drivers.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
@@ -19,7 +19,6 @@ export function setupOf(
     Object.keys(roles).filter((role) => roles[role]!.length > 0),
   );
   return {
-    ...(isOnRealEngine({ engine }) && { engine }),
     mode,
     ...(engine !== builtInEngine && { engine }),
     shards,

@@ -1,6 +1,5 @@
 import type { History } from '../history/operation.ts';
 import type { ClaimName } from './checkers.ts';
-import { doubtEnginePromises } from './engine-promises.ts';
 import { leaderlessPromises } from './leaderless/promises.ts';
 import { multiLeaderPromises } from './multi-leader/promises.ts';
 import type { HappenedEvent, ModePromises, Promised } from './promise.ts';
@@ -33,15 +32,11 @@ export function promisesOf({
   const { setup, nodes = [], model } = header;
   const mode = setup === undefined ? null : rulesOf(setup.mode);
   if (setup === undefined || mode === null) return null;
-  const doubt = doubtEnginePromises(setup, happened ?? []);
-  if (doubt !== null) return () => ({ state: 'unknown', why: doubt });
-  // The options of a real engine have other values than those of the built-in nodes, so no promise rests on them.
-  const isReal = setup.engine !== undefined;
   const promisedTo = mode.of({
-    setup: isReal ? { ...setup, options: {} } : setup,
+    setup,
     nodes,
     model,
-    happened: isReal ? [] : (happened ?? []),
+    happened: happened ?? [],
     sessionsStayed: haveSessionsStayed(operations),
   });
   return (claim) => {

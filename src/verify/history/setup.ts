@@ -5,8 +5,6 @@ import { isList, type Value } from './value.ts';
 
 /** The settings of a cluster and its clients when a load began. The promises of the cluster depend on them. */
 export interface ClusterSetup {
-  /** The name of a real engine; absent for the built-in nodes. */
-  readonly engine?: string;
   readonly mode: string;
   /** Absent for the built-in nodes. */
   readonly engine?: string;

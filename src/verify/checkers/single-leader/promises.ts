@@ -2,6 +2,7 @@ import type { ClusterSetup } from '../../history/setup.ts';
 import type { ClaimName } from '../checkers.ts';
 import { allowed, promised, type ModePromises, type Promised } from '../promise.ts';
 import { canEndPromises, endedPromisesOf, type EndedPromises } from './ended-promises.ts';
+import { doubtEnginePromises } from './engine-promises.ts';
 import { FailoverCourse } from './failover-course.ts';
 
 /** The facts that promises of single-leader replication depend on. */
@@ -141,7 +142,14 @@ const placesOf: Readonly<Record<string, string>> = {
 export const singleLeaderPromises: ModePromises = {
   permanent: ['convergence'],
   isEnding: canEndPromises,
-  of({ setup, nodes, happened }) {
+  of(load) {
+    const doubt = doubtEnginePromises(load.setup, load.happened);
+    if (doubt !== null) return () => ({ state: 'unknown', why: doubt });
+    // The options of a real engine have other values than those of the built-in nodes, so no promise rests on them.
+    const { setup, nodes, happened } =
+      load.setup.engine === undefined
+        ? load
+        : { ...load, setup: { ...load.setup, options: {} }, happened: [] };
     const failovers = new FailoverCourse(setup, nodes, happened);
     const facts = factsOf(setup, nodes, endedPromisesOf(setup, nodes, happened, failovers), failovers);
     return (claim) => rules[claim](facts);

@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import { openCluster } from '../../../../cluster/client/cluster-connection.ts';
+import { requireBuiltInNodes } from '../../../../cluster/client/engines/drivers.ts';
 import { openNodeReader } from '../../../../cluster/client/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
 import {
@@ -49,6 +50,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
   };
   let isStreaming = false;
   try {
+    requireBuiltInNodes(cluster, '`sink`');
     const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
     requireRows(cluster);
     const shard = checkedShard(asked.shard ?? 0, snapshot);

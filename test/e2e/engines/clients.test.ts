@@ -1,0 +1,57 @@
+import { describe, expect, test } from 'vitest';
+import { cluster } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine', { timeout: 180_000 }, () => {
+  test('a session, diff and lost tell the writes before a fork from those after it', async () => {
+    const { ok, run } = await cluster('--engine', 'redis', '--fencing', 'off');
+    const read = async (...words: readonly string[]) => {
+      const { exit, stdout } = await run([...words, '--json']);
+      return { exit, ...(JSON.parse(stdout) as object) };
+    };
+    await ok('put', 'kept', '1');
+    await ok('wait', 'caught-up');
+    await ok('partition', 'n1/n2,n3');
+    await ok('put', 'x', '1', '--as', 'ann');
+    await ok('put', 'y', '1');
+    const own = [
+      'get',
+      'x',
+      '--as',
+      'ann',
+      '--guarantee',
+      'read-your-writes',
+      '--read',
+      'n2',
+      '--wait',
+      '10ms',
+    ];
+    expect(await read(...own)).toMatchObject({ value: '1', node: 'n1' });
+    expect(await read('diff')).toMatchObject({ exit: 2, state: 'behind' });
+
+    await ok('promote', 'n2', '--force');
+    // The value no longer shows the loss of y, but y began after a write that is past the fork.
+    await ok('put', 'y', '2');
+    expect(await read('lost')).toMatchObject({
+      exit: 1,
+      count: 2,
+      onlyRecorded: true,
+      writes: [
+        { key: 'x', value: '1', client: 'ann', state: 'missing' },
+        { key: 'y', value: '1', state: 'missing' },
+      ],
+    });
+    expect(await read('diff')).toMatchObject({ exit: 1, nodes: [{ node: 'n1', reason: 'forked' }, {}, {}] });
+    expect(await read(...own)).toMatchObject({ value: null, lost: [{ perhaps: true }] });
+
+    for (const line of [
+      'checkpoint',
+      'skip n2',
+      'log --cdc',
+      'lost --restore',
+      'sql .tables',
+      'get x --as ann --show-epoch',
+    ])
+      expect(await read(...line.split(' ')), line).toMatchObject({ exit: 8, error: { code: 'unsupported' } });
+  });
+});
