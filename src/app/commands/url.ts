@@ -1,5 +1,5 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import { placeIn, targetIn } from '../../cluster/client/cluster-view.ts';
+import { placeIn, targetIn, type ClientTarget } from '../../cluster/client/cluster-view.ts';
 import { findClientEndpoint } from '../../cluster/client/engines/drivers.ts';
 import { selectNode } from '../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../cluster/control/errors.ts';
@@ -44,17 +44,22 @@ export const urlCommand = defineCommand({
       const address = view === undefined ? shared[0]!.address : ofNode;
       if (typeof address !== 'string')
         throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
-      const url = formatUrl(cluster, address);
+      const url = formatUrl(cluster, { node: node ?? snapshot.nodes[0]!.id, address });
       const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url };
       return { kind: 'document', json, text: () => url };
     });
   },
 });
 
-function formatUrl(cluster: ClusterConnection, address: string): string {
+function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
   const engine = findRealEngine(cluster.spec.engine);
-  if (engine === null) return `redis://${address}`;
-  const { host, port, user, password, database } = findClientEndpoint(cluster, address);
+  if (engine === null) return `redis://${target.address}`;
+  const { host, port, user, password, database, tls } = findClientEndpoint(cluster, target);
+  if (tls !== undefined) {
+    const detail = 'The URL would lack the settings for TLS';
+    const advice = 'Use the URL that you gave to `attach`.';
+    throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
+  }
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
   const path = database === null ? '' : `/${encodeURIComponent(database)}`;
