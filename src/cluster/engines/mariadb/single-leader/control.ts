@@ -55,7 +55,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
       else await this.#copyIfNeeded(node, node.source);
       return this.#startFollowing(node.source);
     }
-    if (channel === undefined || node.leads) return this.#resumeLeading();
+    if (channel === undefined || node.leads) return this.#resumeLeading(node.leads);
     if (channel.source !== null) await this.#startFollowing(channel.source);
   }
 
@@ -119,9 +119,11 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   }
 
   /** A leader that starts again continues its branch. */
-  async #resumeLeading(): Promise<void> {
+  async #resumeLeading(isLeader: boolean): Promise<void> {
     const last = (await this.#readState()).at(-1);
-    if (last === undefined || nodeOfDisk(last.server) !== this.#node.id) return this.promote([]);
+    if (last === undefined) return this.promote([]);
+    // A follower that was killed just after its copy has no source yet. It waits for the supervisor.
+    if (nodeOfDisk(last.server) !== this.#node.id) return isLeader ? this.promote([]) : undefined;
     await this.#ask(`RESET SLAVE ALL; SET GLOBAL server_id = ${last.server}`);
     await this.#takeWrites();
   }
