@@ -33,7 +33,7 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
       expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
       await ok('sql', 'create table t (v text); insert into t values (uuid())');
       await ok('wait', 'caught-up');
-      await ok('diff');
+      await awaitStatus(shell, /contents equal/);
 
       await ok('set', 'on-sync-lost=block', 'sync-timeout=50ms', 'write-timeout=500ms');
       await ok('isolate', 'n2');
@@ -54,7 +54,7 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
       await ok('switchover', 'n1');
       await ok('put', 'later', '1');
       await ok('wait', 'caught-up');
-      await ok('diff');
+      await awaitStatus(shell, /contents equal/);
       expect(await select(shell, 'select @@gtid_binlog_pos', 'n2')).toMatch(/^0-1025-/);
       expect((await json<SingleLeaderSnapshot>('status')).nodes.map(({ role }) => role)).toEqual([
         'leader',
@@ -71,7 +71,7 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
       'create table t (id int primary key, v text); insert into t values (1, concat(now(6), rand()))',
     );
     await ok('wait', 'caught-up');
-    await ok('diff');
+    await awaitStatus(shell, /contents equal/);
     const unsafe = await say(['sql', 'insert into t values (2, uuid())']);
     expect(unsafe.stdout + unsafe.stderr).toContain('Unsafe statement');
     await awaitStatus(shell, /contents diverged/);

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { parseDuration } from '../../../lib/duration.ts';
 import {
   isWrite,
@@ -27,7 +26,8 @@ import { listMariaTables, readMariaData } from './tables.ts';
 type Place = NonNullable<EngineContents['place']>;
 type Effect = OrRefused<{ readonly result: Result }>;
 
-const errors = { deadlock: 1213, readOnly: 1290, duringCommit: 1180 };
+const errors = { duplicateKey: 1062, deadlock: 1213, readOnly: 1290, duringCommit: 1180 };
+const maxAttempts = 20;
 const noData = { type: 'refused', code: 'copying' } as const;
 
 /** `gtid_binlog_pos` grows before a transaction becomes visible, so it covers all that a read has seen. */
@@ -166,7 +166,7 @@ class MariaDriver implements Driver {
   }
 
   async #commit(op: WriteOp): Promise<Effect> {
-    for (;;) {
+    for (let attempt = 1; ; attempt += 1) {
       try {
         const effect = await (op.kind === 'sql'
           ? runMariaSql(this.#connection, op)
@@ -180,9 +180,10 @@ class MariaDriver implements Driver {
         const errno = error instanceof MariaError ? error.errno : null;
         // The transaction may be in the binary log already, so this is no refusal.
         if (errno === errors.duringCommit) this.close();
-        // Two clients that lock the same missing key deadlock when they insert it. InnoDB rolls one of them back.
-        if (errno !== errors.deadlock || op.kind === 'sql') throw error;
-        await wait(1);
+        const hasLostRace = errno === errors.deadlock || errno === errors.duplicateKey;
+        // An index or a trigger of a user can refuse the write every time.
+        if (!hasLostRace || op.kind === 'sql' || attempt === maxAttempts) throw error;
+        await this.#connection.ask('ROLLBACK');
       }
     }
   }

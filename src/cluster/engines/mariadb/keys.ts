@@ -45,15 +45,21 @@ export async function writeMariaKeys(
       code: 'too-large',
       detail: `a key in MariaDB has at most ${maxMariaKeyChars} characters`,
     };
+  const select = selectKeys(namedKeys(op)!);
+  // A lock on a missing key locks the gap around it, and clients that then insert into that gap deadlock again and
+  // again. So a new key is inserted without a lock, and the caller repeats the write if another client was faster.
+  const isNew =
+    (op.kind === 'incr' || op.kind === 'cas') && (await readPairs(connection, select)).length === 0;
   const found = new Map(
-    op.kind === 'put' ? [] : await readPairs(connection, `${selectKeys(namedKeys(op)!)} FOR UPDATE`),
+    op.kind === 'put' || isNew ? [] : await readPairs(connection, `${select} FOR UPDATE`),
   );
   const plan = planWrite(op, (key) => found.get(key) ?? null);
   if (!plan.ok) return plan;
+  const orUpdate = isNew ? '' : ' ON DUPLICATE KEY UPDATE value = VALUES(value)';
   const statements = plan.assignments.map(({ key, value }) =>
     value === null
       ? `DELETE FROM ${mariaKeyTable} WHERE \`key\` = ${quoteMariaText(key)}`
-      : `INSERT INTO ${mariaKeyTable} VALUES (${quoteMariaText(key)}, ${quoteMariaText(value)}) ON DUPLICATE KEY UPDATE value = VALUES(value)`,
+      : `INSERT INTO ${mariaKeyTable} VALUES (${quoteMariaText(key)}, ${quoteMariaText(value)})${orUpdate}`,
   );
   if (statements.length > 0) await connection.ask(statements.join(';'));
   return { ok: true, result: plan.result };
