@@ -104,11 +104,21 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
     expect(await select(shell, 'select value from replab_kv', 'n1')).toBe('n2');
     expect(await select(shell, 'select value from replab_kv', 'n2')).toBe('n1');
 
+    // Now the insert of n1 reaches n2 on two ways, and one skip must free both.
+    await ok('topology', 'all-to-all');
     await ok('isolate', 'n2');
     for (const node of ['n1', 'n2']) await ok('put', 'y', node, '--at', node);
+    await until('n3 has it', async () => (await select(shell, 'select count(*) from replab_kv', 'n3')) === 2);
     await ok('heal');
-    await until('n2 halts', async () => /n2, from n1: .*Duplicate entry/.test(await ok('conflicts')));
+    const countHalts = async (): Promise<number> =>
+      (await ok('conflicts')).match(/n2, from .*Duplicate entry/g)?.length ?? 0;
+    await until('both channels of n2 halt', async () => (await countHalts()) === 2);
     await ok('skip', 'n2');
-    expect(await ok('conflicts')).not.toContain('n2, from n1');
+    await ok('put', 'z', '1', '--at', 'n3');
+    await until(
+      'n2 goes on',
+      async () => (await select(shell, 'select count(*) from replab_kv', 'n2')) === 3,
+    );
+    expect(await countHalts()).toBe(0);
   });
 });

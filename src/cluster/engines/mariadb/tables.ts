@@ -67,6 +67,21 @@ export async function listMariaTables(connection: MariaConnection): Promise<Tabl
   return { kind: 'tables', tables, objects };
 }
 
+/** Returns a function that lists the columns of a table for a query. The server rounds a FLOAT to six digits. */
+async function selectExactly(
+  connection: MariaConnection,
+): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
+  const floats = await connection.readRows(
+    "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'replab' AND data_type = 'float'",
+  );
+  return ({ name, columns }) =>
+    columns.map((column) =>
+      floats.some(([table, float]) => table === name && float === column)
+        ? `CAST(${quoteMariaName(column)} AS DOUBLE)`
+        : quoteMariaName(column),
+    );
+}
+
 async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>): Promise<T> {
   await connection.ask('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
   try {
@@ -78,9 +93,10 @@ async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>
 
 export function readMariaData(connection: MariaConnection): Promise<Omit<EngineContents, 'place'>> {
   return inSnapshot(connection, async () => {
+    const select = await selectExactly(connection);
     const tables = [];
     for (const shape of await listShapes(connection)) {
-      const columns = shape.columns.map((column) => quoteMariaName(column)).join(', ');
+      const columns = select(shape).join(', ');
       const [answer] = await connection.ask(`SELECT ${columns} FROM replab.${quoteMariaName(shape.name)}`);
       tables.push({ ...shape, rows: convertMariaRows(answer!) });
     }
@@ -95,9 +111,12 @@ export function sumMariaTables(
 ): Promise<{ readonly text: string; readonly keys: number }> {
   return inSnapshot(connection, async () => {
     const schema = await listMariaTables(connection);
+    const select = await selectExactly(connection);
     const queries = [{ name: 'replab_kv', columns: ['key', 'value'] }, ...schema.tables].map(
       ({ name, columns }) => {
-        const hashes = columns.map((column) => `IFNULL(MD5(${quoteMariaName(column)}), '-')`).join(', ');
+        const hashes = select({ name, columns })
+          .map((column) => `IFNULL(MD5(${column}), '-')`)
+          .join(', ');
         const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;
         return `SELECT COUNT(*), SUM(${hash}) FROM replab.${quoteMariaName(name)}`;
       },

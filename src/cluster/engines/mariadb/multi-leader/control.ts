@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -20,6 +21,7 @@ export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
 };
 
 const retryMs = 1000;
+const skipMs = 3000;
 
 class MariaMeshControl implements MeshControl {
   readonly #node: ServerView;
@@ -72,8 +74,18 @@ class MariaMeshControl implements MeshControl {
   }
 
   async skip(source: NodeId): Promise<void> {
-    await this.#admin.acting().ask(`STOP SLAVE '${source}'; SET default_master_connection = '${source}';
+    const connection = this.#admin.acting();
+    const readPosition = async (): Promise<string> =>
+      String(await connection.readRows('SELECT @@gtid_slave_pos'));
+    const [before, channels] = [await readPosition(), await this.#admin.listChannels()];
+    await connection.ask(`STOP SLAVE '${source}'; SET default_master_connection = '${source}';
       SET GLOBAL sql_slave_skip_counter = 1; START SLAVE '${source}'`);
+    // The transaction may have halted other channels too. They pass it once the server counts it as applied.
+    const others = channels.filter(({ name, halt }) => name !== source && halt !== null);
+    const endMs = performance.now() + skipMs;
+    while (others.length > 0 && (await readPosition()) === before && performance.now() < endMs)
+      await wait(10);
+    for (const { name } of others) await connection.ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`);
   }
 
   digest(): ReturnType<MeshControl['digest']> {
