@@ -102,7 +102,7 @@ export class PgConnection {
   async query<R = PgRow>(sql: string): Promise<readonly R[]> {
     const { results, error } = await this.send(sql);
     if (error !== null) throw error;
-    return namePgRows<R>(results.at(-1));
+    return namePgRows(results.at(-1)) as readonly R[];
   }
 
   /**
@@ -173,9 +173,9 @@ export class PgLine {
   }
 }
 
-export function namePgRows<R = PgRow>(result: PgResult | undefined): readonly R[] {
+export function namePgRows(result: PgResult | undefined): readonly unknown[] {
   const { fields = [], rows = [] } = result ?? {};
-  return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])) as R);
+  return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
 }
 
 /** The server translates the severity, so the classes of errors that end a session count as well. */

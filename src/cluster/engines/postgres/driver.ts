@@ -189,11 +189,11 @@ class PostgresDriver implements Driver {
       await this.#connection.send('rollback');
       return error!.code === readOnlyState ? refuse('not-leader') : explain(error!);
     }
-    const [rule] = namePgRows<Record<'level' | 'names', string>>(results[commit - 1]);
+    const [rule] = namePgRows(results[commit - 1]) as readonly Record<'level' | 'names', string>[];
     // A late cancellation can hit the statements after the commit.
     let place =
       error === null
-        ? toPgPlace(this.#facts, namePgRows<PgPlaceRow>(results.at(-1))[0]!)
+        ? toPgPlace(this.#facts, namePgRows(results.at(-1))[0] as PgPlaceRow)
         : (await this.locate()).place;
     if (rule!.level === 'off' && !this.#facts.isSubscriber) place = await this.#locateUnflushed(place);
     // After a cancelled wait, the server reports success with a warning.
