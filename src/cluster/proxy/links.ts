@@ -48,13 +48,7 @@ export function createLinks(): Links {
   let faults: readonly ActiveFault[] = [];
   let hits: ReadonlyMap<string, Hit> = new Map();
 
-  const judgeLink = (link: Link): boolean => {
-    const changed = [link.forward, link.back].map((flow) =>
-      setJudgement(flow, judgeFlow(faults, flow.flow, flow.base), (id) => hits.get(id) as Hit, timers),
-    );
-    return changed.includes(true);
-  };
-
+  const judgeLink = (link: Link): boolean => judgeFlows(link, faults, hits, timers);
   const linksAt = (node: NodeId): readonly Link[] =>
     [...links.values()].filter(({ id }) => id.from === node || id.to === node);
   const viewOf = (link: Link): LinkView => ({ ...link.view(), roundTripMs: roundTripMs(link, links) });
@@ -91,9 +85,7 @@ export function createLinks(): Links {
 
     identify: (node, pids) => hubs.identify(node, pids),
 
-    route(routes) {
-      for (const [i, entrance] of entrances.entries()) entrance.route(routes[i]!);
-    },
+    route: (routes) => entrances.forEach((entrance, i) => entrance.route(routes[i]!)),
 
     upstream(node, ports) {
       if (ports === null) upstreams.delete(node);
@@ -127,6 +119,19 @@ export function createLinks(): Links {
       links.clear();
     },
   };
+}
+
+/** Returns whether the faults on one of the link's flows have changed. */
+function judgeFlows(
+  link: Link,
+  faults: readonly ActiveFault[],
+  hits: ReadonlyMap<string, Hit>,
+  timers: TimerQueue,
+): boolean {
+  const changed = [link.forward, link.back].map((flow) =>
+    setJudgement(flow, judgeFlow(faults, flow.flow, flow.base), (id) => hits.get(id) as Hit, timers),
+  );
+  return changed.includes(true);
 }
 
 /** A built-in node answers on the link in the other direction. All others answer on the same connection. */

@@ -46,7 +46,7 @@ function openUserShell() {
   return { run, stateHome: env.XDG_STATE_HOME };
 }
 
-async function supervisorDies({ name }: RealEngine): Promise<void> {
+async function expectCleanDeath({ name }: RealEngine): Promise<void> {
   const { run, stateHome } = openUserShell();
   await run('up', '--engine', name, '--nodes', '2');
   await run('pause', 'n2');
@@ -60,7 +60,7 @@ async function supervisorDies({ name }: RealEngine): Promise<void> {
   });
 }
 
-async function upIsInterrupted(engine: RealEngine): Promise<void> {
+async function expectCleanInterrupt(engine: RealEngine): Promise<void> {
   const stateHome = tempDir();
   const server = realpathSync((await engine.find(process.env))!.server);
   // With `--foreground`, the signal also ends a cluster that gets ready before it.
@@ -92,12 +92,12 @@ for (const engine of realEngines) {
     expect(listed).toMatchObject({ exit: 0, stdout: command });
   });
 
-  describe.skipIf(!(showsFootprints && (await isEngineInstalled(engine.name))))(engine.name, () => {
+  describe.skipIf(!(showsFootprints && (await isEngineInstalled(engine.name))))(`on ${engine.name}`, () => {
     test.skipIf(!hasUser)(
       'it runs without root, and SIGKILL of the supervisor leaves nothing, even of a paused node',
       long,
-      () => supervisorDies(engine),
+      () => expectCleanDeath(engine),
     );
-    test('Ctrl-C during up leaves nothing', long, () => upIsInterrupted(engine));
+    test('Ctrl-C during up leaves nothing', long, () => expectCleanInterrupt(engine));
   });
 }

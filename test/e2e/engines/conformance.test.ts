@@ -22,13 +22,13 @@ async function expectEverywhere({ ok, json }: Shell, key: string, value: string)
     expect(await json('get', key, '--read', id), id).toMatchObject({ value });
 }
 
-async function startsBehindLinks({ json }: Shell, flags: readonly string[]): Promise<void> {
+async function expectVerifiedStart({ json }: Shell, flags: readonly string[]): Promise<void> {
   const { verified } = await json<{ verified: { links: number; direct: number | null } }>('up', ...flags);
   expect(verified.direct).toBe(0);
   expect(verified.links).toBeGreaterThanOrEqual(2);
 }
 
-async function faultsHitAndCount(own: Shell): Promise<void> {
+async function expectFaultsToCount(own: Shell): Promise<void> {
   const { ok, json, say } = own;
   const { leader, follower } = await readRoles(own);
   const readHit = async () => (await json<Snapshot>('status')).faults[0]!.hit;
@@ -49,7 +49,7 @@ async function faultsHitAndCount(own: Shell): Promise<void> {
   expect((await json<Snapshot>('status')).faults).toEqual([]);
 }
 
-async function pauseAndKillReachAll(own: Shell): Promise<void> {
+async function expectSignalsToReachAll(own: Shell): Promise<void> {
   const { ok } = own;
   const { id, pid } = (await readRoles(own)).follower;
   await ok('pause', id);
@@ -64,7 +64,7 @@ async function pauseAndKillReachAll(own: Shell): Promise<void> {
   await expectEverywhere(own, 'after', 'kill');
 }
 
-async function survivesLeader(own: Shell, hasSql: boolean): Promise<void> {
+async function expectFailover(own: Shell, hasSql: boolean): Promise<void> {
   const { ok } = own;
   const { leader, other } = await readRoles(own);
   if (hasSql) await ok('sql', 'create table t(id int primary key, v text)');
@@ -81,7 +81,7 @@ async function survivesLeader(own: Shell, hasSql: boolean): Promise<void> {
   await expectEverywhere(own, 'after', 'failover');
 }
 
-async function keepsAndResets(own: Shell): Promise<void> {
+async function expectKeepAndReset(own: Shell): Promise<void> {
   const { ok, json } = own;
   await ok('put', 'after', 'keep');
   await ok('down', '--keep');
@@ -91,7 +91,7 @@ async function keepsAndResets(own: Shell): Promise<void> {
   expect(await json('get', 'after')).toMatchObject({ value: null });
 }
 
-async function endsWithoutRest({ ok, json }: Shell): Promise<void> {
+async function expectCleanDown({ ok, json }: Shell): Promise<void> {
   const { clusters } = await json<{ clusters: { pid: number }[] }>('ls');
   const listLeft = noteFootprint(clusters[0]!.pid);
   expect(listLeft().length).toBeGreaterThan(3);
@@ -105,17 +105,17 @@ for (const { name, modes } of realEngines) {
   const flags = ['--engine', name, '--nodes', '3', ...(sync ? ['--sync', '1'] : [])];
 
   // The tests of an engine share one cluster, because its start takes seconds. Each leaves it healthy.
-  describe.skipIf(!(await isEngineInstalled(name)))(name, () => {
+  describe.skipIf(!(await isEngineInstalled(name)))(`on ${name}`, () => {
     const own = shell();
-    beforeAll(() => startsBehindLinks(own, flags), long.timeout);
+    beforeAll(() => expectVerifiedStart(own, flags), long.timeout);
     test('faults hit the traffic between servers and count it, or are refused', long, () =>
-      faultsHitAndCount(own),
+      expectFaultsToCount(own),
     );
-    test('pause and kill reach every process of a node', long, () => pauseAndKillReachAll(own));
+    test('pause and kill reach every process of a node', long, () => expectSignalsToReachAll(own));
     test('a write survives the death of the leader, which then follows', long, () =>
-      survivesLeader(own, accepted.operations.includes('sql')),
+      expectFailover(own, accepted.operations.includes('sql')),
     );
-    test('down --keep keeps the data, and reset removes them', long, () => keepsAndResets(own));
-    test('down leaves no process, port or shared memory', long, () => endsWithoutRest(own));
+    test('down --keep keeps the data, and reset removes them', long, () => expectKeepAndReset(own));
+    test('down leaves no process, port or shared memory', long, () => expectCleanDown(own));
   });
 }
