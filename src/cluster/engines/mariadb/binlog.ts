@@ -13,7 +13,7 @@ export async function readBinlog(
 ): Promise<readonly EngineLogRecord[]> {
   let records: readonly EngineLogRecord[] = [];
   for (const [file] of (await connection.readRows('SHOW BINARY LOGS')).toReversed()) {
-    records = [...(await readFile(connection, String(file))), ...records];
+    records = (await readFile(connection, String(file))).concat(records);
     if (after === null ? records.length >= limit : (records[0]?.offset ?? Infinity) <= after) break;
   }
   return after === null

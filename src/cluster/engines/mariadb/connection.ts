@@ -99,7 +99,7 @@ function listAnswers(results: unknown, fields: unknown): readonly MariaAnswer[] 
   return ((areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[]).map((result, i) =>
     Array.isArray(result)
       ? { fields: allFields[i] ?? [], rows: result, changed: 0 }
-      : { fields: [], rows: [], changed: Number(result.affectedRows) },
+      : { fields: [], rows: [], changed: result.affectedRows },
   );
 }
 
