@@ -242,13 +242,21 @@ export async function writeKeys(
       },
       // Without a leader, the deletion of a key that no replica knows writes nothing.
       place:
-        op.kind === 'del' && samePosition(answered.at, zeroPosition)
+        op.kind === 'del' && !isOnRealEngine(cluster.spec) && samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
-          : `${position.text}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
+          : `${nameWrite(cluster, answered)}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
   });
+}
+
+/** The position of a write. Real engines without a common log give none, so the node stands for it. */
+export function nameWrite(
+  { spec }: ClusterConnection,
+  { at, node }: Pick<SessionWrite, 'at' | 'node'>,
+): string {
+  return isOnRealEngine(spec) && !modeRules(spec).hasCommonLog ? node : positionView(at).text;
 }
 
 /** A note about the writes that the session had seen and that the cluster has lost. */

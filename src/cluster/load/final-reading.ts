@@ -1,3 +1,5 @@
+import { someOf } from '../../lib/text.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { FinalPage } from '../../verify/workloads/workload.ts';
 
@@ -18,4 +20,12 @@ export interface FinalPlan {
    * read says enough.
    */
   readonly doubt: string | null;
+}
+
+/** The doubt for a mode in which every node takes writes; null if all nodes answer. */
+export function doubtSilentNodes({ nodes }: Snapshot): string | null {
+  const silent = nodes.filter(({ role }) => role === null).map(({ id }) => id);
+  return silent.length === 0
+    ? null
+    : `${someOf(silent)} did not answer, and may have writes that no other node has`;
 }

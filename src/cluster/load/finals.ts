@@ -3,12 +3,13 @@ import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { isOnRealEngine } from '../client/engines/drivers.ts';
 import { readServerKeys } from '../client/engines/server-keys.ts';
 import { readLogRecords } from '../client/log-records.ts';
+import { clientRules } from '../client/modes.ts';
 import { openNodeReader, type NodeReader } from '../client/node-reader.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { LogRecord, Operation } from '../../verify/history/operation.ts';
 import type { FinalPage, Generator, Workload } from '../../verify/workloads/workload.ts';
-import type { FinalPlan, FinalReading } from './final-reading.ts';
+import { doubtSilentNodes, type FinalPlan, type FinalReading } from './final-reading.ts';
 import type { HistoryFile } from './history-file.ts';
 import { loadRules } from './modes.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
@@ -99,6 +100,9 @@ function isSettled({ state, replicas }: NodeView): boolean {
 
 /** Each node that is not behind has all keys, so it is read by itself. */
 function planByNode(cluster: ClusterConnection, snapshot: Snapshot): FinalPlan {
+  // Without a common log, each node may have writes that the others still wait for.
+  const doubt = clientRules(snapshot).hasCommonLog ? null : doubtSilentNodes(snapshot);
+  if (doubt !== null) return { readings: [], doubt };
   const readings = snapshot.nodes.filter(isSettled).map((view): FinalReading => ({
     nodes: [view.id],
     async read(prefix) {

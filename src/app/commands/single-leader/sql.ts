@@ -13,7 +13,15 @@ import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { completesRead, files, nodeWords } from '../completes.ts';
 import { inputLimits, readInput } from '../input.ts';
-import { lostNote, nodeNamed, regionOption, withUser, writtenText, type User } from '../key-value.ts';
+import {
+  lostNote,
+  nameWrite,
+  nodeNamed,
+  regionOption,
+  withUser,
+  writtenText,
+  type User,
+} from '../key-value.ts';
 import { completing, flag, lasting, optional, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from '../read-options.ts';
 import { sessionOptions } from '../session-options.ts';
@@ -200,7 +208,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   const of = modeRules(cluster.spec).replicas;
   const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
   const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
-  const place = `${position.text}, on ${copies} of ${count(of, 'node')}${changed}`;
+  const place = `${nameWrite(cluster, done)}, on ${copies} of ${count(of, 'node')}${changed}`;
   const json = {
     schema,
     cluster: cluster.name,

@@ -1,4 +1,3 @@
-import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
@@ -6,17 +5,13 @@ import { registerValue } from '../../../verify/history/value.ts';
 import type { FinalPage } from '../../../verify/workloads/workload.ts';
 import { readClusterRows, type NodeRows } from '../../client/multi-leader/read-rows.ts';
 import { hasTrouble, readRegionSettings } from '../../client/multi-leader/view.ts';
-import type { FinalPlan } from '../final-reading.ts';
+import { doubtSilentNodes, type FinalPlan } from '../final-reading.ts';
 
 /** Any leader can have writes that no other node has yet, so values are final only if all nodes have the same changes. */
 export function planRegionFinals(snapshot: Snapshot): FinalPlan {
   const { nodes, health, divergence } = snapshot;
-  const silent = nodes.filter(({ role }) => role === null).map(({ id }) => id);
-  if (silent.length > 0)
-    return {
-      readings: [],
-      doubt: `${someOf(silent)} did not answer, and may have writes that no other node has`,
-    };
+  const doubt = doubtSilentNodes(snapshot);
+  if (doubt !== null) return { readings: [], doubt };
   const settings = readRegionSettings(snapshot);
   const isSettled = nodes.every((node) => node.behind === 0 && !hasTrouble(node, 'salvaging'));
   if (!isSettled || (divergence.state === 'behind' && rowOfPolicy(settings.policy).usesHandler === true))
