@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { findPostgres, readMajorVersion } from '../../../src/cluster/engines/postgres/find-postgres.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
@@ -13,8 +14,9 @@ const slow = { timeout: 180_000 };
 const mesh = ['--engine', 'postgres', '--mode', 'multi-leader', '--nodes', '2'];
 const createTable = 'create table t (id int primary key, v text)';
 
-function awaitStatus({ ok }: Shell, text: RegExp): Promise<unknown> {
-  return until(`status says ${text}`, async () => text.test(await ok('status')), { deadlineMs: 60_000 });
+function awaitStatus({ json }: Shell, text: RegExp): Promise<unknown> {
+  const says = async (): Promise<boolean> => text.test((await json<Snapshot>('status')).health.summary);
+  return until(`status says ${text}`, says, { deadlineMs: 60_000 });
 }
 
 async function readRows({ json }: Shell, node: string): Promise<unknown> {
@@ -33,9 +35,9 @@ describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
     await ok('sql', `${createTable}; insert into t values (2, 'own')`, '--at', 'n2');
     await ok('sql', "insert into t values (2, 'b')");
     await ok('sql', "insert into t values (3, 'c')");
-    await awaitStatus(replab, /n2 halted.*Key \(id\)=\(2\)/s);
+    await awaitStatus(replab, /n2 halted.*Key \(id\)=\(2\)/);
     expect(await replab.json('skip', 'n2')).toMatchObject({ skipped: 'from n1', halted: null });
-    await awaitStatus(replab, /contents diverged/);
+    await awaitStatus(replab, /diverged/);
     expect(await readRows(replab, 'n2')).toBe('1a 2own 3c');
 
     expect((await say(['put', 'x', '1', '--at', 'n2'])).exit).toBe(8);
@@ -62,11 +64,11 @@ describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
     await ok('wait', 'converged', '--timeout', '60s');
 
     await writeApart("update t set v = 'NODE'");
-    await awaitStatus(replab, /contents diverged/);
+    await awaitStatus(replab, /diverged/);
     expect([await readRows(replab, 'n1'), await readRows(replab, 'n2')]).toEqual(['1n2', '1n1']);
 
     await writeApart("insert into t values (2, 'NODE')");
-    await awaitStatus(replab, /halted.*halted/s);
+    await awaitStatus(replab, /halted.*halted/);
     expect(await replab.json('conflicts')).toMatchObject({ open: 2 });
     for (const node of nodes) await ok('skip', node);
     await ok('wait', 'caught-up', '--timeout', '60s');
