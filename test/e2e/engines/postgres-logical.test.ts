@@ -28,9 +28,12 @@ describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
   test('a subscriber waits for its table, halts at a duplicate, and never leads', slow, async () => {
     const replab = await cluster('--engine', 'postgres', '--log', 'logical', '--nodes', '2');
     const { ok, say } = replab;
+    await ok('put', 'x', 'copied');
+    await ok('wait', 'caught-up', '--timeout', '60s');
+    expect(await ok('get', 'x', '--read', 'n2')).toContain('copied');
     const created = await say(['sql', `${createTable}; insert into t values (1, 'a')`]);
     expect(created.stdout + created.stderr).toContain('does not copy CREATE TABLE');
-    await awaitStatus(replab, /n2 halted.*"public.t" does not exist; repeat the DDL/);
+    await awaitStatus(replab, /n2 halted.*"public.t" does not exist.*repeat the DDL/);
     expect((await say(['status'])).stderr).not.toContain('skip');
     await ok('sql', `${createTable}; insert into t values (2, 'own')`, '--at', 'n2');
     await ok('sql', "insert into t values (2, 'b')");

@@ -1,4 +1,4 @@
-import { pgNodeRole } from '../data-dir.ts';
+import { pgKeyTable, pgNodeRole } from '../data-dir.ts';
 
 export const publicationName = 'replab';
 
@@ -41,6 +41,10 @@ const shown = `create function replab.shown(subscription oid) returns pg_lsn lan
     end loop;
     return greatest('0/0', (select max(latest_end_lsn) from pg_stat_subscription where pid = worker));
   end $$`;
+
+/** A table from single-user mode has the OID of a system table, and no publication has it. It is still empty then. */
+export const publishKeyTable = `do $$ begin if not pg_relation_is_publishable(to_regclass('replab_kv')) then
+  drop table replab_kv; ${pgKeyTable}; alter table replab_kv owner to postgres; end if; end $$`;
 
 /** The statements that prepare new data for logical replication, each on one line. */
 export const logicalSchema: readonly string[] = [

@@ -15,7 +15,7 @@ import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
 import { sweepPostgres } from '../sweep.ts';
 import { formatLsn } from '../wal-place.ts';
 import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts';
-import { logicalSchema, publicationName } from './schema.ts';
+import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
 
 /** The part of one server in logical replication. */
 export interface LogicalPlan {
@@ -88,10 +88,10 @@ export class LogicalServer {
   /** The methods that are the same in all modes. */
   get common(): Required<Omit<ServerControl, 'status'>> {
     return {
-      begin: (node) => {
+      begin: async (node) => {
         this.#started = node;
         this.#probe.watchLog(node.logFile);
-        return Promise.resolve();
+        await this.#lines.steps.query(publishKeyTable);
       },
       configure: () => this.#configure(),
       digest: () => this.#digest(),
