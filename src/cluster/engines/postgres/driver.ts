@@ -9,7 +9,7 @@ import {
   type Result,
   type StateReadOp,
 } from '../../../replication/request.ts';
-import type { LogPlace } from '../../../replication/single-leader/engines/status.ts';
+import type { LogPlace } from '../../../replication/log-place.ts';
 import type { SqlText, SqlWriteOp, StatementResult } from '../../../replication/sql/tables.ts';
 import { planWrite } from '../../../replication/write-plan.ts';
 import type {
@@ -41,7 +41,7 @@ interface Committed extends Pick<PgAnswer, 'results' | 'notices'> {
 const keyRefusals: Readonly<Record<string, RefusedCode>> = {
   '22003': 'overflow',
   '54000': 'too-large',
-  // The write waited for the lock of an earlier write, and that one waits for followers.
+  // The write waited for the lock of an earlier write, and that one waits for standbys.
   '57014': 'unavailable',
 };
 const readOnlyState = '25006';

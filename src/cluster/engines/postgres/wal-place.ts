@@ -1,4 +1,4 @@
-import type { LogPlace } from '../../../replication/single-leader/engines/status.ts';
+import type { LogPlace } from '../../../replication/log-place.ts';
 import type { PgConnection } from './connection.ts';
 
 /** The facts about a server that do not change during a connection. */
