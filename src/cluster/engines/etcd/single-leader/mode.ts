@@ -24,7 +24,7 @@ const face = defineLeaderEngineMode({
     wordOption(
       'read-level',
       ['barrier', 'local'],
-      'a node answers a read when a majority confirms its data (linearizable), or at once (serializable)',
+      'the leader answers a read when a majority confirms it (linearizable), or at once (serializable)',
     ),
   ],
   findOptionsMistake: (options) =>

@@ -1,0 +1,69 @@
+import { describe, expect, test } from 'vitest';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { until } from '../../support/until.ts';
+import { cluster, type Shell } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const etcd = (...flags: readonly string[]): Promise<Shell> => cluster('--engine', 'etcd', ...flags);
+
+async function readEpoch({ json }: Shell): Promise<number> {
+  return Number.parseInt((await json<Snapshot>('status')).health.facts['epoch']!);
+}
+
+/** n3 forgets its leader when it begins an election. */
+async function awaitCandidacy({ json }: Shell): Promise<void> {
+  const hasBegun = async (): Promise<boolean> => {
+    const { nodes } = await json<{ nodes: { role: string | null; leader: string | null }[] }>('status');
+    return nodes[2]!.role !== null && nodes[2]!.leader === null;
+  };
+  await until('n3 to begin an election', hasBegun, { deadlineMs: 30_000 });
+}
+
+describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }, () => {
+  test('a follower passes writes on; when it is cut off, it refuses them and has only old local reads', async () => {
+    const replab = await etcd();
+    const { ok, say, json } = replab;
+    await ok('put', 'x', 'old', '--at', 'n3');
+    await ok('wait', 'caught-up');
+    const epoch = await readEpoch(replab);
+    await ok('isolate', 'n3');
+    await ok('put', 'x', 'new');
+    await awaitCandidacy(replab);
+    expect((await say(['put', 'x', 'lost', '--at', 'n3'])).exit).toBe(8);
+    expect(await ok('get', 'x', '--read', 'n3')).toBe('old\n');
+    await ok('heal');
+    await ok('wait', 'converged');
+    // With pre-vote, the elections of n3 have not raised its term.
+    expect(await readEpoch(replab)).toBe(epoch);
+
+    const { address } = await json<Snapshot>('status');
+    const page = await fetch(`http://${address}/v3/kv/put`, { method: 'POST', body: '{"key":"eA=="}' });
+    expect(page.status).toBe(421);
+  });
+
+  test('without pre-vote, a follower that returns unseats the leader', async () => {
+    const replab = await etcd('--pre-vote', 'off');
+    const epoch = await readEpoch(replab);
+    await replab.ok('isolate', 'n3');
+    await awaitCandidacy(replab);
+    await replab.ok('heal');
+    await until('a new term', async () => (await readEpoch(replab)) > epoch, { deadlineMs: 30_000 });
+  });
+
+  test('members with new disks, and kept data, have all writes', async () => {
+    const { ok } = await etcd();
+    await ok('put', 'x', '1');
+    await ok('kill', 'n1', '--wipe');
+    await ok('start', 'n1');
+    await ok('wait', 'caught-up');
+    await ok('node', 'add');
+    await ok('node', 'rm', 'n2');
+    await ok('down', '--keep');
+    await ok('up');
+    await ok('wait', 'converged');
+    // Two of three members are a majority only if etcd has removed n2.
+    await ok('kill', 'n3');
+    await ok('wait', 'leader');
+    expect(await ok('get', 'x', '--read', 'n4')).toBe('1\n');
+  });
+});
