@@ -56,7 +56,7 @@ export const attachCommand = defineCommand({
       name,
       spec: {
         name,
-        mode: 'single-leader',
+        mode: Object.keys(engine.modes)[0]!,
         engine: engine.name,
         nodes,
         shards: 1,

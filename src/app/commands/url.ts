@@ -54,12 +54,12 @@ export const urlCommand = defineCommand({
 function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
   const engine = findRealEngine(cluster.spec.engine);
   if (engine === null) return `redis://${target.address}`;
-  const { host, port, user, password, database, tls } = findClientEndpoint(cluster, target);
-  if (tls !== undefined) {
-    const detail = 'The URL would lack the settings for TLS';
-    const advice = 'Use the URL that you gave to `attach`.';
+  if (cluster.attached !== undefined) {
+    const detail = `${cluster.name} is attached, and replab never prints the logins of such a cluster`;
+    const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
     throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
   }
+  const { host, port, user, password, database } = findClientEndpoint(cluster, target);
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
   const path = database === null ? '' : `/${encodeURIComponent(database)}`;

@@ -27,6 +27,7 @@ const refused = [
   'isolate n2',
   'cut n1:n2',
   'wait converged',
+  'url',
 ];
 
 function awaitRoles(
@@ -78,7 +79,7 @@ for (const { name, start, own } of engines) {
           await ok('events'),
           await ok('ls', '--json'),
         );
-        said.push((await say(['log'])).stdout, (await say(['url'])).stdout);
+        said.push((await say(['log'])).stdout);
         if (name !== 'postgres') expect(await ok('get', 'theirs')).toBe('1\n');
         for (const line of refused) {
           const { exit, stderr } = await say(line.split(' '));

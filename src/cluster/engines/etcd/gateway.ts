@@ -56,15 +56,15 @@ export class EtcdGateway {
     }
   }
 
-  /** `needsLeader`: a server that knows no leader refuses at once, where it would otherwise wait for one. */
-  async call<T = EtcdReply>(path: string, body: object = {}, needsLeader = false): Promise<T> {
+  /** `failsFast`: during an election, the server refuses at once and does not wait. */
+  async call<T = EtcdReply>(path: string, body: object = {}, failsFast = false): Promise<T> {
     try {
-      return await this.#ask<T>(path, body, needsLeader);
+      return await this.#ask<T>(path, body, failsFast);
     } catch (error) {
       const hasExpired = error instanceof EtcdError && error.message.includes('invalid auth token');
       if (!hasExpired) throw error;
       await this.#logIn();
-      return this.#ask<T>(path, body, needsLeader);
+      return this.#ask<T>(path, body, failsFast);
     }
   }
 
@@ -104,21 +104,21 @@ export class EtcdGateway {
     this.#token = (await this.#ask<{ token: string }>('auth/authenticate', { name, password }, false)).token;
   }
 
-  async #ask<T>(path: string, body: object, needsLeader: boolean): Promise<T> {
-    const response = await this.#post(path, body, needsLeader);
+  async #ask<T>(path: string, body: object, failsFast: boolean): Promise<T> {
+    const response = await this.#post(path, body, failsFast);
     const answer = await text(response);
     if (response.statusCode !== 200) throw readFailure(answer);
     return JSON.parse(answer) as T;
   }
 
-  #post(path: string, body: object, needsLeader: boolean): Promise<IncomingMessage> {
+  #post(path: string, body: object, failsFast: boolean): Promise<IncomingMessage> {
     if (!this.isOpen()) return Promise.reject(new Error('the connection has ended'));
     const { host, port, user, password, tls } = this.#endpoint;
     const name = user === null && password !== null ? nameSecretHost(password) : (tls?.name ?? host);
     const headers = {
       host: `${isIP(name) === 6 ? `[${name}]` : name}:${port}`,
       ...(this.#token === null ? {} : { authorization: this.#token }),
-      ...(needsLeader ? { 'grpc-metadata-hasleader': 'true' } : {}),
+      ...(failsFast ? { 'grpc-metadata-hasleader': 'true' } : {}),
     };
     return new Promise((resolve, reject) => {
       request({ agent: this.#agent, method: 'POST', path: `/v3/${path}`, headers }, resolve)
