@@ -27,7 +27,7 @@ export const mariadbEngine: RealEngine = {
   login: { user: 'replab', database: 'replab' },
   modes: { 'single-leader': defineMariaLeader(operations), 'multi-leader': defineMariaMesh(operations) },
   find: findMariadb,
-  loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
+  loadDriver: async () => (await import('./single-leader/driver.ts')).openMariaDriver,
 };
 
 async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null> {

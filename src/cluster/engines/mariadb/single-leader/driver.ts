@@ -1,4 +1,4 @@
-import { parseDuration } from '../../../lib/duration.ts';
+import { parseDuration } from '../../../../lib/duration.ts';
 import {
   isWrite,
   readsState,
@@ -6,8 +6,8 @@ import {
   type ReadOp,
   type Result,
   type WriteOp,
-} from '../../../replication/request.ts';
-import type { OrRefused, Refused } from '../../../replication/sql/tables.ts';
+} from '../../../../replication/request.ts';
+import type { OrRefused, Refused } from '../../../../replication/sql/tables.ts';
 import type {
   Driver,
   DriverContext,
@@ -15,13 +15,13 @@ import type {
   EngineContents,
   LogRange,
   OpenDriver,
-} from '../real/driver.ts';
-import { readBinlog } from './binlog.ts';
-import { MariaConnection, MariaError } from './connection.ts';
-import { findLastGtid } from './gtid.ts';
-import { readMariaKeys, writeMariaKeys } from './keys.ts';
-import { runMariaSql } from './run-sql.ts';
-import { listMariaTables, readMariaData } from './tables.ts';
+} from '../../real/driver.ts';
+import { readBinlog } from '../binlog.ts';
+import { MariaConnection, MariaError } from '../connection.ts';
+import { findLastGtid } from '../gtid.ts';
+import { readMariaKeys, writeMariaKeys } from '../keys.ts';
+import { runMariaSql } from '../run-sql.ts';
+import { listMariaTables, readMariaData } from '../tables.ts';
 
 type Place = NonNullable<EngineContents['place']>;
 type Effect = OrRefused<{ readonly result: Result }>;
