@@ -1,5 +1,4 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { builtInEngine } from '../../../cluster/engines/engines.ts';
@@ -24,13 +23,12 @@ export const skipCommand = defineCommand({
   examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
   run: (context, { args }) =>
     withCluster(opening(context), async (cluster) => {
-      requireBuiltInNodes(cluster, '`skip`');
-      requireTables(cluster, '`skip`');
+      const isBuiltIn = cluster.spec.engine === builtInEngine;
+      if (isBuiltIn) requireTables(cluster, '`skip`');
       const node = selectNode(args.node, await cluster.freshSnapshot(), context);
       const answer = await cluster.request('skip', { node });
       const { skipped, reason, halted, event } = answer;
       const json = { schema: 'replab.skip/1', cluster: cluster.name, node, ...answer };
-      const isBuiltIn = cluster.spec.engine === builtInEngine;
       if (skipped === null)
         return { kind: 'document', json, text: () => `${node} has not halted, so nothing changed` };
       return {
