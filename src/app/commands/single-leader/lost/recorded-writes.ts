@@ -16,7 +16,7 @@ export interface RecordedWrite {
   readonly value: string | null;
 }
 
-export interface HistoryLine {
+export interface RecordedLine {
   readonly load?: { readonly workload: string };
   readonly life?: string;
   readonly type?: string;
@@ -59,7 +59,7 @@ export async function* readHistoryLines(
   file: string,
   life: string,
   isWanted: (text: string) => boolean,
-): AsyncGenerator<HistoryLine> {
+): AsyncGenerator<RecordedLine> {
   const input = createReadStream(file);
   try {
     let isHeader = true;
@@ -74,9 +74,9 @@ export async function* readHistoryLines(
 }
 
 /** The last line is torn while a load writes it. */
-function parseLine(text: string): HistoryLine {
+function parseLine(text: string): RecordedLine {
   try {
-    return JSON.parse(text) as HistoryLine;
+    return JSON.parse(text) as RecordedLine;
   } catch {
     return {};
   }

@@ -16,11 +16,11 @@ import {
 import type { LogPlace } from '../../../../replication/single-leader/engines/status.ts';
 import { workloads, type WorkloadName } from '../../../../verify/workloads/workloads.ts';
 import { historiesOf } from '../../histories.ts';
-import { readHistoryLines, type HistoryLine } from './recorded-writes.ts';
+import { readHistoryLines, type RecordedLine } from './recorded-writes.ts';
 
 /** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
 interface Attempted {
-  line: HistoryLine;
+  line: RecordedLine;
   readonly start: number;
   end: number;
   /** A position that the log had reached before the write began. */
