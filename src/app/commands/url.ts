@@ -4,7 +4,8 @@ import { findClientEndpoint } from '../../cluster/client/engines/drivers.ts';
 import { selectNode } from '../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../cluster/control/errors.ts';
 import { findRealEngine } from '../../cluster/engines/engines.ts';
-import { defineCommand } from './command.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { defineCommand, type DocumentResult } from './command.ts';
 import { nodeWords, regionWords } from './completes.ts';
 import { opening } from './opening.ts';
 import { completing, flag, optional, text } from './params.ts';
@@ -23,12 +24,17 @@ export const urlCommand = defineCommand({
       text('REGION', 'the region of the client; without it, there is no distance'),
     ),
     direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
+    sentinel: flag(
+      "with --failover sentinel: the URL of the node's Sentinel, or one for each node; they call the master `replab`",
+    ),
   },
   examples: [
     { run: 'replab url', does: 'the URL that follows the leader' },
     { run: 'replab url n2 --direct', does: 'the URL of n2, past all faults of the network' },
   ],
-  async run(context, { args, options: { from, direct } }) {
+  async run(context, { args, options: { from, direct, sentinel } }) {
+    if (sentinel && (direct || from !== null))
+      throw usageError('url', '--sentinel takes neither --direct nor --from.');
     if (direct && args.node === null)
       throw usageError('url', '--direct needs a node, such as n1 or @leader.');
     if (direct && from !== null) throw usageError('url', 'Use either --direct or --from.');
@@ -36,6 +42,11 @@ export const urlCommand = defineCommand({
       const place = placeIn(cluster, from);
       const snapshot = await cluster.freshSnapshot();
       const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      if (sentinel)
+        return listSentinels(
+          cluster,
+          snapshot.nodes.filter(({ id }) => id === (node ?? id)),
+        );
       const view = snapshot.nodes.find(({ id }) => id === node);
       const shared = snapshot.addresses.filter(({ region }) => region === from);
       if (view === undefined && shared.length !== 1)
@@ -50,6 +61,19 @@ export const urlCommand = defineCommand({
     });
   },
 });
+
+function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): DocumentResult {
+  const sentinels = nodes.flatMap(({ id: node, address: { sentinel: address } }) =>
+    address === undefined ? [] : [{ node, address, url: formatUrl(cluster, { node, address }) }],
+  );
+  if (sentinels.length === 0)
+    throw new ReplabError('unsupported', {
+      detail: `${cluster.name} has no Sentinels`,
+      advice: 'Start a cluster that has them: `replab up -c sentinels --engine redis --failover sentinel`.',
+    });
+  const json = { schema: 'replab.sentinels/1', cluster: cluster.name, master: 'replab', sentinels };
+  return { kind: 'document', json, text: () => sentinels.map(({ url }) => url).join('\n') };
+}
 
 function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
   const engine = findRealEngine(cluster.spec.engine);

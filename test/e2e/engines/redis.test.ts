@@ -1,0 +1,119 @@
+import { describe, expect, test } from 'vitest';
+import { readScalar, listItems, RedisConnection } from '../../../src/cluster/engines/redis/connection.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { atEnd, until } from '../../support/until.ts';
+import { cluster, type Shell } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+const redis = (...flags: readonly string[]): Promise<Shell> => cluster('--engine', 'redis', ...flags);
+const slowly = { deadlineMs: 60_000 };
+
+/** Connects as an app would. */
+async function connect(url: string, otherPort?: string): Promise<RedisConnection> {
+  const { hostname: host, port, username: user, password } = new URL(url.trim());
+  const endpoint = { host, port: Number(otherPort ?? port), user, password, database: null };
+  const connection = await RedisConnection.open(endpoint, AbortSignal.timeout(30_000));
+  atEnd(() => connection.close());
+  return connection;
+}
+
+async function readLeader({ json }: Shell): Promise<string | undefined> {
+  return (await json<Snapshot>('status')).health.shards[0]!.writers[0];
+}
+
+describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000 }, () => {
+  test('keys behave as at the built-in nodes, and diff knows all types and bytes', async () => {
+    const { ok, say } = await redis('--nodes', '2');
+    await ok('put', 'é', '');
+    expect((await say(['cas', 'é', 'other', '1'])).stdout).toContain('not changed');
+    await ok('cas', 'é', '', '9223372036854775807');
+    expect((await say(['incr', 'é', '--json'])).stdout).toContain('"overflow"');
+    expect((await say(['cas', 'é', 'other', '1', '--at', 'n2', '--json'])).stdout).toContain('"not-leader"');
+    const [leader, follower] = [await connect(await ok('url', 'n1')), await connect(await ok('url', 'n2'))];
+    const members = Array.from({ length: 600 }, (_, i) => `m${i}`);
+    await leader.call(
+      ['SADD', 'set', ...members],
+      ['HSET', 'hash', ...members],
+      ['RPUSH', 'list', 'a', 'b'],
+      ['ZADD', 'zset', '1.5', 'a'],
+      ['XADD', 'stream', '*', 'a', 'b'],
+      ['SELECT', '3'],
+      ['SET', 'bytes', '\u00FE'],
+    );
+    await ok('wait', 'converged');
+    await ok('diff');
+    // Neither byte is UTF-8, so a decoder would show both as the same character.
+    await follower.call(
+      ['CONFIG', 'SET', 'replica-read-only', 'no'],
+      ['SELECT', '3'],
+      ['SET', 'bytes', '\u00FF'],
+    );
+    const different = await say(['diff']);
+    expect([different.exit, different.stdout]).toEqual([1, expect.stringContaining('(db 3) bytes')]);
+    await until('the digests differ', async () => (await say(['status'])).stdout.includes('diverged'));
+  });
+
+  test('WAIT gives up, min-replicas refuses, and a failover loses a write that was not waited for', async () => {
+    const { ok, say, json } = await redis('--nodes', '2', '--sync', '1', '--write-timeout', '1m');
+    expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
+    expect((await say(['set', 'sync=n2'])).stderr).toContain('WAIT');
+    expect((await say(['set', 'failover=sentinel'])).stderr).toContain('--engine redis');
+    await ok('switchover');
+    await until('a partial resync', async () =>
+      /n1 +subscribed +from=n2 +resync=partial/.test(await ok('events')),
+    );
+    await ok('set', 'write-timeout=50ms');
+    await ok('isolate', 'n1');
+    expect((await say(['put', 'unsure', '1', '--json'])).stdout).toContain('"not-replicated"');
+    await ok('set', 'sync=none');
+    await ok('put', 'lost', '1');
+    await ok('set', 'min-replicas=1');
+    const put = ['put', 'more', '1', '--at', 'n2'];
+    await until('a refusal', async () => (await say(put)).stderr.includes('min-replicas'), slowly);
+    await ok('set', 'min-replicas=0');
+    await ok('kill', 'n2');
+    await ok('failover');
+    await ok('heal');
+    await ok('start', 'n2');
+    await ok('wait', 'converged');
+    expect(await ok('get', 'kept', '--read', 'n2')).toBe('1\n');
+    expect((await say(['lost'])).stdout).toMatch(/\blost\b.*\b1\b/);
+  });
+
+  test.each([
+    ['aof', '2'],
+    ['rdb', '1'],
+    ['none', null],
+  ])(
+    'with --persistence %s, a leader that is stopped and later killed passes on %s',
+    async (persistence, value) => {
+      const { ok, say } = await redis('--nodes', '2', '--persistence', persistence, '--sync', '1');
+      await ok('put', 'x', '1');
+      await ok('down', '--keep');
+      await ok('up');
+      await ok('put', 'x', '2');
+      await ok('kill', 'n1');
+      await ok('start', 'n1');
+      await ok('wait', 'converged');
+      expect((await say(['get', 'x', '--read', 'n2', '--json'])).document).toMatchObject({ value });
+    },
+  );
+
+  test('Sentinels replace a leader that is cut off, and tell apps the new one', async () => {
+    const replab = await redis('--failover', 'sentinel', '--sync', 'all', '--election-timeout', '3s');
+    const { ok, say } = replab;
+    await ok('put', 'x', '1');
+    expect((await say(['promote', 'n3'])).stderr).toContain('Sentinels choose');
+    await ok('isolate', 'n1');
+    await until('a new leader', async () => ['n2', 'n3'].includes((await readLeader(replab)) ?? ''), slowly);
+    const leader = (await readLeader(replab))!;
+    const url = await ok('url', leader, '--sentinel');
+    const sentinel = await connect(url);
+    const ask = async (): Promise<void> => {
+      const [, port] = listItems(await sentinel.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'replab']));
+      const master = await connect(url, readScalar(port)!);
+      await master.call(['SET', 'x', '2']);
+    };
+    await until('the write of the app', async () => (await ask(), (await ok('get', 'x')) === '2\n'), slowly);
+  });
+});
