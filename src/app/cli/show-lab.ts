@@ -1,12 +1,13 @@
 import type { LabRequest } from '../commands/command.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { labelOfLab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/progress.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { canShow, type ShowOptions } from './show.ts';
 import { wantsColour } from './output.ts';
 
 /**
- * Shows one lab on a screen. Null if it has to be printed as lines: without a terminal, for several labs, or with
+ * Shows one lab on a screen. Null if it has to be printed as lines: without a terminal, for several labs or engines, or with
  * `--ci`.
  */
 export async function showLab(
@@ -16,7 +17,8 @@ export async function showLab(
   const { stdin, stdout, env } = process;
   const { action, names, all, ci, tap, junit, repeat, withoutFix } = asked;
   const isThrough = all || names.length !== 1 || ci || tap || junit !== null || repeat > 1 || withoutFix;
-  if (action !== 'run' || isThrough || env['CI'] === 'true' || !canShow(env)) return null;
+  if (action !== 'run' || isThrough || asked.engines.length > 1 || env['CI'] === 'true' || !canShow(env))
+    return null;
   env['NODE_ENV'] = 'production';
   const [{ openLabScreen }, { openCourse }, { wordFor }, { exitOf }, { labAid }, progress] =
     await Promise.all([
@@ -32,7 +34,7 @@ export async function showLab(
   const course = await openCourse(asked, context, aid);
   const { lab } = course;
   const colour = wantsColour(stdout, env);
-  const before = progress.readProgress(context.root)[lab.name] ?? progress.noProgress;
+  const before = progress.readProgress(context.root)[labelOfLab(lab)] ?? progress.noProgress;
   const said: string[] = [];
   try {
     const onEnd = (came: LabProgress): void => {

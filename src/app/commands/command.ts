@@ -231,6 +231,8 @@ export interface LabAsked {
   readonly names: readonly string[];
   /** Null: the labs that come with replab. */
   readonly dir: string | null;
+  /** Empty: each lab runs as it is written. */
+  readonly engines: readonly string[];
   readonly all: boolean;
   readonly coverage: boolean;
   readonly repeat: number;

@@ -1,10 +1,22 @@
 import { defineCommand, labActions, type LabAction, type LabAsked } from './command.ts';
-import { files, fixed, labWords } from './completes.ts';
+import { files, fixed, labWords, listOf } from './completes.ts';
 import { labNames, ownLabs } from './lab-names.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { completing, flag, integerOr, notOneOf, required, several, text, UsageError } from './params.ts';
+import { engineNames } from '../../cluster/engines/engines.ts';
+import {
+  completing,
+  flag,
+  integerOr,
+  notOneOf,
+  parseWordOf,
+  required,
+  several,
+  text,
+  UsageError,
+} from './params.ts';
 
 type Flag =
+  | 'engine'
   | 'all'
   | 'coverage'
   | 'repeat'
@@ -18,10 +30,10 @@ type Flag =
 
 /** The options that only some actions accept. */
 const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
-  list: ['coverage'],
-  show: [],
-  run: ['all', 'repeat', 'jobs', 'keep', 'without-fix', 'as-processes', 'ci', 'tap', 'junit'],
-  step: ['keep'],
+  list: ['engine', 'coverage'],
+  show: ['engine'],
+  run: ['engine', 'all', 'repeat', 'jobs', 'keep', 'without-fix', 'as-processes', 'ci', 'tap', 'junit'],
+  step: ['engine', 'keep'],
   new: [],
 };
 
@@ -32,6 +44,7 @@ export const labCommand = defineCommand({
     '`list` lists the labs. `run NAME` goes through a lab with you. `step NAME` runs one command each time you press Enter, and commands of your own in between. `show NAME` prints a lab to read. `new NAME` writes a file for a lab of your own.',
     'A lab first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
     'In CI, `run` prints a line for each command. Exit code 0: everything was as the lab expects. 1: something was not. 2: it cannot be told, because a fault hit no data or a load was too small. 3: a file is no valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are.',
+    'With --engine, a lab runs on a real database. `run` takes several engines, and prints the measured values side by side. `list --engine NAME` lists the labs for an engine.',
     'A lab is a Markdown file. `replab help labs` explains how to write one.',
   ],
   args: {
@@ -40,6 +53,10 @@ export const labCommand = defineCommand({
   },
   options: {
     dir: completing(files, text('DIR', 'use the labs in this folder')),
+    engine: completing(
+      listOf(...engineNames),
+      text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
+    ),
     coverage: flag('list: show which lab explains which line of the notes'),
     all: flag('run: run all labs'),
     repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
@@ -74,6 +91,7 @@ export const labCommand = defineCommand({
       action,
       names,
       ...options,
+      engines: [...new Set(options.engine?.split(','))],
       withoutFix: options['without-fix'],
       asProcesses: options['as-processes'],
     };
@@ -82,6 +100,13 @@ export const labCommand = defineCommand({
   },
 });
 
+function parseEngines(given: string): string {
+  return given
+    .split(',')
+    .map(parseWordOf(...engineNames))
+    .join(',');
+}
+
 function actionOf(word: string): LabAction {
   const action = labActions.find((one) => one === word);
   if (action !== undefined) return action;
@@ -89,7 +114,10 @@ function actionOf(word: string): LabAction {
   throw new UsageError(message, words, labNames(ownLabs()).includes(word) ? `run ${word}` : null);
 }
 
-function checkAsked({ action, names, all }: LabAsked, options: Readonly<Record<Flag, unknown>>): void {
+function checkAsked(
+  { action, names, all, engines, coverage }: LabAsked,
+  options: Readonly<Record<Flag, unknown>>,
+): void {
   const isGiven = (name: Flag): boolean => {
     const value = options[name];
     return value !== false && value !== null && value !== 1;
@@ -99,6 +127,8 @@ function checkAsked({ action, names, all }: LabAsked, options: Readonly<Record<F
     (name) => Object.values(flagsOf).flat().includes(name) && !flagsOf[action].includes(name),
   );
   if (wrong !== undefined) throw usage(`--${wrong} is no option of \`lab ${action}\`.`);
+  if (action !== 'run' && engines.length > 1) throw usage(`\`lab ${action}\` takes one engine.`);
+  if (coverage && engines.length > 0) throw usage('Give --coverage or --engine, not both.');
   if (action === 'list' && names.length > 0) throw usage('`lab list` takes no names.');
   if (['show', 'step', 'new'].includes(action) && names.length !== 1)
     throw usage(`\`lab ${action}\` takes the name of one lab.`);

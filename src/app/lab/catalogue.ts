@@ -8,6 +8,9 @@ import type { Lab } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { readLab } from './read-lab.ts';
 
+/** The folder beside a lab that has its version for `--engine`, under the same name. */
+const versionsFolder = 'engines';
+
 const namePattern = /^[a-z0-9][a-z0-9-]{0,39}$/;
 
 /** Says in a sentence why a lab cannot have this name; null if it can. The name becomes part of a cluster's name. */
@@ -31,6 +34,31 @@ export function openLab(dir: string | null, asked: string): Lab {
     dir: dir === null ? null : fileText(dir),
     meant: closestWord(asked, names),
   });
+}
+
+/**
+ * The lab as it runs when `--engine` names this engine: its version in the folder `engines/` if that is for the engine,
+ * else the lab itself. Null if neither is for the engine. Throws `bad-lab`.
+ */
+export function findLabOn(lab: Lab, engine: string): Lab | null {
+  const version = listVersions(lab).find(({ front }) => front.engines.includes(engine));
+  return version === undefined ? null : readLab(lab.name, version.file, version.source, engine);
+}
+
+/** All engines on which a lab runs. Throws `bad-lab`. */
+export function listLabEngines(lab: Lab): readonly string[] {
+  return [
+    ...new Set(
+      listVersions(lab)
+        .toReversed()
+        .flatMap(({ front }) => front.engines),
+    ),
+  ];
+}
+
+function listVersions(lab: Lab): readonly Lab[] {
+  const path = resolve(dirname(lab.file), versionsFolder, `${lab.name}.md`);
+  return existsSync(path) ? [readFrom(path, lab.name), lab] : [lab];
 }
 
 /** A file that is not a valid lab. */
@@ -87,9 +115,14 @@ export function faultyLab(name: string, error: unknown): FaultyLab {
   return { name, file: String(error.facts['file']), error };
 }
 
-/** The word for a lab in a command line: its name if it comes with replab, else its file. */
-export function wordFor({ name, file }: Pick<Lab, 'name' | 'file'>): string {
-  return dirname(resolve(file)) === resolve(ownLabs()) ? name : quoteWord(file);
+/** The words for a lab in a command line: its name if it comes with replab, else its file; and its engine. */
+export function wordFor({
+  name,
+  file,
+  engine = null,
+}: Pick<Lab, 'name' | 'file'> & Partial<Pick<Lab, 'engine'>>): string {
+  const isOwn = [resolve(ownLabs()), resolve(ownLabs(), versionsFolder)].includes(dirname(resolve(file)));
+  return `${isOwn ? name : quoteWord(file)}${engine === null ? '' : ` --engine ${engine}`}`;
 }
 
 /** Sorts `1.9` before `1.10`. */

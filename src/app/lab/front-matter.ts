@@ -1,11 +1,11 @@
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Node, type YAMLMap } from 'yaml';
+import { builtInEngine, engineNames } from '../../cluster/engines/engines.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
-import type { FrontMatter } from './lab.ts';
+import type { FrontMatter, Measure } from './lab.ts';
 import { mistake } from './mistake.ts';
 
-const engines = ['replab'];
-const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'minutes'] as const;
+const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'measures', 'minutes'] as const;
 
 export interface Front {
   readonly front: FrontMatter;
@@ -55,7 +55,8 @@ class FrontReader {
       modes:
         this.list(root, 'modes', oneOf(replicationModes.map(({ name }) => name))) ??
         replicationModes.map(({ name }) => name),
-      engines: this.list(root, 'engines', oneOf(engines)) ?? engines,
+      engines: this.engines(root),
+      measures: this.measures(root),
       minutes: this.minutes(root),
     };
   }
@@ -73,6 +74,23 @@ class FrontReader {
     if (title === null || title === '')
       throw mistake(this.file, 1, 'Expected `title: …` in the front matter.');
     return title;
+  }
+
+  private engines(root: YAMLMap): readonly string[] {
+    const engines = this.list(root, 'engines', oneOf(engineNames)) ?? [builtInEngine];
+    if (engines.length > 0) return engines;
+    throw this.wrong(nodeOf(root, 'engines')!, '`engines` needs at least one engine.');
+  }
+
+  private measures(root: YAMLMap): readonly Measure[] {
+    const node = nodeOf(root, 'measures');
+    if (node === null) return [];
+    const expected = '`measures` has an indented line for each value, such as `lost writes: gone.count`.';
+    if (!isMap(node)) throw this.wrong(node, expected);
+    return node.items.map(({ key, value }) => {
+      if (!isScalar(key) || !isScalar(value) || value.value === null) throw this.wrong(key as Node, expected);
+      return { name: String(key.value), expression: String(value.value), line: this.lineAt(key.range![0]) };
+    });
   }
 
   private minutes(root: YAMLMap): number {

@@ -1,3 +1,5 @@
+import { labelOfLab } from './lab.ts';
+import { valueText } from './placeholders.ts';
 import type { LabResult } from './run-lab.ts';
 import type { LabStep } from './lab-run.ts';
 import type { LabVerdict } from './verdict.ts';
@@ -14,16 +16,21 @@ export function junitOf(results: readonly LabResult[]): string {
   ].join('\n');
 }
 
-function suiteOf({ lab, steps, ms, seed, again, dir }: LabResult): string {
-  const properties = { seed: String(seed), again, ...(dir === null ? {} : { artifacts: dir }) };
+function suiteOf({ lab, steps, ms, seed, again, dir, measures }: LabResult): string {
+  const properties = {
+    seed: String(seed),
+    again,
+    ...(dir === null ? {} : { artifacts: dir }),
+    ...Object.fromEntries(measures.map(({ name, value }) => [`measure: ${name}`, valueText(value)])),
+  };
   return [
-    `  <testsuite name="${escaped(lab.name)}" file="${escaped(lab.file)}"${counts(steps)} time="${seconds(ms)}">`,
+    `  <testsuite name="${escaped(labelOfLab(lab))}" file="${escaped(lab.file)}"${counts(steps)} time="${seconds(ms)}">`,
     '    <properties>',
     ...Object.entries(properties).map(
-      ([name, value]) => `      <property name="${name}" value="${escaped(value)}"/>`,
+      ([name, value]) => `      <property name="${escaped(name)}" value="${escaped(value)}"/>`,
     ),
     '    </properties>',
-    ...steps.map((step) => caseOf(lab.name, lab.file, step)),
+    ...steps.map((step) => caseOf(labelOfLab(lab), lab.file, step)),
     '  </testsuite>',
   ].join('\n');
 }

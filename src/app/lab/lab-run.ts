@@ -144,6 +144,12 @@ export class LabRun {
     );
   }
 
+  /** The value of an expression in the present state of the run. */
+  async valueOf(expression: string, line: number): Promise<unknown> {
+    const snapshot = await this.snapshot();
+    return await this.#evaluate(line, () => valueOf(expression, snapshot, this.#results()));
+  }
+
   /** The faults that held back no message with data, each as an inconclusive step. */
   async missedFaults(): Promise<readonly LabStep[]> {
     if (this.#faults.missed().length > 0) await this.#readFaults();

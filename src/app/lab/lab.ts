@@ -4,12 +4,14 @@ export interface Lab {
   /** The path for messages: relative to the current folder if the file is below it. */
   readonly file: string;
   readonly source: string;
+  /** The engine that `--engine` named; null if there was none. */
+  readonly engine: string | null;
   readonly front: FrontMatter;
   readonly sections: readonly Section[];
 }
 
 /** The fields of a lab that reports show. A file that is not a valid lab has them too. */
-export type LabHead = Pick<Lab, 'name' | 'file'> & { readonly front: Pick<FrontMatter, 'title'> };
+export type LabHead = Pick<Lab, 'name' | 'file' | 'engine'> & { readonly front: Pick<FrontMatter, 'title'> };
 
 export interface FrontMatter {
   readonly title: string;
@@ -20,9 +22,18 @@ export interface FrontMatter {
   /** The chapter of *Designing Data-Intensive Applications*, by edition. */
   readonly ddia: { readonly first: number; readonly second: number } | null;
   readonly modes: readonly string[];
+  /** The lab runs on the first one, unless `--engine` names another. */
   readonly engines: readonly string[];
+  readonly measures: readonly Measure[];
   /** The time that a reader needs. */
   readonly minutes: number;
+}
+
+/** A value of a run that reports show beside the values of other engines. */
+export interface Measure {
+  readonly name: string;
+  readonly expression: string;
+  readonly line: number;
 }
 
 /** The text between two headings of the second level. */
@@ -34,8 +45,9 @@ export interface Section {
   readonly parts: readonly LabPart[];
 }
 
+/** A text with a `condition` is shown only if the run makes that expression true. */
 export type LabPart =
-  | { readonly kind: 'text'; readonly line: number; readonly markdown: string }
+  | { readonly kind: 'text'; readonly line: number; readonly markdown: string; readonly condition?: string }
   | { readonly kind: 'block'; readonly line: number; readonly block: Block }
   | { readonly kind: 'question'; readonly line: number; readonly question: Question };
 
@@ -78,6 +90,18 @@ export interface AnswerOption {
 export interface Chapter {
   readonly sections: readonly Section[];
   readonly question: Question | null;
+}
+
+/** The name of a lab in reports and in the reader's progress. */
+export function labelOfLab({
+  name,
+  engine = null,
+}: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine'>>): string {
+  return engine === null ? name : `${name} on ${engine}`;
+}
+
+export function engineOfLab({ engine, front }: Pick<Lab, 'engine' | 'front'>): string {
+  return engine ?? front.engines[0]!;
 }
 
 /** A chapter begins at each question. The text before the first question belongs to the first chapter. */

@@ -7,12 +7,14 @@ import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/exit-
 import { unreachable } from '../../lib/assert.ts';
 import { listLabPlaces, removeLabPlace } from '../../cluster/control/lab-places.ts';
 import type { LabAid } from './aid.ts';
-import { type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
+import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
 import { checkEach, checkLines } from './check-lines.ts';
+import { requireLabOn, spreadOverEngines } from './choose-engines.ts';
+import { compareRuns } from './side-by-side.ts';
 import { asProcesses } from './as-processes.ts';
 import { Course } from './course.ts';
 import { junitOf } from './junit.ts';
-import type { Lab } from './lab.ts';
+import { labelOfLab, type Lab } from './lab.ts';
 import { listCoverage, listLabs } from './list.ts';
 import { beginText, endText, stepText, sumText } from './report-text.ts';
 import type { Invoke } from './lab-run.ts';
@@ -26,23 +28,24 @@ import { exitOf, worst } from './verdict.ts';
 
 /** Runs `replab lab` with its parsed arguments. Throws ReplabError. */
 export async function runLabAction(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
-  const { action, dir, names } = asked;
+  const { action, dir, names, engines } = asked;
   switch (action) {
     case 'list':
-      return asked.coverage ? listCoverage(dir ?? ownLabs()) : listLabs(dir, context.root, aid.columns);
+      return asked.coverage
+        ? listCoverage(dir ?? ownLabs())
+        : listLabs(dir, context.root, aid.columns, engines);
     case 'show':
-      return describeLab(openLab(dir, names[0]!), aid);
+      return describeLab(requireLabOn(openLab(dir, names[0]!), engines[0]), aid);
     case 'new':
       return newLab(dir, names[0]!);
-    case 'step': {
-      const lab = openLab(dir, names[0]!);
-      await checkLines(lab, aid.lineFault);
-      await removeAbandonedRuns(context.root);
-      return stepResult(lab, asked, context, aid);
-    }
+    case 'step':
+      return stepResult(await prepareOne(asked, context, aid), asked, context, aid);
     case 'run': {
       const opened = asked.all ? openAll(dir ?? ownLabs()) : openEach(names, (name) => openLab(dir, name));
-      const checked = await checkEach(opened, aid.lineFault);
+      const checked = await checkEach(
+        spreadOverEngines(opened, engines, asked.all ? findLabOn : requireLabOn),
+        aid.lineFault,
+      );
       requireLabs(checked, dir ?? ownLabs());
       // Fails before the labs run, and not after them, if the report cannot be written.
       if (asked.junit !== null) writeReport(asked.junit, '');
@@ -52,6 +55,14 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
     default:
       return unreachable(action);
   }
+}
+
+/** Opens and checks the one lab that a reader goes through. */
+async function prepareOne({ dir, names, engines }: LabAsked, context: Context, aid: LabAid): Promise<Lab> {
+  const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
+  await checkLines(lab, aid.lineFault);
+  await removeAbandonedRuns(context.root);
+  return lab;
 }
 
 /** Throws if nothing would run: there is no lab, or only one file, which is not a valid lab. */
@@ -82,9 +93,7 @@ function settingsOf(
 
 /** Opens a lab for a reader, who goes through it chapter by chapter. Throws ReplabError. */
 export async function openCourse(asked: LabAsked, context: Context, aid: LabAid): Promise<Course> {
-  const lab = openLab(asked.dir, asked.names[0]!);
-  await checkLines(lab, aid.lineFault);
-  await removeAbandonedRuns(context.root);
+  const lab = await prepareOne(asked, context, aid);
   const again = againOf(lab, asked, context, aid);
   return new Course(lab, (signal) => ({ ...settingsOf(asked, context, aid, signal), again }));
 }
@@ -104,7 +113,7 @@ function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): C
 function runResult({ labs, faulty }: Opened, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
   let exit: ExitCode = exitCodes.ok;
   const items = pushed<StreamItem>(async (push) => {
-    const printer = asked.tap ? tapPrinter(push) : textPrinter(push);
+    const printer = asked.tap ? tapPrinter(push) : textPrinter(push, asked.engines, aid.width);
     const wrong = faulty.map((one) =>
       faultyResult(one, context.chance.seed, againOf(one, asked, context, aid)),
     );
@@ -138,7 +147,7 @@ interface Printer {
 type Push = (item: StreamItem) => void;
 
 /** With `--json`, prints one document at the end. */
-function textPrinter(push: Push): Printer {
+function textPrinter(push: Push, engines: readonly string[], width: number): Printer {
   const annotates = process.env['GITHUB_ACTIONS'] === 'true';
   return {
     news(news) {
@@ -155,7 +164,10 @@ function textPrinter(push: Push): Printer {
     end: (results) =>
       push({
         json: runsDocument(results),
-        text: (style) => (results.length === 1 ? null : sumText(results, style)),
+        text: (style) => {
+          const sum = results.length === 1 ? [] : [sumText(results, style)];
+          return [...compareRuns(results, engines, width, style), ...sum].join('\n') || null;
+        },
       }),
   };
 }
@@ -209,7 +221,7 @@ export function runsDocument(results: readonly LabResult[]) {
 }
 
 function resultDocument({ lab, ...result }: LabResult) {
-  return { name: lab.name, file: lab.file, title: lab.front.title, ...result };
+  return { name: lab.name, file: lab.file, engine: lab.engine, title: lab.front.title, ...result };
 }
 
 /** Workflow commands that make GitHub show each step that did not pass beside its line in the lab. */
@@ -218,7 +230,7 @@ export function annotationsOf({ lab, steps, again }: LabResult): readonly string
     .filter(({ verdict }) => verdict !== 'passed')
     .map(({ line, text, verdict, said }) => {
       const level = verdict === 'inconclusive' ? 'warning' : 'error';
-      const where = `file=${escapeProperty(lab.file)},line=${line},title=${escapeProperty(`${lab.name}: ${verdict}`)}`;
+      const where = `file=${escapeProperty(lab.file)},line=${line},title=${escapeProperty(`${labelOfLab(lab)}: ${verdict}`)}`;
       return `::${level} ${where}::${escapeData(`${text}\n${said}\nagain: ${again}`)}`;
     });
 }

@@ -4,17 +4,23 @@ import { firstLab, ownLabs } from '../commands/lab-names.ts';
 import type { Style } from '../commands/style.ts';
 import { table, type TableCell } from '../commands/table.ts';
 import { fold } from '../../lib/fold.ts';
-import { openAll, openNamed, wordFor, type FaultyLab } from './catalogue.ts';
+import { spreadOverEngines } from './choose-engines.ts';
+import { findLabOn, openAll, openNamed, wordFor, type FaultyLab } from './catalogue.ts';
 import { coverageOf, readNotes } from './coverage.ts';
-import { chaptersOf, type Lab } from './lab.ts';
+import { chaptersOf, labelOfLab, type Lab } from './lab.ts';
 import { readProgress, type LabProgress } from './progress.ts';
 
 /**
  * Lists the labs of a folder, or all that can be run by their names, with this user's progress. Titles are folded to the
  * width of the terminal, if there is one.
  */
-export function listLabs(dir: string | null, root: string, columns: number | null): DocumentResult {
-  const { labs, faulty } = dir === null ? openNamed() : openAll(dir);
+export function listLabs(
+  dir: string | null,
+  root: string,
+  columns: number | null,
+  engines: readonly string[] = [],
+): DocumentResult {
+  const { labs, faulty } = spreadOverEngines(dir === null ? openNamed() : openAll(dir), engines, findLabOn);
   const progress = readProgress(root);
   const next = nextLab(labs, progress);
   return {
@@ -26,7 +32,7 @@ export function listLabs(dir: string | null, root: string, columns: number | nul
         name: lab.name,
         file: lab.file,
         ...lab.front,
-        progress: progress[lab.name] ?? null,
+        progress: progress[labelOfLab(lab)] ?? null,
       })),
       faulty: faulty.map(({ name, file, error }) => ({ name, file, ...error.facts })),
     } as { readonly schema: string },
@@ -43,7 +49,7 @@ export function listLabs(dir: string | null, root: string, columns: number | nul
 /** The first lab that is not done. `firstLab` comes before the others, because they build on it. */
 function nextLab(labs: readonly Lab[], progress: Readonly<Record<string, LabProgress>>): Lab | undefined {
   const inOrder = [...labs.filter(({ name }) => name === firstLab), ...labs];
-  return inOrder.find((lab) => !isDone(lab, progress[lab.name])) ?? labs[0];
+  return inOrder.find((lab) => !isDone(lab, progress[labelOfLab(lab)])) ?? labs[0];
 }
 
 function labTable(
@@ -54,7 +60,7 @@ function labTable(
 ): string {
   const head = ['LAB', 'MINUTES', 'DONE', 'SHOWS'];
   const cells = labs.map(
-    (lab) => [lab.name, String(lab.front.minutes), doneText(lab, progress[lab.name])] as const,
+    (lab) => [lab.name, String(lab.front.minutes), doneText(lab, progress[labelOfLab(lab)])] as const,
   );
   const used = head
     .slice(0, -1)

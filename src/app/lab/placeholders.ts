@@ -34,7 +34,7 @@ export function blankOut(markdown: string): string {
 }
 
 /** An unknown value is `?`, as everywhere in replab. */
-function valueText(value: unknown): string {
+export function valueText(value: unknown): string {
   if (value === null || value === undefined) return '?';
   if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(valueText).join(', ');
   if (typeof value === 'string') return value;

@@ -1,6 +1,7 @@
 import { findUsedResult, keptByFix } from './kept-by-fix.ts';
-import type { Block, Chapter, Section } from './lab.ts';
+import type { Block, Chapter, LabPart, Section } from './lab.ts';
 import type { LabRun, LabStep } from './lab-run.ts';
+import { mistake } from './mistake.ts';
 import { unkeptStep } from './other-steps.ts';
 
 export interface Playing {
@@ -40,10 +41,31 @@ async function playBlock(run: LabRun, { mark, commands }: Block, playing: Playin
 }
 
 /** The text of a section, its placeholders filled from the run. */
-export async function filledText(run: LabRun, { parts }: Section): Promise<string> {
+export async function filledText(run: LabRun, { parts }: Pick<Section, 'parts'>): Promise<string> {
   const texts: string[] = [];
   for (const part of parts) {
-    if (part.kind === 'text') texts.push(await run.fill(part.markdown, part.line));
+    if (part.kind === 'text' && (await isPartShown(run, part)))
+      texts.push(await run.fill(part.markdown, part.line));
   }
   return texts.join('\n\n');
+}
+
+/** The paragraphs of a section that have a condition which is true in this run. */
+export async function listFindings(run: LabRun, { parts }: Section): Promise<readonly string[]> {
+  const texts: string[] = [];
+  for (const part of parts) {
+    if (part.kind === 'text' && part.condition !== undefined)
+      texts.push(await filledText(run, { parts: [part] }));
+  }
+  return texts.filter((text) => text !== '');
+}
+
+export async function isPartShown(
+  run: LabRun,
+  { condition, line }: Extract<LabPart, { kind: 'text' }>,
+): Promise<boolean> {
+  if (condition === undefined) return true;
+  const value = await run.valueOf(condition, line);
+  if (typeof value === 'boolean') return value;
+  throw mistake(run.lab.file, line, `\`${condition}\` is neither true nor false: compare it with something.`);
 }

@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makePrivateDir } from '../../cluster/control/state-dir.ts';
-import type { Lab } from './lab.ts';
+import { labelOfLab, type Lab } from './lab.ts';
 
 /** The progress of a reader in a lab. */
 export interface LabProgress {
@@ -33,11 +33,15 @@ function isEntry(entry: readonly [string, unknown]): entry is [string, LabProgre
 }
 
 /** Ignores write errors, because nothing else depends on the file. */
-export function saveProgress(root: string, { name }: Pick<Lab, 'name'>, progress: LabProgress): void {
+export function saveProgress(
+  root: string,
+  lab: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine'>>,
+  progress: LabProgress,
+): void {
   const temporary = `${path(root)}.${process.pid}`;
   try {
     makePrivateDir(root);
-    writeFileSync(temporary, `${JSON.stringify({ ...readProgress(root), [name]: progress })}\n`, {
+    writeFileSync(temporary, `${JSON.stringify({ ...readProgress(root), [labelOfLab(lab)]: progress })}\n`, {
       mode: 0o600,
     });
     renameSync(temporary, path(root));

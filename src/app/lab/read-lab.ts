@@ -2,6 +2,7 @@ import { marked, type Token, type Tokens } from 'marked';
 import { ExpressionError, parse } from '../../cluster/client/expectation/ast.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { readCommandLines } from './command-lines.ts';
+import { putOnEngine, readBlockEngines } from './on-engine.ts';
 import { readFront } from './front-matter.ts';
 import {
   blockMarks,
@@ -17,14 +18,20 @@ import { placeholdersIn } from './placeholders.ts';
 
 const language = 'replab';
 
-/** Reads a lab's Markdown. Throws `bad-lab`: the file, the line, what was expected. */
-export function readLab(name: string, file: string, text: string): Lab {
+/**
+ * Reads a lab's Markdown, with the commands for `engine`. If the lab is not for that engine, it has those for its first
+ * one. Throws `bad-lab`: the file, the line, what was expected.
+ */
+export function readLab(name: string, file: string, text: string, engine: string | null = null): Lab {
   // Some editors begin a file with a byte order mark.
   const source = text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
   const { front, body, bodyLine } = readFront(file, source);
-  const sections = new BodyReader(file).read(body, bodyLine);
+  const runsOn = front.engines.find((one) => one === engine) ?? front.engines[0]!;
+  const reader = new BodyReader(file, front.engines, runsOn);
+  for (const { expression, line } of front.measures) reader.checkExpression(expression, line);
+  const sections = reader.read(body, bodyLine);
   checkWhole(file, sections);
-  return { name, file, source, front, sections };
+  return { name, file, source, engine, front, sections };
 }
 
 interface OpenSection {
@@ -36,28 +43,50 @@ interface OpenSection {
 
 class BodyReader {
   private readonly file: string;
+  private readonly engines: readonly string[];
+  private readonly engine: string;
 
-  constructor(file: string) {
+  constructor(file: string, engines: readonly string[], engine: string) {
     this.file = file;
+    this.engines = engines;
+    this.engine = engine;
   }
 
   read(body: string, bodyLine: number): readonly Section[] {
     const sections: OpenSection[] = [{ heading: null, kind: 'prose', line: bodyLine, parts: [] }];
     let line = bodyLine;
-    for (const token of marked.lexer(body)) {
-      if (token.type === 'heading' && (token as Tokens.Heading).depth === 2) {
+    let condition: string | null = null;
+    const tokens = marked.lexer(body);
+    for (const [i, token] of tokens.entries()) {
+      const guard = token.type === 'html' ? /^<!--\s*if\s(.+?)-->\s*$/s.exec(token.raw) : null;
+      if (guard !== null) {
+        condition = guard[1]!.trim();
+        this.checkCondition(condition, sections.at(-1)!, tokens.slice(i + 1), line);
+      } else if (token.type === 'heading' && (token as Tokens.Heading).depth === 2) {
         const { text } = token as Tokens.Heading;
         sections.push({ heading: text, kind: kindOf(text), line, parts: [] });
       } else if (token.type !== 'space') {
         const section = sections.at(-1)!;
-        this.add(section, token, line);
+        this.add(section, token, line, condition);
+        condition = null;
       }
       line += token.raw.split('\n').length - 1;
     }
     return sections;
   }
 
-  private add(section: OpenSection, token: Token, line: number): void {
+  private checkCondition(
+    condition: string,
+    section: OpenSection,
+    rest: readonly Token[],
+    line: number,
+  ): void {
+    this.checkExpression(condition, line);
+    if (section.kind !== 'explain' || rest.find(({ type }) => type !== 'space')?.type !== 'paragraph')
+      throw mistake(this.file, line, '`<!-- if … -->` stands above a paragraph under "Explain".');
+  }
+
+  private add(section: OpenSection, token: Token, line: number, condition: string | null): void {
     if (token.type === 'code') {
       const block = this.block(token as Tokens.Code, line);
       if (block !== null) {
@@ -68,7 +97,7 @@ class BodyReader {
             `Commands stand in a section of their own, not under "${section.heading}".`,
           );
         }
-        section.parts.push({ kind: 'block', line, block });
+        if (block !== 'for-others') section.parts.push({ kind: 'block', line, block });
         return;
       }
     }
@@ -77,15 +106,21 @@ class BodyReader {
       return;
     }
     this.checkPlaceholders(token.raw, line);
-    section.parts.push({ kind: 'text', line, markdown: token.raw.trimEnd() });
+    section.parts.push({
+      kind: 'text',
+      line,
+      markdown: token.raw.trimEnd(),
+      ...(condition === null ? {} : { condition }),
+    });
   }
 
-  /** Null: a block of another language is prose. */
-  private block({ lang, text, raw }: Tokens.Code, line: number): Block | null {
-    const [word, ...marks] = (lang ?? '').split(/\s+/).filter((one) => one !== '');
+  /** Null: a block of another language is prose. `for-others`: the block is for other engines. */
+  private block({ lang, text, raw }: Tokens.Code, line: number): Block | 'for-others' | null {
+    const [word, ...words] = (lang ?? '').split(/\s+/).filter((one) => one !== '');
     if (word !== language) return null;
     if (!/^ {0,3}(`{3,}|~{3,})/.test(raw))
       throw mistake(this.file, line, 'Expected a block between ``` and ```.');
+    const { marks, engines } = readBlockEngines(this.file, line, words, this.engines);
     const [mark] = marks;
     if (marks.length > 1 || (mark !== undefined && !blockMarks.some((one) => one === mark))) {
       const meant = mark === undefined ? null : closestWord(mark, blockMarks);
@@ -98,7 +133,11 @@ class BodyReader {
     }
     const commands = readCommandLines(this.file, line + 1, text);
     if (commands.length === 0) throw mistake(this.file, line, 'There is no command in this block.');
-    return { mark: (mark as BlockMark | undefined) ?? 'set-up', commands };
+    if (!engines.includes(this.engine)) return 'for-others';
+    return {
+      mark: (mark as BlockMark | undefined) ?? 'set-up',
+      commands: commands.map((one) => putOnEngine(one, this.engine)),
+    };
   }
 
   private question(section: OpenSection, list: Tokens.List, line: number): LabPart {
@@ -139,7 +178,7 @@ class BodyReader {
     }
   }
 
-  private checkExpression(expression: string, line: number): void {
+  checkExpression(expression: string, line: number): void {
     try {
       parse(expression);
     } catch (error) {

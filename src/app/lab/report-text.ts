@@ -1,7 +1,7 @@
 import { count } from '../../lib/text.ts';
 import type { Style } from '../commands/style.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import type { LabHead } from './lab.ts';
+import { labelOfLab, type LabHead } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
 import type { LabResult } from './run-lab.ts';
 import type { LabVerdict } from './verdict.ts';
@@ -17,7 +17,7 @@ const words = {
 
 export function beginText(lab: LabHead, seed: number, nth: number, style: Style): string {
   const again = nth === 0 ? '' : `, run ${nth + 1}`;
-  return `${style.bold(lab.name)}  ${lab.front.title}${style.dim(`  seed ${seed}${again}`)}`;
+  return `${style.bold(labelOfLab(lab))}  ${lab.front.title}${style.dim(`  seed ${seed}${again}`)}`;
 }
 
 export function stepText(lab: LabHead, step: LabStep, style: Style): string {
@@ -37,16 +37,20 @@ export function stepText(lab: LabHead, step: LabStep, style: Style): string {
 }
 
 export function endText({ lab, verdict, steps, ms, dir, again }: LabResult, style: Style): string {
-  const word = painted(verdict, words[verdict] === 'ok' ? 'passed' : words[verdict], style);
+  const word = painted(verdict, verdictWord(verdict), style);
   // Only a file that is not a valid lab takes no time.
   if (ms === 0) return `${word}  ${lab.name}  did not run`;
   const ran = steps.filter(({ kind }) => kind === 'command').length;
   const lines = [
-    `${word}  ${lab.name}  ${count(ran, 'command')}, ${formatDuration(ms)}`,
+    `${word}  ${labelOfLab(lab)}  ${count(ran, 'command')}, ${formatDuration(ms)}`,
     ...(verdict === 'passed' ? [] : [`  again:     ${again}`]),
     ...(dir === null ? [] : [`  artifacts: ${dir}`]),
   ];
   return lines.join('\n');
+}
+
+export function verdictWord(verdict: LabVerdict): string {
+  return verdict === 'passed' ? verdict : words[verdict];
 }
 
 export function sumText(results: readonly LabResult[], style: Style): string {

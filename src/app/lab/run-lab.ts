@@ -1,7 +1,7 @@
 import type { FaultyLab } from './catalogue.ts';
 import { chaptersOf, type Chapter, type Lab, type LabHead } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
-import { filledText, playChapter } from './play.ts';
+import { filledText, listFindings, playChapter } from './play.ts';
 import { errorStep, noStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
 
@@ -10,6 +10,12 @@ export interface LabRunOptions extends RunSettings {
   readonly keep: boolean;
   readonly signal: AbortSignal;
   onStep?(step: LabStep): void;
+}
+
+interface Measured {
+  readonly name: string;
+  /** Null: not known. */
+  readonly value: unknown;
 }
 
 /** The result of a lab. */
@@ -21,6 +27,10 @@ export interface LabResult {
   readonly ms: number;
   /** The explanations with values from this run; empty if the run did not get that far. */
   readonly explained: readonly string[];
+  /** The values of the lab's measures; empty if the run did not get that far. */
+  readonly measures: readonly Measured[];
+  /** The paragraphs of the explanations whose condition is true in this run. */
+  readonly findings: readonly string[];
   /** The folder with the artifacts; null if they are not kept. */
   readonly dir: string | null;
   readonly again: string;
@@ -28,9 +38,20 @@ export interface LabResult {
 
 /** The result for a file that is not a valid lab: a mistake, so that no report is green. */
 export function faultyResult({ name, file, error }: FaultyLab, seed: number, again: string): LabResult {
-  const lab = { name, file, front: { title: 'This file is no valid lab.' } };
+  const lab = { name, file, engine: null, front: { title: 'This file is no valid lab.' } };
   const steps = [errorStep(error)];
-  return { lab, verdict: 'mistake', seed, steps, ms: 0, explained: [], dir: null, again };
+  return {
+    lab,
+    verdict: 'mistake',
+    seed,
+    steps,
+    ms: 0,
+    explained: [],
+    measures: [],
+    findings: [],
+    dir: null,
+    again,
+  };
 }
 
 /**
@@ -50,7 +71,8 @@ export async function runLab(lab: Lab, options: LabRunOptions): Promise<LabResul
   });
   const verdict = options.signal.aborted ? 'interrupted' : worst(steps.map((step) => step.verdict));
   const keep = options.keep || (verdict !== 'passed' && verdict !== 'interrupted' && !options.withoutFix);
-  const result = { lab, seed: options.seed, steps, explained, again: options.again };
+  const { measures, findings } = chapterRun;
+  const result = { lab, seed: options.seed, steps, explained, measures, findings, again: options.again };
   const ms = Math.round(performance.now() - began);
   if (keep)
     run.place.write('result.json', `${JSON.stringify({ ...result, lab: lab.name, verdict, ms }, null, 2)}\n`);
@@ -64,6 +86,8 @@ class ChapterRun {
   readonly #run: LabRun;
   readonly #options: LabRunOptions;
   readonly add: (step: LabStep) => void;
+  readonly measures: Measured[] = [];
+  readonly findings: string[] = [];
   #isFixLeftOut = false;
 
   constructor(run: LabRun, options: LabRunOptions, add: (step: LabStep) => void) {
@@ -87,10 +111,17 @@ class ChapterRun {
         // Fills the placeholders of every section, because this also checks them.
         const text = await filledText(this.#run, section);
         if (section.kind === 'explain') explained.push(text);
+        this.findings.push(...(await listFindings(this.#run, section)));
       }
     }
     for (const step of await this.#run.missedFaults()) this.add(step);
+    if (!this.#isFixLeftOut) await this.#measure();
     return explained;
+  }
+
+  async #measure(): Promise<void> {
+    for (const { name, expression, line } of this.#run.lab.front.measures)
+      this.measures.push({ name, value: (await this.#run.valueOf(expression, line)) ?? null });
   }
 
   /** False: the run did not answer the question. */

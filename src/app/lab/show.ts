@@ -11,10 +11,12 @@ export function describeLab(
   lab: Lab,
   { readable, width }: Pick<LabAid, 'readable' | 'width'>,
 ): DocumentResult {
-  const { name, file, front, sections, source } = lab;
+  const { name, file, front, engine, sections, source } = lab;
   return {
     kind: 'document',
-    json: { schema: 'replab.lab/1', name, file, ...front, sections, source } as { readonly schema: string },
+    json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {
+      readonly schema: string;
+    },
     text: () => readable(pageOf(lab, width)),
     next: [`replab lab run ${wordFor(lab)}`],
   };
@@ -49,7 +51,8 @@ export function headingPage(heading: string): string {
 }
 
 function partPage(lab: Lab, part: LabPart, width: number): string {
-  if (part.kind === 'text') return blankOut(part.markdown);
+  if (part.kind === 'text')
+    return `${part.condition === undefined ? '' : '*Only if your run shows it:* '}${blankOut(part.markdown)}`;
   if (part.kind === 'question') return part.question.answers.map(({ text }) => `- ${text}`).join('\n');
   return blockPage(lab, part.block, width);
 }

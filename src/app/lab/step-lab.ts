@@ -18,6 +18,7 @@ import {
 } from './lab.ts';
 import { LabRun, type RunSettings } from './lab-run.ts';
 import { blankOut } from './placeholders.ts';
+import { isPartShown } from './play.ts';
 import { commentLines, headingPage } from './show.ts';
 import { exitOf, worst, type LabVerdict } from './verdict.ts';
 
@@ -92,6 +93,7 @@ class Steps {
       for (const part of section.parts) {
         if (part.kind === 'text') {
           const { markdown, line } = part;
+          if (!(await isPartShown(this.#run, part))) continue;
           // Elsewhere, a value may come from a command that has not run yet.
           yield this.#text(
             after.includes(section) ? await this.#run.fill(markdown, line) : blankOut(markdown),

@@ -1,3 +1,4 @@
+import { labelOfLab } from './lab.ts';
 import type { LabResult } from './run-lab.ts';
 import type { LabStep } from './lab-run.ts';
 
@@ -6,15 +7,17 @@ export function tapVersion(): string {
   return 'TAP version 14';
 }
 
-export function tapOf({ lab, verdict, steps, ms, again, dir }: LabResult, number: number): string {
+export function tapOf({ lab, verdict, steps, ms, again, dir, measures }: LabResult, number: number): string {
   const ok = verdict === 'passed';
   return [
-    `# Subtest: ${lab.name}`,
+    `# Subtest: ${labelOfLab(lab)}`,
     ...steps.map((step, i) => stepOf(step, i + 1)).flatMap((text) => indented(text)),
     `    1..${steps.length}`,
-    `${ok ? 'ok' : 'not ok'} ${number} - ${escaped(lab.name)}`,
+    `${ok ? 'ok' : 'not ok'} ${number} - ${escaped(labelOfLab(lab))}`,
     '  ---',
     `  duration_ms: ${ms}`,
+    ...(measures.length === 0 ? [] : ['  measures:']),
+    ...measures.map(({ name, value }) => `    ${JSON.stringify(name)}: ${JSON.stringify(value)}`),
     ...(ok ? [] : [`  verdict: ${verdict}`, `  again: ${JSON.stringify(again)}`]),
     ...(dir === null ? [] : [`  artifacts: ${JSON.stringify(dir)}`]),
     '  ...',

@@ -38,6 +38,8 @@ function result(verdict: LabVerdict): LabResult {
     steps,
     ms: 2500,
     explained: [],
+    measures: [],
+    findings: [],
     dir: '/tmp/x',
     again: 'replab lab run one',
   };

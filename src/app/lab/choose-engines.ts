@@ -1,0 +1,32 @@
+import { ReplabError } from '../../cluster/control/errors.ts';
+import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
+import type { Lab } from './lab.ts';
+
+/** The lab for an engine, or as it is if none is named. Throws a usage error if the lab is not for the engine. */
+export function requireLabOn(lab: Lab, engine: string | undefined): Lab {
+  const found = engine === undefined ? lab : findLabOn(lab, engine);
+  if (found !== null) return found;
+  const message =
+    `The lab ${lab.name} runs on ${listLabEngines(lab).join(', ')}, but not on ${engine}. ` +
+    `\`replab lab list --engine ${engine}\` lists the labs that do.`;
+  throw new ReplabError('usage', { command: 'lab', message });
+}
+
+/** Each lab once for each engine. `choose` may leave a lab out, and a faulty version does not stop other labs. */
+export function spreadOverEngines(
+  opened: Opened,
+  engines: readonly string[],
+  choose: (lab: Lab, engine: string) => Lab | null,
+): Opened {
+  if (engines.length === 0) return opened;
+  const labs: Lab[] = [];
+  const faulty = [...opened.faulty];
+  for (const lab of opened.labs) {
+    try {
+      labs.push(...engines.flatMap((engine) => choose(lab, engine) ?? []));
+    } catch (error) {
+      faulty.push(faultyLab(lab.name, error));
+    }
+  }
+  return { labs, faulty };
+}
