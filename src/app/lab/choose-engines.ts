@@ -1,6 +1,8 @@
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { findRealEngine } from '../../cluster/engines/engines.ts';
+import { requireInstallation } from '../../cluster/engines/real/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
-import type { Lab } from './lab.ts';
+import { engineOfLab, type Lab } from './lab.ts';
 
 /** The lab for an engine, or as it is if none is named. Throws a usage error if the lab is not for the engine. */
 export function requireLabOn(lab: Lab, engine: string | undefined): Lab {
@@ -29,4 +31,12 @@ export function spreadOverEngines(
     }
   }
   return { labs, faulty };
+}
+
+/** Throws `not-installed`, so that no lab runs before the user learns of a missing engine. */
+export async function requireLabEngines(labs: readonly Lab[]): Promise<void> {
+  for (const name of new Set(labs.map(engineOfLab))) {
+    const engine = findRealEngine(name);
+    if (engine !== null) await requireInstallation(engine, process.env);
+  }
 }

@@ -9,7 +9,7 @@ import { listLabPlaces, removeLabPlace } from '../../cluster/control/lab-places.
 import type { LabAid } from './aid.ts';
 import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
 import { checkEach, checkLines } from './check-lines.ts';
-import { requireLabOn, spreadOverEngines } from './choose-engines.ts';
+import { requireLabEngines, requireLabOn, spreadOverEngines } from './choose-engines.ts';
 import { compareRuns } from './side-by-side.ts';
 import { asProcesses } from './as-processes.ts';
 import { Course } from './course.ts';
@@ -47,6 +47,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
         aid.lineFault,
       );
       requireLabs(checked, dir ?? ownLabs());
+      await requireLabEngines(checked.labs);
       // Fails before the labs run, and not after them, if the report cannot be written.
       if (asked.junit !== null) writeReport(asked.junit, '');
       await removeAbandonedRuns(context.root);
@@ -61,6 +62,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
 async function prepareOne({ dir, names, engines }: LabAsked, context: Context, aid: LabAid): Promise<Lab> {
   const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
   await checkLines(lab, aid.lineFault);
+  await requireLabEngines([lab]);
   await removeAbandonedRuns(context.root);
   return lab;
 }
