@@ -42,6 +42,9 @@ interface RunDocument {
   readonly labs: readonly {
     readonly name: string;
     readonly verdict: string;
+    readonly engine: string | null;
+    readonly measures: readonly { readonly name: string; readonly value: unknown }[];
+    readonly findings: readonly string[];
     readonly dir: string | null;
     readonly explained: readonly string[];
     readonly steps: readonly { readonly line: number; readonly verdict: string; readonly said: string }[];

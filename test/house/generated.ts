@@ -1,12 +1,12 @@
 import { planted, plantedTable } from '../verify/sim/planted/planted.ts';
-import { courseTable, coverageTable } from './lab-tables.ts';
+import { courseTable, coverageTable, labEnginesTable } from './lab-tables.ts';
 import { commandTable, topicList } from './readme-tables.ts';
 import { read } from './sources.ts';
 
 /** The parts of READMEs that `npm run docs` writes, each between `<!-- name:begin -->` and `<!-- name:end -->`. */
 const generated: Readonly<Record<string, Readonly<Record<string, () => string | Promise<string>>>>> = {
   'README.md': { topics: topicList, commands: commandTable },
-  'labs/README.md': { course: courseTable, coverage: coverageTable },
+  'labs/README.md': { course: courseTable, engines: labEnginesTable, coverage: coverageTable },
   ...Object.fromEntries(
     Object.entries(planted).map(([mode, bugs]) => [
       `src/verify/sim/${mode}/README.md`,

@@ -1,5 +1,5 @@
 import { ownLabs } from '../../src/app/commands/lab-names.ts';
-import { openAll } from '../../src/app/lab/catalogue.ts';
+import { listLabEngines, openAll } from '../../src/app/lab/catalogue.ts';
 import { coverageOf, readNotes } from '../../src/app/lab/coverage.ts';
 
 /** The labs in the order of the notes, for labs/README.md. */
@@ -13,6 +13,15 @@ export function courseTable(): string {
     '| --- | --- | --- | --- | ---: |',
     ...rows,
   ].join('\n');
+}
+
+/** The labs that run on real engines. */
+export function labEnginesTable(): string {
+  const rows = openAll(ownLabs()).labs.flatMap((lab) => {
+    const engines = listLabEngines(lab);
+    return engines.length === 1 ? [] : [`| ${lab.name} | ${engines.join(', ')} |`];
+  });
+  return ['| lab | engines |', '| --- | --- |', ...rows].join('\n');
 }
 
 /** Each line of the notes with the labs that show it, or open. */

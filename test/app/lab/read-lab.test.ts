@@ -84,6 +84,7 @@ describe('a lab', () => {
       ddia: { first: 5, second: 6 },
       modes: expect.arrayContaining(['single-leader']),
       engines: ['replab'],
+      measures: [],
       minutes: 5,
     });
   });
@@ -192,7 +193,7 @@ describe('a mistake is told with its line and what was expected:', () => {
     ],
     [
       'an engine',
-      '4: `engines` has "x"; expected replab',
+      '4: `engines` has "x"; expected one of replab, postgres',
       wrong(body, butFront('ddia: { first: 5, second: 6 }', 'engines: [x]')),
     ],
     [
