@@ -1,0 +1,94 @@
+import { describe, expect, test } from 'vitest';
+import { tempDir } from '../../support/until.ts';
+import { bitten, folderOf, labOf, runJson } from '../labs.ts';
+import { shell } from '../replab.ts';
+import { isEngineInstalled } from './installed.ts';
+
+/** The measures that are the same in every run, by lab. Each lab checks the rest itself. */
+type Expected = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+
+const withOneLeader = (isRedis: boolean): Expected => ({
+  'sync-async': {},
+  'new-follower': { 'data of the two nodes': 'equal' },
+  'follower-catch-up': { 'full copies, long log and a crash': isRedis ? 1 : 0 },
+  failover: { 'automatic, new leader': 'n3' },
+  'failover-lost-writes': {
+    'asynchronous, acknowledged and lost': 3,
+    'sync=1, others see the unconfirmed order': isRedis,
+  },
+  'split-brain': { 'majority, seat 12 at the old leader': isRedis ? 'Alice' : 'free' },
+  'eventual-consistency': { 'stock at n3 during the cut': '10' },
+  'read-your-writes': { 'own writes missing, with a token': 0 },
+  'monotonic-reads': { 'older data after newer, with a token': 0 },
+});
+
+const expected: Readonly<Record<string, Expected>> = {
+  postgres: withOneLeader(false),
+  redis: withOneLeader(true),
+  mariadb: {
+    'log-statement': {
+      'statements, same time on both nodes': true,
+      'statements, same random number': true,
+      'statements, same UUID': false,
+    },
+    'conflict-detection': { 'two updates, title at n1': 'C', 'two updates, title at n2': 'B' },
+    'conflict-avoidance': { 'sudden move, city at n1 and n2': ['Boston', 'Rome'] },
+    'topology-circular': { 'counter after one round': '1' },
+  },
+  etcd: {
+    consensus: { 'weak, leader was unseated': true, 'safe, leader was unseated': false },
+  },
+};
+
+for (const [engine, labs] of Object.entries(expected)) {
+  const isMissing = !(await isEngineInstalled(engine));
+
+  test(`every lab for ${engine} has a test`, async () => {
+    const listed = await shell().json<{ labs: readonly { name: string }[] }>('lab', 'list', '--engine', engine);
+    expect(listed.labs.map(({ name }) => name).toSorted()).toEqual(Object.keys(labs).toSorted());
+  });
+
+  describe.skipIf(isMissing)(`on ${engine}`, () => {
+    test.for(Object.entries(labs))('%s', { timeout: 180_000 }, async ([lab, values]) => {
+      const ran = (await runJson(shell(), lab, '--engine', engine)).labs[0]!;
+      expect(ran.steps.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
+      expect(ran).toMatchObject({ engine, verdict: 'passed' });
+      expect(Object.fromEntries(ran.measures.map(({ name, value }) => [name, value]))).toMatchObject(values);
+    });
+  });
+}
+
+const hasRedis = await isEngineInstalled('redis');
+
+describe('lab run --engine', () => {
+  const mine = labOf({
+    weak: bitten.replace('lag.entries = 1', 'behind > 0'),
+    after: 'wait caught-up',
+    explain: '{{ w.node }}\n\n<!-- if engine = "redis" -->\nOnly {{ engine }}.\n\n<!-- if w.exit = 8 -->\nNever.',
+  }).replace('minutes:', 'engines: [replab, redis]\nmeasures:\n  ran on: engine\nminutes:');
+
+  test.skipIf(!hasRedis)("prints the measures of a user's lab side by side, and the text that the run chose", async () => {
+    const out = await shell().ok('lab', 'run', 'mine', '--dir', folderOf({ mine }), '--engine', 'redis,replab');
+    expect(out).toContain(
+      '\nmine    redis   replab\nran on  redis   replab\nresult  passed  passed\n\nredis\n  Only redis.\n\n2 runs',
+    );
+  });
+
+  test('a missing engine: 7 with the install command, before anything runs', async () => {
+    const words = ['lab', 'run', 'failover', '--engine', 'replab,redis'];
+    expect(await shell().run(words, { env: { REPLAB_ENGINE_PATH: tempDir() } })).toMatchObject({
+      exit: 7,
+      stdout: '',
+      stderr: expect.stringContaining('install redis-server'),
+    });
+  });
+
+  test.for([
+    ['run consensus --engine replab,redis', 'runs on replab, etcd, but not on redis'],
+    ['show failover --engine replab,redis', 'takes one engine'],
+    ['run failover --engine replab,oracle', 'postgres'],
+  ] as const)('%s: 3', async ([line, why]) => {
+    const { exit, stdout, stderr } = await shell().say(['lab', ...line.split(' ')]);
+    expect([exit, stdout, stderr]).toEqual([3, '', expect.stringContaining(why)]);
+  });
+});
