@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { labNames, ownLabs } from '../../../src/app/commands/lab-names.ts';
 import { plain } from '../../../src/app/commands/style.ts';
-import { compareRefs, findLabOn, listLabEngines, openAll, openLab, wordFor } from '../../../src/app/lab/catalogue.ts';
+import {
+  compareRefs,
+  findLabOn,
+  listLabEngines,
+  openAll,
+  openLab,
+  wordFor,
+} from '../../../src/app/lab/catalogue.ts';
 import { coverageOf, readNotes } from '../../../src/app/lab/coverage.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
 import { listLabs } from '../../../src/app/lab/list.ts';
@@ -90,7 +97,10 @@ describe('the catalogue', () => {
 });
 
 test('in the labs that come with replab, a comment explains each expectation', () => {
-  const labs = openAll(ownLabs()).labs.flatMap((lab) => [lab, ...listLabEngines(lab).map((engine) => findLabOn(lab, engine)!)]);
+  const labs = openAll(ownLabs()).labs.flatMap((lab) => [
+    lab,
+    ...listLabEngines(lab).map((engine) => findLabOn(lab, engine)!),
+  ]);
   const bare = labs.flatMap(({ file, ...lab }) =>
     blocksOf(lab)
       .flatMap(({ commands }) => commands)

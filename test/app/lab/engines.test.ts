@@ -44,7 +44,9 @@ describe('a lab for several engines', () => {
     ['## Explain', '## More', 28, 'under "Explain"'],
   ] as const)('with %s as %s is a mistake', ([right, wrong, line, detail]) => {
     expect(() => readLab('a', 'a.md', source.replace(right, wrong))).toThrow(
-      expect.objectContaining({ facts: expect.objectContaining({ line, detail: expect.stringContaining(detail) }) }),
+      expect.objectContaining({
+        facts: expect.objectContaining({ line, detail: expect.stringContaining(detail) }),
+      }),
     );
   });
 
@@ -61,7 +63,11 @@ describe('a lab for several engines', () => {
   });
 });
 
-function resultOn(engine: string, values: Readonly<Record<string, unknown>>, more: Partial<LabResult> = {}): LabResult {
+function resultOn(
+  engine: string,
+  values: Readonly<Record<string, unknown>>,
+  more: Partial<LabResult> = {},
+): LabResult {
   const measures = Object.entries(values).map(([name, value]) => ({ name, value }));
   const lab = { name: 'a', file: 'a.md', engine, front: { title: 'A lab' } };
   const rest = { seed: 1, steps: [], ms: 1, explained: [], findings: [], dir: null, again: '' };

@@ -44,7 +44,12 @@ for (const [engine, labs] of Object.entries(expected)) {
   const isMissing = !(await isEngineInstalled(engine));
 
   test(`every lab for ${engine} has a test`, async () => {
-    const listed = await shell().json<{ labs: readonly { name: string }[] }>('lab', 'list', '--engine', engine);
+    const listed = await shell().json<{ labs: readonly { name: string }[] }>(
+      'lab',
+      'list',
+      '--engine',
+      engine,
+    );
     expect(listed.labs.map(({ name }) => name).toSorted()).toEqual(Object.keys(labs).toSorted());
   });
 
@@ -64,15 +69,27 @@ describe('lab run --engine', () => {
   const mine = labOf({
     weak: bitten.replace('lag.entries = 1', 'behind > 0'),
     after: 'wait caught-up',
-    explain: '{{ w.node }}\n\n<!-- if engine = "redis" -->\nOnly {{ engine }}.\n\n<!-- if w.exit = 8 -->\nNever.',
+    explain:
+      '{{ w.node }}\n\n<!-- if engine = "redis" -->\nOnly {{ engine }}.\n\n<!-- if w.exit = 8 -->\nNever.',
   }).replace('minutes:', 'engines: [replab, redis]\nmeasures:\n  ran on: engine\nminutes:');
 
-  test.skipIf(!hasRedis)("prints the measures of a user's lab side by side, and the text that the run chose", async () => {
-    const out = await shell().ok('lab', 'run', 'mine', '--dir', folderOf({ mine }), '--engine', 'redis,replab');
-    expect(out).toContain(
-      '\nmine    redis   replab\nran on  redis   replab\nresult  passed  passed\n\nredis\n  Only redis.\n\n2 runs',
-    );
-  });
+  test.skipIf(!hasRedis)(
+    "prints the measures of a user's lab side by side, and the text that the run chose",
+    async () => {
+      const out = await shell().ok(
+        'lab',
+        'run',
+        'mine',
+        '--dir',
+        folderOf({ mine }),
+        '--engine',
+        'redis,replab',
+      );
+      expect(out).toContain(
+        '\nmine    redis   replab\nran on  redis   replab\nresult  passed  passed\n\nredis\n  Only redis.\n\n2 runs',
+      );
+    },
+  );
 
   test('a missing engine: 7 with the install command, before anything runs', async () => {
     const words = ['lab', 'run', 'failover', '--engine', 'replab,redis'];
