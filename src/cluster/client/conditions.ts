@@ -3,6 +3,7 @@ import { builtInEngine } from '../../model/spec.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { EngineAndMode } from '../engines/engines.ts';
+import { builtInEngine } from '../engines/engines.ts';
 import { isDown } from './cluster-view.ts';
 import {
   chosen,
@@ -97,6 +98,8 @@ function suspects(snapshot: Snapshot): Missing {
   const { losesHeartbeats } = connectivityOf(snapshot);
   const { writers } = snapshot.health.shards[0]!;
   const { regional } = clientRules(snapshot);
+  // The leader of a real engine does not say which followers it misses.
+  const watchesFollowers = snapshot.engine === builtInEngine;
   const isAsleep = (node: NodeView): boolean => isDown(node) || node.state === 'paused';
   const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || losesHeartbeats(from.id, to);
   return firstMissing(
@@ -106,7 +109,7 @@ function suspects(snapshot: Snapshot): Missing {
         (other) =>
           other.id !== id &&
           (regional?.expectsMessages(snapshot, id, other.id) ??
-            (writers.includes(id) || writers.includes(other.id))),
+            ((watchesFollowers && writers.includes(id)) || writers.includes(other.id))),
       );
       if (suspected === null) return 'does not answer';
       const unnoticed = others.find((other) => isSilent(other, id) && !suspected.includes(other.id));
