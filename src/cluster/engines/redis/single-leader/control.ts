@@ -65,6 +65,7 @@ export class RedisControl implements LeaderControl {
     await this.#own?.resyncs.read(info.get('process_id')!);
     void this.#sentinel?.forgetRemoved();
     const totalBytes = Number(info.get('master_sync_total_bytes'));
+    const hearsSource = !leads && this.#hears(info);
     return {
       leads,
       branch: place?.branch ?? null,
@@ -73,13 +74,13 @@ export class RedisControl implements LeaderControl {
       received: place?.offset ?? 0,
       applied: place?.offset ?? 0,
       source,
-      hearsSource: !leads && this.#hears(info),
+      hearsSource,
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
       degraded: false,
       dataVersion: changeMarks.map((name) => info.get(name)).join(),
       digest: null,
       keys: countKeys(info),
-      suspects: [],
+      suspects: source === null || hearsSource ? [] : [source],
       stopped: null,
       // A write is in the data before its client waits for followers.
       pending: 0,

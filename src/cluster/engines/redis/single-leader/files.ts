@@ -1,3 +1,4 @@
+import { parseSize } from '../../../../lib/size.ts';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { NodeId } from '../../../../replication/node-id.ts';
@@ -40,6 +41,7 @@ async function replaceFile(path: string, text: string): Promise<string> {
 export function listLiveRedisSettings({ options }: ServerSetting): readonly (readonly [string, string])[] {
   const silenceSeconds = Math.ceil(readRedisMs(options, 'election-timeout') / 1000);
   return [
+    ['repl-backlog-size', String(parseSize(readRedisOption(options, 'log-keep')))],
     ['min-replicas-to-write', readRedisOption(options, 'min-replicas')],
     ['min-replicas-max-lag', String(silenceSeconds)],
     ['repl-timeout', String(silenceSeconds + 3)],

@@ -56,6 +56,7 @@ const options: readonly OptionSpec[] = [
       return expected === null ? null : `${expected}, because a Redis leader pings only once a second`;
     },
   },
+  { ...pickLeaderOptions('log-keep')[0]!, fallback: '16MB' },
   ...supervisedOptions.filter(({ name }) => name === 'fencing'),
 ];
 

@@ -54,7 +54,6 @@ async function prepare(node: ServerNode, hasSentinels: boolean): Promise<ServerC
 const fixedSettings: readonly ConfigLine[] = [
   // A copy from a file has a known size, and its replica gets the stream at once.
   ['repl-diskless-sync', 'no'],
-  ['repl-backlog-size', '16mb'],
   // Without a backlog, the offset stands still and the next replica changes the id.
   ['repl-backlog-ttl', 0],
   // Redis notices the end of a snapshot only this often in a second.
