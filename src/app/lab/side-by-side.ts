@@ -54,9 +54,18 @@ function findingLines(columns: readonly Column[], width: number, style: Style): 
   const all = columns.flatMap(({ engine, runs }) =>
     (runs.findLast(({ verdict }) => verdict === 'passed')?.findings ?? []).map((text) => ({ engine, text })),
   );
-  return [...Map.groupBy(all, ({ text }) => text)].flatMap(([text, sharing]) => [
+  const shared = Map.groupBy(all, ({ text }) => text);
+  const byEngines = Map.groupBy(shared.keys(), (text) =>
+    shared
+      .get(text)!
+      .map(({ engine }) => engine)
+      .join(', '),
+  );
+  return [...byEngines].flatMap(([engines, texts]) => [
     '',
-    style.bold(sharing.map(({ engine }) => engine).join(', ')),
-    ...fold(text.replaceAll('**', '').replaceAll(/\s+/g, ' '), width - 2).map((line) => `  ${line}`),
+    style.bold(engines),
+    ...fold(texts.join(' ').replaceAll('**', '').replaceAll(/\s+/g, ' '), width - 2).map(
+      (line) => `  ${line}`,
+    ),
   ]);
 }

@@ -14,9 +14,9 @@ const withOneLeader = (isRedis: boolean): Expected => ({
   failover: { 'automatic, new leader': 'n3' },
   'failover-lost-writes': {
     'asynchronous, acknowledged and lost': 3,
-    'sync=1, others see the unconfirmed order': isRedis,
+    'sync=1, others see the unconfirmed order': true,
   },
-  'split-brain': { 'majority, seat 12 at the old leader': isRedis ? 'Alice' : 'free' },
+  'split-brain': { 'majority, seat 12 at the old leader': 'Alice' },
   'eventual-consistency': { 'stock at n3 during the cut': '10' },
   'read-your-writes': { 'own writes missing, with a token': 0 },
   'monotonic-reads': { 'older data after newer, with a token': 0 },
