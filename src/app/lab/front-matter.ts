@@ -89,7 +89,7 @@ class FrontReader {
     if (!isMap(node)) throw this.wrong(node, expected);
     return node.items.map(({ key, value }) => {
       if (!isScalar(key) || !isScalar(value) || value.value === null) throw this.wrong(key as Node, expected);
-      return { name: String(key.value), expression: String(value.value), line: this.lineAt(key.range![0]) };
+      return { name: String(key.value), expression: value.source!, line: this.lineAt(key.range![0]) };
     });
   }
 
