@@ -2,7 +2,7 @@ import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Node, type YAM
 import { builtInEngine, engineNames } from '../../cluster/engines/engines.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
-import type { FrontMatter, Measure } from './lab.ts';
+import type { FrontMatter, LabMeasure } from './lab.ts';
 import { mistake } from './mistake.ts';
 
 const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'measures', 'minutes'] as const;
@@ -82,7 +82,7 @@ class FrontReader {
     throw this.wrong(nodeOf(root, 'engines')!, '`engines` needs at least one engine.');
   }
 
-  private measures(root: YAMLMap): readonly Measure[] {
+  private measures(root: YAMLMap): readonly LabMeasure[] {
     const node = nodeOf(root, 'measures');
     if (node === null) return [];
     const expected = '`measures` has an indented line for each value, such as `lost writes: gone.count`.';

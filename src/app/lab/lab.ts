@@ -24,13 +24,13 @@ export interface FrontMatter {
   readonly modes: readonly string[];
   /** The lab runs on the first one, unless `--engine` names another. */
   readonly engines: readonly string[];
-  readonly measures: readonly Measure[];
+  readonly measures: readonly LabMeasure[];
   /** The time that a reader needs. */
   readonly minutes: number;
 }
 
 /** A value of a run that reports show beside the values of other engines. */
-export interface Measure {
+export interface LabMeasure {
   readonly name: string;
   readonly expression: string;
   readonly line: number;

@@ -51,7 +51,7 @@ export async function filledText(run: LabRun, { parts }: Pick<Section, 'parts'>)
 }
 
 /** The paragraphs of a section that have a condition which is true in this run. */
-export async function listFindings(run: LabRun, { parts }: Section): Promise<readonly string[]> {
+export async function listLabFindings(run: LabRun, { parts }: Section): Promise<readonly string[]> {
   const texts: string[] = [];
   for (const part of parts) {
     if (part.kind === 'text' && part.condition !== undefined)

@@ -1,7 +1,7 @@
 import type { FaultyLab } from './catalogue.ts';
 import { chaptersOf, type Chapter, type Lab, type LabHead } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
-import { filledText, listFindings, playChapter } from './play.ts';
+import { filledText, listLabFindings, playChapter } from './play.ts';
 import { errorStep, noStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
 
@@ -111,7 +111,7 @@ class ChapterRun {
         // Fills the placeholders of every section, because this also checks them.
         const text = await filledText(this.#run, section);
         if (section.kind === 'explain') explained.push(text);
-        this.findings.push(...(await listFindings(this.#run, section)));
+        this.findings.push(...(await listLabFindings(this.#run, section)));
       }
     }
     for (const step of await this.#run.missedFaults()) this.add(step);
