@@ -26,7 +26,8 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
   skip: () => server.skip(null),
   async status() {
     const { written, pending, keys, subscriptions } = await server.read();
-    const [{ node: source = null, applied = written, isHeard = false, halt = null } = {}] = subscriptions;
+    const asPublisher = { node: null, applied: written, isHeard: false, halt: null };
+    const { node: source, applied, isHeard, halt } = subscriptions[0] ?? asPublisher;
     return {
       leads: source === null,
       branch: namePgBranch(logicalSystem, 1),
