@@ -52,7 +52,9 @@ export function readMeshRound(
   });
   const origins = listOrigins(answered)
     .filter((origin) => rules.sendsOnlyOwn !== true || answers(origin))
-    .map((origin) => [origin, Math.max(...answered.map((node) => readPositions(node)[origin] ?? 0))]);
+    .map(
+      (origin) => [origin, Math.max(...answered.map((node) => readPositions(node)[origin] ?? 0))] as const,
+    );
   return { ...rules, members, answered, regions, origins: Object.fromEntries(origins) };
 }
 
