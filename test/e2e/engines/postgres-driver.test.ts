@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { openPostgresDriver } from '../../../src/cluster/engines/postgres/driver.ts';
+import { openPostgresDriver } from '../../../src/cluster/engines/postgres/single-leader/driver.ts';
 import type { Driver, DriverOutcome } from '../../../src/cluster/engines/real/driver.ts';
 import type { ColumnValue } from '../../../src/replication/entry.ts';
 import type { KeyWriteOp, Op } from '../../../src/replication/request.ts';

@@ -6,7 +6,7 @@ import { ReplabError } from '../../control/errors.ts';
 import type { EngineContents } from '../../engines/real/driver.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
 import { hasOneWriter } from '../modes.ts';
-import { diffTables } from '../single-leader/diff-tables.ts';
+import { diffTables } from '../diff-tables.ts';
 import { compareServerLogs, locateIn } from '../single-leader/engines/places.ts';
 import { askDirectly, type EngineCluster } from './drivers.ts';
 

@@ -12,7 +12,7 @@ import {
 import { readContents } from './contents.ts';
 import type { ClusterDiff, NodeResult } from '../diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
-import { diffTables } from './diff-tables.ts';
+import { diffTables } from '../diff-tables.ts';
 import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
 import { catchTrimmed, openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
 

@@ -11,5 +11,5 @@ export const postgresEngine: RealEngine = {
   login: { user: 'postgres', database: 'postgres' },
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
-  loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
+  loadDriver: async () => (await import('./single-leader/driver.ts')).openPostgresDriver,
 };

@@ -1,7 +1,7 @@
-import { compareText } from '../../../lib/text.ts';
-import type { Row } from '../../../replication/entry.ts';
-import type { TableDiff } from '../diff-cluster.ts';
-import type { TableContents, TableRows } from './read-tables.ts';
+import { compareText } from '../../lib/text.ts';
+import type { Row } from '../../replication/entry.ts';
+import type { TableDiff } from './diff-cluster.ts';
+import type { TableContents, TableRows } from './single-leader/read-tables.ts';
 
 type Tables = Omit<TableContents, 'at'>;
 

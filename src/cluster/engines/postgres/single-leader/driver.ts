@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { parseDuration } from '../../../lib/duration.ts';
+import { parseDuration } from '../../../../lib/duration.ts';
 import {
   isWrite,
   readsState,
@@ -8,10 +8,10 @@ import {
   type RefusedCode,
   type Result,
   type StateReadOp,
-} from '../../../replication/request.ts';
-import type { LogPlace } from '../../../replication/log-place.ts';
-import type { SqlText, SqlWriteOp, StatementResult } from '../../../replication/sql/tables.ts';
-import { planWrite } from '../../../replication/write-plan.ts';
+} from '../../../../replication/request.ts';
+import type { LogPlace } from '../../../../replication/log-place.ts';
+import type { SqlText, SqlWriteOp, StatementResult } from '../../../../replication/sql/tables.ts';
+import { planWrite } from '../../../../replication/write-plan.ts';
 import type {
   Driver,
   DriverContext,
@@ -19,15 +19,15 @@ import type {
   EngineContents,
   LogRange,
   OpenDriver,
-} from '../real/driver.ts';
-import { namePgRows, PgConnection, type PgAnswer, type PgResult } from './connection.ts';
-import { listPgObjects, listPgTables, pgKeyTableName, readPgContents } from './contents.ts';
-import { pgKeyTable } from './data-dir.ts';
-import { planPgKeys } from './keys.ts';
-import { parsePgTransaction } from './sql-text.ts';
-import { readPgValues } from './values.ts';
-import { readPgLog } from './wal-log.ts';
-import { readPgFacts, selectPgPlace, toPgPlace, type PgFacts, type PgPlaceRow } from './wal-place.ts';
+} from '../../real/driver.ts';
+import { namePgRows, PgConnection, type PgAnswer, type PgResult } from '../connection.ts';
+import { listPgObjects, listPgTables, pgKeyTableName, readPgContents } from '../contents.ts';
+import { pgKeyTable } from '../data-dir.ts';
+import { planPgKeys } from '../keys.ts';
+import { parsePgTransaction } from '../sql-text.ts';
+import { readPgValues } from '../values.ts';
+import { readPgLog } from '../wal-log.ts';
+import { readPgFacts, selectPgPlace, toPgPlace, type PgFacts, type PgPlaceRow } from '../wal-place.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 
