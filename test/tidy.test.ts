@@ -9,6 +9,7 @@ import { freshReadmes } from './house/generated.ts';
 import { leaderWordsIn, mentionsLeaders, modeFolder } from './house/leader-words.ts';
 import { foldersIn, read, sourcesIn } from './house/sources.ts';
 import { root } from './support/root.ts';
+import { realEngines } from '../src/cluster/engines/engines.ts';
 
 const source = sourcesIn('src', /\.ts$/);
 const tests = sourcesIn('test', /\.ts$/);
@@ -245,6 +246,7 @@ describe('what a leader is', () => {
     'src/replication/modes.ts',
     'src/verify/checkers/promises.ts',
     'src/verify/sim/trials.ts',
+    ...realEngines.map(({ name }) => `src/cluster/engines/${name}/${name}.ts`),
   ];
 
   test('few files know it outside the folders of the modes and the tables', () => {

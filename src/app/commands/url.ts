@@ -35,8 +35,7 @@ export const urlCommand = defineCommand({
   async run(context, { args, options: { from, direct, sentinel } }) {
     if (sentinel && (direct || from !== null))
       throw usageError('url', '--sentinel takes neither --direct nor --from.');
-    if (direct && args.node === null)
-      throw usageError('url', '--direct needs a node, such as n1 or @leader.');
+    if (direct && args.node === null) throw usageError('url', '--direct needs a node, such as n1.');
     if (direct && from !== null) throw usageError('url', 'Use either --direct or --from.');
     return await withCluster(opening(context), async (cluster) => {
       const place = placeIn(cluster, from);

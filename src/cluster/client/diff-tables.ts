@@ -1,9 +1,16 @@
 import { compareText } from '../../lib/text.ts';
 import type { Row } from '../../replication/entry.ts';
 import type { TableDiff } from './diff-cluster.ts';
-import type { TableContents, TableRows } from './single-leader/read-tables.ts';
+import type { TableShape } from '../../replication/sql/tables.ts';
 
-type Tables = Omit<TableContents, 'at'>;
+export interface TableRows extends TableShape {
+  readonly rows: readonly Row[];
+}
+
+export interface ComparedTables {
+  readonly tables: readonly TableRows[];
+  readonly objects: readonly string[];
+}
 
 const noRow = { key: null, columns: [], reference: null, node: null } as const;
 
@@ -11,8 +18,8 @@ const noRow = { key: null, columns: [], reference: null, node: null } as const;
  * The differences between the tables of a node and those of the reference. Values are compared here and not by SQLite,
  * for which 1 equals 1.0, and 'a' may equal 'A'.
  */
-export function diffTables(reference: Tables, node: Tables): readonly TableDiff[] {
-  const namesOf = ({ tables }: Tables): readonly string[] => tables.map(({ name }) => name);
+export function diffTables(reference: ComparedTables, node: ComparedTables): readonly TableDiff[] {
+  const namesOf = ({ tables }: ComparedTables): readonly string[] => tables.map(({ name }) => name);
   const inBoth = reference.tables.flatMap((expected) => {
     const found = node.tables.find(({ name }) => name === expected.name);
     return found === undefined ? [] : diffTable(expected, found);

@@ -21,6 +21,7 @@ import type { Guarantee } from './session/guarantees.ts';
 import { singleLeaderClient } from './single-leader/client-rules.ts';
 import { leaderServerClient } from './single-leader/engines/client-rules.ts';
 import type { WriterSearch } from './single-leader/find-writer.ts';
+import type { PlaceRules } from './engines/place-rules.ts';
 
 /** The rules for clients that depend on the mode. */
 export interface ClientRules {
@@ -32,6 +33,8 @@ export interface ClientRules {
    * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
    */
   readonly writer: WriterRules | null;
+  /** For a real engine whose nodes share one log. */
+  readonly places?: PlaceRules;
   /** For modes in which each region has one node that takes writes. */
   readonly regional?: RegionalRules;
   /** The conditions of `wait` that have another meaning in this mode. */

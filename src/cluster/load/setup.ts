@@ -1,9 +1,8 @@
-import { serverEvents } from '../../verify/checkers/single-leader/engine-promises.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { isOnRealEngine } from '../client/engines/drivers.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { endsPromises } from '../../verify/checkers/promises.ts';
+import { endsPromises, serverEvents } from '../../verify/checkers/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { builtInEngine } from '../engines/engines.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';

@@ -5,9 +5,8 @@ import { nameValues } from '../../../replication/sql/values.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { EngineContents } from '../../engines/real/driver.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
-import { hasOneWriter } from '../modes.ts';
+import { clientRules, hasOneWriter } from '../modes.ts';
 import { diffTables } from '../diff-tables.ts';
-import { compareServerLogs, locateIn } from '../single-leader/engines/places.ts';
 import { askDirectly, type EngineCluster } from './drivers.ts';
 
 interface ServerRead extends EngineContents {
@@ -46,11 +45,11 @@ async function diffOnce(cluster: EngineCluster, snapshot: Snapshot): Promise<Clu
   const nodes = snapshot.nodes.map(({ id }) => results.find(({ node }) => node === id)!);
   if (best === undefined) return { reference: null, nodes };
   const { view, place, pairs, tables } = best;
-  const [at, leads] = [locateIn(snapshot, place), view.id === writer];
+  const [at, leads] = [clientRules(snapshot).places?.locate(snapshot, place) ?? null, view.id === writer];
   const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);
   const reference = {
     name: view.id,
-    about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
+    about: `${view.id}${leads ? `, the ${clientRules(snapshot).writer?.noun}` : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
     node: view.id,
     at,
     keys: pairs.length,
@@ -78,7 +77,8 @@ async function readServer(cluster: EngineCluster, view: NodeView): Promise<Serve
 
 /** Without the old values of a log, a node that lacks entries may have diverged too. */
 function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeResult {
-  const logs = compareServerLogs(snapshot, best.place, one.place);
+  const { places } = clientRules(snapshot);
+  const logs = places?.compare(snapshot, best.place, one.place);
   // A leader does not show a commit that waits for followers, although its log has it.
   const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
   const hasDiverged = hasOneWriter(snapshot.mode)
@@ -97,7 +97,7 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
   const isEqual = keys.length + tables.length === 0 && logs !== 'forked';
   return {
     node: one.view.id,
-    at: locateIn(snapshot, one.place),
+    at: places?.locate(snapshot, one.place) ?? null,
     size: found.size,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',

@@ -7,11 +7,13 @@ import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import type { Driver, DriverOutcome } from '../../engines/real/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
-import { awaitBranch, findUnseen, resolvePlace } from '../single-leader/engines/places.ts';
+import { clientRules } from '../modes.ts';
 import type { ClientOp, Exchange, RequestParts, Speech } from '../speech.ts';
 import { openDriverAt } from './drivers.ts';
 import { hideLogin } from '../../engines/attached/attachment.ts';
 import { guardAttached } from '../../engines/attached/guard.ts';
+import type { LogPlace } from '../../../replication/log-place.ts';
+import { zeroPosition, type Position } from '../../../replication/position.ts';
 
 const pauseMs = 10;
 
@@ -106,28 +108,32 @@ class DriverSpeech implements Speech {
     { after = [], waitMs = 0 }: RequestParts,
     end: number,
   ): Promise<Outcome | null> {
-    if (after.length === 0) return null;
+    const { places } = clientRules(snapshot);
+    if (after.length === 0 || places === undefined) return null;
     const until = Math.min(performance.now() + waitMs, end - 10 * pauseMs);
     for (;;) {
       const { place } = await driver.locate();
       if (place === null) return { type: 'refused', code: 'copying' };
-      const unseen = findUnseen(await awaitBranch(this.#cluster, snapshot, place), place, after);
+      const unseen = await places.refuseUnseen(this.#cluster, snapshot, place, after);
       if (unseen?.code !== 'behind' || performance.now() >= until) return unseen;
       await wait(pauseMs);
     }
   }
 
   async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {
+    const rules = clientRules(snapshot);
+    const resolve = async (place: LogPlace): Promise<Position> =>
+      (await rules.places?.resolve(this.#cluster, snapshot, place)) ?? zeroPosition;
     if (outcome.type === 'refused') {
       const writer = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
-      return outcome.code === 'not-leader' ? { ...outcome, writer } : outcome;
+      return rules.writer?.refusals.includes(outcome.code) === true ? { ...outcome, writer } : outcome;
     }
     if (outcome.type === 'ok') {
       const { place, ...rest } = outcome;
-      return { ...rest, at: await resolvePlace(this.#cluster, snapshot, place) };
+      return { ...rest, at: await resolve(place) };
     }
     const { place, ...rest } = outcome;
-    return place === undefined ? rest : { ...rest, at: await resolvePlace(this.#cluster, snapshot, place) };
+    return place === undefined ? rest : { ...rest, at: await resolve(place) };
   }
 }
 

@@ -5,16 +5,11 @@ import { quoteName } from '../../../replication/sql/statements.ts';
 import type { TableShape } from '../../../replication/sql/tables.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import { catchTrimmed, readEntries, type NodeReader } from '../node-reader.ts';
-
-export interface TableRows extends TableShape {
-  readonly rows: readonly Row[];
-}
+import type { ComparedTables, TableRows } from '../diff-tables.ts';
 
 /** The replicated tables of one node at one position of its log. */
-export interface TableContents {
+export interface TableContents extends ComparedTables {
   readonly at: Position;
-  readonly tables: readonly TableRows[];
-  readonly objects: readonly string[];
 }
 
 type Source = Pick<NodeReader, 'tables' | 'query' | 'log'>;

@@ -1,8 +1,5 @@
 import type { ClusterSetup, Happening } from '../../history/setup.ts';
 
-/** After these events, a server of a real engine may lead or hold other data than before. */
-export const serverEvents: readonly string[] = ['promoted', 'stepped-down', 'rewound', 'snapshot-installed'];
-
 /**
  * The rules of the built-in nodes say nothing about the failovers and restarts of a real engine. The result
  * says why its promises are not known; null: the same node took all writes, and the rules for that case hold.

@@ -42,13 +42,12 @@ export async function awaitBranch(
   return lineage;
 }
 
-/** Without a common log, all places are the zero position. A branch that the supervisor never saw has the zero epoch. */
+/** A branch that the supervisor never saw has the zero epoch. */
 export async function resolvePlace(
   cluster: ClusterConnection,
   snapshot: Snapshot,
   place: LogPlace,
 ): Promise<Position> {
-  if (!hasSingleLeader(snapshot)) return zeroPosition;
   const lineage = await awaitBranch(cluster, snapshot, place);
   return findPosition(lineage, place) ?? { epoch: zeroEpoch, index: place.offset };
 }
@@ -86,13 +85,12 @@ export function locateIn(snapshot: Snapshot, place: LogPlace | null): Position |
   return place === null ? null : findPosition(lineageIn(snapshot), place);
 }
 
-/** `forked`: the log that ends at `other` has entries that the log that ends at `end` will never get. */
 export function compareServerLogs(
   snapshot: Snapshot,
   end: LogPlace | null,
   other: LogPlace | null,
 ): 'same' | 'forked' | 'other' {
-  if (!hasSingleLeader(snapshot) || end === null || other === null) return 'other';
+  if (end === null || other === null) return 'other';
   const verdict = judgePlace(lineageIn(snapshot), end, other);
   if (verdict === 'forked') return verdict;
   return verdict === 'yes' && end.offset === other.offset ? 'same' : 'other';

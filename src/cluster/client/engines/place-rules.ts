@@ -1,0 +1,22 @@
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { LogPlace } from '../../../replication/log-place.ts';
+import type { Position } from '../../../replication/position.ts';
+import type { Outcome } from '../../../replication/request.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+
+/** Turns the places in a real engine's log into positions, and compares them. */
+export interface PlaceRules {
+  /** Waits a moment if the supervisor has not seen the branch yet. */
+  resolve(cluster: ClusterConnection, snapshot: Snapshot, place: LogPlace): Promise<Position>;
+  /** Null if the snapshot does not know the branch. */
+  locate(snapshot: Snapshot, place: LogPlace | null): Position | null;
+  /** The refusal of a server whose log ends at `end` and lacks what a session has seen; else null. */
+  refuseUnseen(
+    cluster: ClusterConnection,
+    snapshot: Snapshot,
+    end: LogPlace,
+    after: readonly Position[],
+  ): Promise<Extract<Outcome, { readonly type: 'refused' }> | null>;
+  /** `forked`: the log that ends at `other` has entries that the log that ends at `end` will never get. */
+  compare(snapshot: Snapshot, end: LogPlace | null, other: LogPlace | null): 'same' | 'forked' | 'other';
+}
