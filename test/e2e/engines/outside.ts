@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { findRealEngine } from '../../../src/cluster/engines/engines.ts';
-import { withEtcdGateway } from '../../../src/cluster/engines/etcd/gateway.ts';
+import { withEtcdGateway } from '../../../src/cluster/engines/etcd/single-leader/gateway.ts';
 import { findFreePorts } from '../../../src/cluster/engines/real/run-program.ts';
 import { chooseServerUser } from '../../../src/cluster/engines/real/server-user.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';

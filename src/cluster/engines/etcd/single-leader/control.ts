@@ -4,9 +4,9 @@ import type { ServerStatus } from '../../../../replication/single-leader/engines
 import { ReplabError } from '../../../control/errors.ts';
 import type { ServerView } from '../../real/server.ts';
 import type { LeaderControl } from '../../single-leader/control.ts';
-import { EtcdGateway, withEtcdGateway } from '../gateway.ts';
-import { rangeEtcdKeys, readEtcdPages, type EtcdRange } from '../keys.ts';
-import { enrollEtcdMember, findEtcdMember, findPeerUrl } from '../members.ts';
+import { EtcdGateway, withEtcdGateway } from './gateway.ts';
+import { rangeEtcdKeys, readEtcdPages, type EtcdRange } from './keys.ts';
+import { enrollEtcdMember, findEtcdMember, findPeerUrl } from './members.ts';
 import { readEtcdPlace, type EtcdStatus } from './place.ts';
 
 const probeMs = 5000;

@@ -10,9 +10,9 @@ import type {
   OpenDriver,
 } from '../../real/driver.ts';
 import type { Endpoint } from '../../real/real-engine.ts';
-import { EtcdError, EtcdGateway, withEtcdGateway } from '../gateway.ts';
-import { decodeEtcdText, readEtcdPages, watchEtcdChanges, type EtcdRange } from '../keys.ts';
-import { runEtcdOperation } from '../operations.ts';
+import { EtcdError, EtcdGateway, withEtcdGateway } from './gateway.ts';
+import { decodeEtcdText, readEtcdPages, watchEtcdChanges, type EtcdRange } from './keys.ts';
+import { runEtcdOperation } from './operations.ts';
 import { readEtcdPlace, type EtcdStatus } from './place.ts';
 
 /** The server gives these errors before a request enters the log. After any other one, a write may still happen. */

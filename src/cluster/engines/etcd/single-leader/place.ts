@@ -1,6 +1,6 @@
 import { nameTermBranch } from '../../../../replication/single-leader/engines/lineage.ts';
 import type { LogPlace } from '../../../../replication/single-leader/engines/status.ts';
-import type { EtcdReply } from '../gateway.ts';
+import type { EtcdReply } from './gateway.ts';
 
 export interface EtcdStatus extends EtcdReply {
   /** The id of the member that this server regards as the leader. */

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { EngineLogRecord, LogRange } from '../real/driver.ts';
+import type { EngineLogRecord, LogRange } from '../../real/driver.ts';
 import type { EtcdGateway, EtcdReply } from './gateway.ts';
 
 export interface EtcdPair {

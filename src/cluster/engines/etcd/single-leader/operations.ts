@@ -1,4 +1,4 @@
-import type { Op, Outcome, Result } from '../../../replication/request.ts';
+import type { Op, Outcome, Result } from '../../../../replication/request.ts';
 import type { EtcdGateway, EtcdReply } from './gateway.ts';
 import { decodeEtcdText, encodeEtcdText, rangeEtcdKeys, type EtcdPair, type EtcdRange } from './keys.ts';
 

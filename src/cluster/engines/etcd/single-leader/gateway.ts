@@ -3,7 +3,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
-import type { Endpoint } from '../real/real-engine.ts';
+import type { Endpoint } from '../../real/real-engine.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
 export interface EtcdReply {

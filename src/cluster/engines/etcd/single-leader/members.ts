@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../replication/node-id.ts';
-import type { ServerView } from '../real/server.ts';
+import type { NodeId } from '../../../../replication/node-id.ts';
+import type { ServerView } from '../../real/server.ts';
 import type { EtcdGateway } from './gateway.ts';
 
 interface Member {
