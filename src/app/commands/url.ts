@@ -16,6 +16,7 @@ export const urlCommand = defineCommand({
   notes: [
     'Without a node, the URL is that of the cluster address, which always leads to a node that takes writes. The built-in nodes speak the protocol of Redis, and have no password.',
     'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
+    'The URL of etcd is for etcdctl and other gRPC clients. To keep web pages out, its JSON interface answers only if the header `Host` has the value `httpHost` of `--json`.',
   ],
   args: { node: completing(nodeWords, optional('NODE', 'a node, or a selector that matches one')) },
   options: {
@@ -54,8 +55,12 @@ export const urlCommand = defineCommand({
       const address = view === undefined ? shared[0]!.address : ofNode;
       if (typeof address !== 'string')
         throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
-      const url = formatUrl(cluster, { node: node ?? snapshot.nodes[0]!.id, address });
-      const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url };
+      const target = { node: node ?? snapshot.nodes[0]!.id, address };
+      const url = formatUrl(cluster, target);
+      const httpHost = findRealEngine(cluster.spec.engine)?.nameHost?.(
+        findClientEndpoint(cluster, target).password!,
+      );
+      const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url, httpHost };
       return { kind: 'document', json, text: () => url };
     });
   },
@@ -83,6 +88,7 @@ function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
     throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
   }
   const { host, port, user, password, database } = findClientEndpoint(cluster, target);
+  if (engine.nameHost !== undefined) return `${engine.schemes[0]}://${host}:${port}`;
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
   const path = database === null ? '' : `/${encodeURIComponent(database)}`;

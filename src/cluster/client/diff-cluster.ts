@@ -107,6 +107,6 @@ export function diffFirstShard(cluster: EngineCluster, snapshot: Snapshot): Prom
 }
 
 /** Reads every node past the proxy, and compares the contents in the way that the mode defines. */
-export async function diffCluster(whole: Snapshot, shard = 0): Promise<ClusterDiff> {
+async function diffCluster(whole: Snapshot, shard = 0): Promise<ClusterDiff> {
   return await clientRules(whole).diff(ofShard(whole, shard), shard);
 }

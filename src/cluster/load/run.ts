@@ -45,8 +45,7 @@ export async function runLoad(
   const workload: Workload = workloads[plan.workload as WorkloadName];
   assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
   const { id, startTMs } = options;
-  // An attached cluster still has the keys of earlier attachments, whose loads had the same ids.
-  const prefix = cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.life()}/${id}`;
+  const prefix = choosePrefix(cluster, id);
   const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
   const opening = await cluster.freshSnapshot();
   const nodes = opening.nodes.map((node) => node.id);
@@ -265,4 +264,9 @@ function clusterErrorOf(thrown: unknown): ReplabError {
   if (error.code === 'internal' || error.code === 'disk-full' || error.code === 'state-unwritable')
     throw thrown;
   return error;
+}
+
+/** An attached cluster still has the keys of earlier attachments, whose loads had the same ids. */
+function choosePrefix(cluster: ClusterConnection, id: string): string {
+  return cluster.attached === undefined ? id : `${ownKeyPrefix}${cluster.life()}/${id}`;
 }

@@ -5,7 +5,7 @@ import { ReplabError } from '../control/errors.ts';
 import type { Handlers } from '../control/server.ts';
 import { AttachedServer } from '../engines/attached/attached-server.ts';
 import { findAttachedNode } from '../engines/attached/attachment.ts';
-import { requireWriteLeave } from '../engines/attached/guard.ts';
+import { requireWritePermission } from '../engines/attached/guard.ts';
 import { nothingSynced, type Engine } from '../engines/engine.ts';
 import { findRealMode } from '../engines/engines.ts';
 import type { Attachment } from '../control/attachment.ts';
@@ -55,11 +55,11 @@ export function limitToAttached(handlers: Handlers, cluster: string, attached: A
       return handlers.fault(params, call);
     },
     load(params, call) {
-      requireWriteLeave(attached, cluster);
+      requireWritePermission(attached, cluster);
       return handlers.load(params, call);
     },
     'load-start'(params, call) {
-      requireWriteLeave(attached, cluster);
+      requireWritePermission(attached, cluster);
       return handlers['load-start'](params, call);
     },
     'load-end': handlers['load-end'],

@@ -2,7 +2,7 @@ import { regionOfClient } from '../../model/place.ts';
 import { clientPlaces, latencyMs } from '../../model/regions.ts';
 import type { AddressView } from '../../model/snapshot.ts';
 import { shardsOf } from '../../replication/shard.ts';
-import { findRealEngine } from '../engines/engines.ts';
+import { builtInEngine, findRealEngine } from '../engines/engines.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { judgeRound, type StatusDependencies } from './status.ts';
 
@@ -29,7 +29,7 @@ export async function openClusterAddresses(
   const ports = await proxy.openEntrances(
     entrances.map(({ from }) => from),
     waitMs,
-    findRealEngine(spec.engine)?.schemes.includes('redis') ?? true,
+    spec.engine === builtInEngine || findRealEngine(spec.engine)!.speaksResp === true,
   );
   sampler.onRound((round) => {
     const { shards } = judgeRound(world, round);

@@ -28,7 +28,7 @@ export interface Reaper {
  * Starts the reaper process, unless the kernel sends nodes a signal when their parent dies and that is enough. `sweptDir`
  * is the directory of a cluster on a real engine.
  */
-export function startReaper(sweptDir: string | null = null): Reaper {
+function startReaper(sweptDir: string | null = null): Reaper {
   if (sweptDir === null && parentDeathCommand() !== null) {
     return { pid: null, watch() {}, ended() {}, close: () => Promise.resolve() };
   }

@@ -1,7 +1,7 @@
 import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts';
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
-import { engineNames, findModeOf } from '../engines/engines.ts';
+import { engineNames, findModeOf, findRealMode } from '../engines/engines.ts';
 import {
   checkOptions,
   completeOptions,
@@ -41,6 +41,8 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
   throwMistake(checkOptions(mode, options, nodes), mode);
   const misfit = mode.findOptionsMistake(options, nodes, spec.regions?.of ?? {});
   if (misfit !== null) throw usage(misfit);
+  const notDurable = spec.durability === 'full' ? findRealMode(spec)?.whyNotDurable?.(options) : null;
+  if (typeof notDurable === 'string') throw usage(notDurable);
   return { ...spec, options };
 }
 

@@ -24,7 +24,7 @@ export interface Outside {
   killSecond(): Promise<() => void>;
 }
 
-export const outsidePassword = 'hunter2/@x';
+const outsidePassword = 'hunter2/@x';
 const login = encodeURIComponent(outsidePassword);
 const slowly = { deadlineMs: 60_000 };
 

@@ -52,7 +52,7 @@ describe('commands', () => {
   test('any commands, cut anywhere, are read as they were written', () => {
     fc.assert(
       fc.property(fc.array(words, { minLength: 1, maxLength: 8 }), cuts, (commands, sizes) => {
-        const parsed = parse(Buffer.from(commands.map((words) => encodeCommand(words)).join('')), sizes);
+        const parsed = parse(Buffer.from(commands.map((command) => encodeCommand(command)).join('')), sizes);
         const read = parsed.map((item) => (item.type === 'command' ? decodeTexts(item.args) : item.text));
         expect(read).toEqual(commands);
       }),

@@ -2,7 +2,6 @@ import { isWriteEntry, type Entry, type Row } from '../../../replication/entry.t
 import { samePosition, type Position } from '../../../replication/position.ts';
 import { writesKeys } from '../../../replication/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
-import type { TableShape } from '../../../replication/sql/tables.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import { catchTrimmed, readEntries, type NodeReader } from '../node-reader.ts';
 import type { ComparedTables, TableRows } from '../diff-tables.ts';

@@ -2,7 +2,7 @@ import { InvariantError } from '../../../lib/assert.ts';
 import type { NodeInit } from '../../../node/process/ipc.ts';
 import type { DiskId } from '../../../replication/node-id.ts';
 import type { NodeExit, NodeProcess, NodeReady, ProbeReport } from '../engine.ts';
-import { ServerLink } from '../real/server-link.ts';
+import { ServerProber } from '../real/server-prober.ts';
 import { reportServer } from '../real/server-process.ts';
 import type { ServerRecipe, ServerView } from '../real/server.ts';
 
@@ -22,7 +22,7 @@ export class AttachedServer implements NodeProcess {
     elect: refuseControl,
   };
   readonly #view: ServerView;
-  readonly #link: ServerLink;
+  readonly #prober: ServerProber;
   readonly #exit = Promise.withResolvers<NodeExit>();
   #disk: DiskId | null = null;
   #hasEnded = false;
@@ -30,7 +30,7 @@ export class AttachedServer implements NodeProcess {
   constructor(recipe: ServerRecipe, view: ServerView) {
     this.#view = view;
     // A digest reads all data, which may be many.
-    this.#link = new ServerLink(recipe.control(view), { hasDigests: false, onFailure: () => {} });
+    this.#prober = new ServerProber(recipe.control(view), { hasDigests: false, onFailure: () => {} });
     this.exited = this.#exit.promise;
   }
 
@@ -41,12 +41,12 @@ export class AttachedServer implements NodeProcess {
   }
 
   async probe(deadlineMs: number): Promise<ProbeReport | null> {
-    const status = this.#disk === null ? null : await this.#link.probe(deadlineMs);
+    const status = this.#disk === null ? null : await this.#prober.probe(deadlineMs);
     return status === null ? null : reportServer(this.#disk!, status);
   }
 
   silentSince(): number | null {
-    return this.#link.silentSince;
+    return this.#prober.silentSince;
   }
 
   state(): 'alive' | null {
@@ -56,7 +56,7 @@ export class AttachedServer implements NodeProcess {
   /** `down` calls this. It only closes the connection. */
   kill(): void {
     this.#hasEnded = true;
-    this.#link.control.close();
+    this.#prober.control.close();
     this.#exit.resolve({ code: 0, signal: null, reason: null });
   }
 

@@ -6,7 +6,7 @@ import type { ClusterSpec } from '../../../model/spec.ts';
 import { findModeOf } from '../engines.ts';
 
 /** Throws unless the user has allowed writes. */
-export function requireWriteLeave({ mayWrite }: Attachment, cluster: string): void {
+export function requireWritePermission({ mayWrite }: Attachment, cluster: string): void {
   if (mayWrite) return;
   throw new ReplabError('unsupported', {
     cluster,
@@ -26,7 +26,7 @@ export function guardAttached(attachment: Attachment, spec: ClusterSpec, op: Op)
       advice: 'Use the client of the database.',
     });
   if (!isWrite(op)) return;
-  requireWriteLeave(attachment, cluster);
+  requireWritePermission(attachment, cluster);
   // An engine with tables has all keys in replab's own table.
   const hasTable = findModeOf(spec)!.accepted.operations.includes('tables');
   if (hasTable || namedKeys(op)!.every((key) => key.startsWith(ownKeyPrefix))) return;

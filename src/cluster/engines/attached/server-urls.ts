@@ -3,13 +3,6 @@ import { realEngines } from '../engines.ts';
 import type { Endpoint, RealEngine } from '../real/real-engine.ts';
 import { formatServerAddress } from './attachment.ts';
 
-/** The engines that can be attached. The driver of MariaDB knows only replab's own database, and has no TLS. */
-const usualPorts: Readonly<Record<string, number>> = {
-  postgres: 5432,
-  redis: 6379,
-  etcd: 2379,
-};
-const tlsSchemes: readonly string[] = ['rediss', 'https', 'etcds'];
 /** The values of `sslmode`: whether the certificate is verified; null: there is no TLS. */
 const sslModes: Readonly<Record<string, boolean | null>> = {
   disable: null,
@@ -50,17 +43,20 @@ function parseServerUrl(
       `${name} is not of the form SCHEME://USER:PASSWORD@HOST:PORT. Each server needs a URL of its own, and signs in a password need percent-encoding`,
     );
   const scheme = url.protocol.slice(0, -1);
-  const engines = realEngines.filter((one) => Object.hasOwn(usualPorts, one.name));
+  const engines = realEngines.filter((one) => one.attaching !== undefined);
   const engine = engines.find(({ schemes }) => schemes.includes(scheme));
   if (engine === undefined)
     throw refuse(
       `${name} begins with none of ${engines.flatMap(({ schemes }) => schemes.map((one) => `${one}://`)).join(', ')}`,
     );
+  const { usualPort, tlsSchemes } = engine.attaching!;
   const mode = url.searchParams.get('sslmode') ?? (tlsSchemes.includes(scheme) ? 'verify-full' : 'disable');
   if (!Object.hasOwn(sslModes, mode) || [...url.searchParams.keys()].some((key) => key !== 'sslmode'))
     throw refuse(
       `${name} has a parameter that replab does not follow. It knows sslmode=disable, require and verify-full`,
     );
+  if (mode === 'disable' && tlsSchemes.includes(scheme))
+    throw refuse(`${name} asks for TLS with ${scheme}://, and for none with sslmode=disable`);
   const decode = (part: string): string | null => {
     try {
       return part === '' ? null : decodeURIComponent(part);
@@ -74,7 +70,7 @@ function parseServerUrl(
   const written = /:(80|443)(?:[/?]|$)/.exec(text.slice(text.lastIndexOf('@') + 1))?.[1];
   const endpoint = {
     host,
-    port: Number(url.port || (written ?? usualPorts[engine.name])),
+    port: Number(url.port || (written ?? usualPort)),
     user: decode(url.username),
     password: decode(url.password),
     database: decode(url.pathname.slice(1)),

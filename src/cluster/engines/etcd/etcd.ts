@@ -1,12 +1,15 @@
 import { findProgram, readProgramVersion } from '../real/find-program.ts';
 import type { RealEngine } from '../real/real-engine.ts';
 import { etcdLeaderMode } from './single-leader/mode.ts';
+import { nameSecretHost } from './secret-host.ts';
 
 export const etcdEngine: RealEngine = {
   name: 'etcd',
   title: 'etcd',
   packages: { debian: 'etcd-server', brew: 'etcd' },
   schemes: ['http', 'https', 'etcd', 'etcds'],
+  attaching: { usualPort: 2379, tlsSchemes: ['https', 'etcds'] },
+  nameHost: nameSecretHost,
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },
   async find(env) {

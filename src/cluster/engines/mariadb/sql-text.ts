@@ -9,7 +9,7 @@ export function quoteMariaName(name: string): string {
 }
 
 /** Parameters become literals, so that a statement in the binary log shows them. */
-export function quoteMariaValue(value: ColumnValue): string {
+function quoteMariaValue(value: ColumnValue): string {
   if (typeof value === 'string') return quoteMariaText(value);
   if (value === null || typeof value === 'number') return String(value);
   if ('integer' in value) return String(BigInt(value.integer));

@@ -8,6 +8,7 @@ export const postgresEngine: RealEngine = {
   title: 'PostgreSQL',
   packages: { debian: 'postgresql', brew: 'postgresql@18' },
   schemes: ['postgres', 'postgresql'],
+  attaching: { usualPort: 5432, tlsSchemes: [] },
   login: { user: 'postgres', database: 'postgres' },
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,

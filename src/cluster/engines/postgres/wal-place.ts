@@ -20,7 +20,7 @@ export interface PgPlaceRow {
   readonly timeline: string;
 }
 
-export const pgSegmentNames = "select name from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'";
+const pgSegmentNames = "select name from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'";
 
 /** Stands for the system identifier under logical replication, where each server has its own. */
 export const logicalSystem = 'logical';

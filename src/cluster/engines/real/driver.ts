@@ -16,7 +16,7 @@ export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Dr
 export interface Driver {
   /**
    * Keys are in the table `replab_kv(key, value)`, or are the engine's own keys. `scan` is in the order of the bytes. An
-   * error of the server is an outcome; a write at a follower is refused with `not-leader`.
+   * error of the server is an outcome; a follower that does not forward writes refuses them with `not-leader`.
    */
   run(op: Op, context: DriverContext): Promise<DriverOutcome>;
   /** A read that begins after this call shows the log at least up to `place`. It is null while the server has no data. */

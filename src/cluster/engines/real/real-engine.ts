@@ -18,6 +18,12 @@ export interface RealEngine {
   readonly packages: { readonly debian: string; readonly brew: string };
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
   readonly schemes: readonly [string, ...string[]];
+  /** Absent if `attach` cannot connect to this engine. A URL with one of `tlsSchemes` is never used without TLS. */
+  readonly attaching?: { readonly usualPort: number; readonly tlsSchemes: readonly string[] };
+  /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
+  readonly speaksResp?: true;
+  /** For servers without a login, whose HTTP interface answers only for a host name that is made from the password. */
+  nameHost?(password: string): string;
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
   readonly modes: Readonly<Partial<Record<ModeName, RealMode>>>;
@@ -30,6 +36,8 @@ export interface RealMode {
   readonly face: ModeFace;
   /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */
   findMisfit?(installation: Installation, options: ModeOptions): string | null;
+  /** Why the options cannot give `--durability full`, in a sentence; null if they can. */
+  whyNotDurable?(options: ModeOptions): string | null;
   loadRecipe(options: ModeOptions): Promise<ServerRecipe>;
 }
 

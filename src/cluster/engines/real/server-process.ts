@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeInit } from '../../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { zeroPosition } from '../../../replication/position.ts';
-import type { ReplicaStatus } from '../../../replication/protocol.ts';
+import type { OperatorCommand, ReplicaStatus } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { ReplabError } from '../../control/errors.ts';
 import {
@@ -29,7 +29,7 @@ import { parentDeathCommand } from '../parent-death.ts';
 import { continueTree, stopTree } from '../process-tree.ts';
 import type { Endpoint, Installation } from './real-engine.ts';
 import { buildServerEnv, findFreePorts, killTree, runProgram } from './run-program.ts';
-import { ServerLink, within } from './server-link.ts';
+import { ServerProber, within } from './server-prober.ts';
 import type { ServerUser } from './server-user.ts';
 import type { ServerCommands, ServerControl, ServerNode, ServerRecipe, ServerSetting } from './server.ts';
 
@@ -61,7 +61,7 @@ export class ServerProcess implements NodeProcess {
   readonly #child: ChildProcess;
   readonly #ended = new AbortController();
   #running: { readonly dir: string; readonly disk: DiskId } | null = null;
-  #link: ServerLink | null = null;
+  #prober: ServerProber | null = null;
   #serves = false;
   /** The processes that must be gone before the node counts as ended. */
   #dying: readonly ProcessIdentity[] = [];
@@ -91,7 +91,7 @@ export class ServerProcess implements NodeProcess {
   }
 
   get control(): ServerControl | null {
-    return this.#serves ? this.#link!.control : null;
+    return this.#serves ? this.#prober!.control : null;
   }
 
   boot(init: NodeInit): Promise<NodeReady> {
@@ -106,7 +106,7 @@ export class ServerProcess implements NodeProcess {
   async #boot(init: NodeInit): Promise<NodeReady> {
     const { recipe, user } = this.#world;
     const node = await this.#describeNode(init);
-    const link = this.#link!;
+    const prober = this.#prober!;
     if (readdirSync(init.dir).length > 0) await recipe.sweep?.(init.dir);
     await user.adopt(init.dir);
     const commands = await recipe.prepare(node);
@@ -117,9 +117,9 @@ export class ServerProcess implements NodeProcess {
     // Servers that elect their leader may answer only after they have talked to each other.
     const { server: _, ...ofPeers } = node.ports;
     this.#start.onServices?.(ofPeers);
-    await awaitAnswer(link.control, node.signal, () => recipe.missesPeers?.(node) ?? false);
-    await link.control.begin?.(node);
-    await link.control.configure();
+    await awaitAnswer(prober.control, node.signal, () => recipe.missesPeers?.(node) ?? false);
+    await prober.control.begin?.(node);
+    await prober.control.configure();
     this.#serves = true;
     const { port } = node.endpoint;
     return { boot: 1, replicationPort: port, clientPort: port, listenerPorts: {}, servicePorts: node.ports };
@@ -143,7 +143,7 @@ export class ServerProcess implements NodeProcess {
     signal.throwIfAborted();
     const control = world.recipe.control(view);
     const onFailure = (reason: string): void => void (this.#serves && note('settings-failed', { reason }));
-    this.#link = new ServerLink(control, { hasDigests: true, onFailure });
+    this.#prober = new ServerProber(control, { hasDigests: true, onFailure });
     const env = buildServerEnv(this.#start.mark);
     return {
       ...view,
@@ -166,17 +166,18 @@ export class ServerProcess implements NodeProcess {
   }
 
   async probe(deadlineMs: number): Promise<ProbeReport | null> {
-    const status = this.#serves ? await this.#link!.probe(deadlineMs) : null;
+    const status = this.#serves ? await this.#prober!.probe(deadlineMs) : null;
     return status === null ? null : reportServer(this.#running!.disk, status);
   }
 
   silentSince(): number | null {
-    return this.#link?.silentSince ?? null;
+    return this.#prober?.silentSince ?? null;
   }
 
   /** The operators of real engines use `control`. Only changes of the settings come this way. */
-  async operate(_command: unknown, _shard: number, deadlineMs: number): Promise<Outcome | null> {
-    const isDone = this.#serves && (await within(this.#link!.configure(), deadlineMs)) === true;
+  async operate({ kind }: OperatorCommand, _shard: number, deadlineMs: number): Promise<Outcome | null> {
+    if (kind !== 'configure') return { type: 'refused', code: 'unsupported' };
+    const isDone = this.#serves && (await within(this.#prober!.configure(), deadlineMs)) === true;
     return isDone ? { type: 'ok', at: zeroPosition, copies: 1, result: { kind: 'written' } } : null;
   }
 
@@ -185,7 +186,7 @@ export class ServerProcess implements NodeProcess {
   }
 
   changeMembers(): void {
-    if (this.#serves) void this.#link!.configure();
+    if (this.#serves) void this.#prober!.configure();
   }
 
   /** A server cannot change its directory, so each boot needs a new process. */
@@ -200,7 +201,7 @@ export class ServerProcess implements NodeProcess {
   async stop(): Promise<void> {
     this.resume();
     this.#serves = false;
-    this.#link?.control.close();
+    this.#prober?.control.close();
     this.#dying = descendantsOf(this.identity);
     killIdentity(this.identity, this.#running === null ? 'SIGKILL' : this.#world.recipe.stopSignal);
     if ((await within(this.exited, stopMs)) === null) this.kill();
@@ -222,7 +223,7 @@ export class ServerProcess implements NodeProcess {
   async #cleanUp(why: string): Promise<void> {
     this.#serves = false;
     this.#ended.abort(new BootError(why, null));
-    this.#link?.control.close();
+    this.#prober?.control.close();
     for (const one of this.#dying) killIdentity(one, 'SIGKILL');
     await waitGone(this.#dying, stopMs);
     if (this.#running !== null) await this.#world.recipe.sweep?.(this.#running.dir).catch(console.error);

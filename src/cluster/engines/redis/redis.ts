@@ -7,6 +7,8 @@ export const redisEngine: RealEngine = {
   title: 'Redis',
   packages: { debian: 'redis-server', brew: 'redis' },
   schemes: ['redis', 'rediss', 'valkey', 'valkeys'],
+  attaching: { usualPort: 6379, tlsSchemes: ['rediss', 'valkeys'] },
+  speaksResp: true,
   // redis-cli sends the user of a URL even if it is empty.
   login: { user: 'default', database: null },
   modes: { 'single-leader': redisLeaderMode },

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { diskOf } from '../../../../src/replication/node-id.ts';
 import { epochView } from '../../../../src/replication/position-view.ts';
 import { judgePlace, type Lineage } from '../../../../src/replication/single-leader/engines/lineage.ts';
 import { ServerObserver } from '../../../../src/replication/single-leader/engines/observer.ts';
 import type { ServerStatus } from '../../../../src/replication/single-leader/engines/status.ts';
+import { fc } from '../../../support/property.ts';
 
 test('a log contains a place exactly if the records before that place are its first records', () => {
   const forks = fc.array(fc.tuple(fc.nat(), fc.nat(12)), { maxLength: 5 });
@@ -26,7 +26,7 @@ test('a log contains a place exactly if the records before that place are its fi
       const contains = wanted!.every((record, i) => held![i] === record);
       expect(judgePlace(lineage, end!, place!) === 'yes').toBe(contains);
     }),
-    { seed: 1, numRuns: 3000 },
+    { numRuns: 3000 },
   );
 });
 

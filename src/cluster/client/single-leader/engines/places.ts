@@ -20,7 +20,7 @@ const newBranchMs = 2000;
 const pauseMs = 20;
 
 /** Empty for a cluster without a common log. */
-export function lineageIn(snapshot: Snapshot): Lineage {
+function lineageIn(snapshot: Snapshot): Lineage {
   return hasSingleLeader(snapshot) ? (snapshot.branches ?? []) : [];
 }
 
@@ -71,7 +71,7 @@ export function findUnseen(lineage: Lineage, end: LogPlace, after: readonly Posi
 }
 
 /** The last position that two logs share; the zero position if none is known. */
-export function findLastCommon(lineage: Lineage, a: LogPlace, b: LogPlace): Position {
+function findLastCommon(lineage: Lineage, a: LogPlace, b: LogPlace): Position {
   const offset = findCommonOffset(lineage, a, b);
   if (offset === null) return zeroPosition;
   const isShared = ({ branch }: { readonly branch: string }): boolean =>

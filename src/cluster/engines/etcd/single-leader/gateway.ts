@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
 import type { Endpoint } from '../../real/real-engine.ts';
+import { nameSecretHost } from '../secret-host.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
 export interface EtcdReply {
@@ -17,11 +18,6 @@ export interface EtcdReply {
 
 /** An answer of the server that says that it failed. */
 export class EtcdError extends Error {}
-
-/** The only host name for which a server of replab answers. A web page cannot send it without knowing it. */
-export function nameSecretHost(password: string): string {
-  return `${password}.localhost`;
-}
 
 /** One connection to the JSON gateway of an etcd server. It takes one call at a time, and never connects again. */
 export class EtcdGateway {

@@ -31,6 +31,12 @@ export function decodeEtcdText(base64 = ''): string {
   return isUtf8(bytes) ? bytes.toString() : `\\x${bytes.toString('hex')}`;
 }
 
+/** A page may end with a key that `decodeEtcdText` has shown in hex. The next page begins after its real bytes. */
+export function encodeEtcdCursor(shown: string): string {
+  const bytes = Buffer.from(/^\\x((?:[\da-f]{2})+)$/.exec(shown)?.[1] ?? '', 'hex');
+  return isUtf8(bytes) ? encodeEtcdText(shown) : bytes.toString('base64');
+}
+
 /** The range of the keys after `after`, which is encoded; null: of all keys. */
 export function rangeEtcdKeys(after: string | null): { readonly key: string; readonly range_end: string } {
   const key = Buffer.concat([Buffer.from(after ?? '', 'base64'), Buffer.of(0)]).toString('base64');

@@ -1,6 +1,13 @@
 import type { Op, Outcome, Result } from '../../../../replication/request.ts';
 import type { EtcdGateway, EtcdReply } from './gateway.ts';
-import { decodeEtcdText, encodeEtcdText, rangeEtcdKeys, type EtcdPair, type EtcdRange } from './keys.ts';
+import {
+  decodeEtcdText,
+  encodeEtcdCursor,
+  encodeEtcdText,
+  rangeEtcdKeys,
+  type EtcdPair,
+  type EtcdRange,
+} from './keys.ts';
 
 type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
 type Done = EtcdReply & { readonly result: Result };
@@ -32,7 +39,7 @@ export async function runEtcdOperation(
     return { header, result: { kind: 'count', count: Number(count ?? 0) } };
   }
   if (op.kind === 'scan') {
-    const after = op.after === null ? null : encodeEtcdText(op.after);
+    const after = op.after === null ? null : encodeEtcdCursor(op.after);
     return cutPage(await read({ ...rangeEtcdKeys(after), limit: op.limit }));
   }
   if (op.kind === 'mget' || op.kind === 'exists') {

@@ -7,10 +7,11 @@ import { parseDuration } from '../../../../lib/duration.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ServerNode, ServerRecipe } from '../../real/server.ts';
 import type { LeaderControl } from '../../single-leader/control.ts';
-import { nameSecretHost, withEtcdGateway } from './gateway.ts';
+import { withEtcdGateway } from './gateway.ts';
 import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
 import { EtcdControl } from './control.ts';
 import { majorityOf } from '../../../../replication/quorum.ts';
+import { nameSecretHost } from '../secret-host.ts';
 
 const joinMs = 15_000;
 

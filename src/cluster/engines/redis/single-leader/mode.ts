@@ -83,6 +83,10 @@ export const redisLeaderMode: RealMode = {
         ? ['With 2 nodes, a majority is both: if the leader fails, no follower takes over. Use 3 nodes.']
         : [],
   }),
+  whyNotDurable: ({ persistence }) =>
+    persistence === 'aof'
+      ? null
+      : '--durability full needs --persistence aof, because only that file has every write.',
   findMisfit: ({ version }) =>
     Number.parseInt(version) < 7 ? `replab needs Redis 7.0 or newer, and this is ${version}.` : null,
   loadRecipe: async (given) =>

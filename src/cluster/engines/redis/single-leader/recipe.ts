@@ -65,8 +65,6 @@ const fixedSettings: readonly ConfigLine[] = [
 ];
 
 function listPersistence(persistence: string, { durability }: ServerNode): readonly ConfigLine[] {
-  if (persistence !== 'aof' && durability === 'full')
-    throw new Error('--durability full needs --persistence aof, because only that file has every write');
   if (persistence === 'rdb') return [['save', 3600, 1, 300, 100, 60, 10_000]];
   return [
     ['save', ''],

@@ -8,7 +8,7 @@ import {
 } from '../../../../replication/single-leader/engines/servers.ts';
 import { ReplabError } from '../../../control/errors.ts';
 import type { Methods } from '../../../control/message.ts';
-import { within } from '../../../engines/real/server-link.ts';
+import { within } from '../../../engines/real/server-prober.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 import { linksPass } from '../../real-servers.ts';
 import { findRunning } from '../running-node.ts';
@@ -199,9 +199,9 @@ async function promoteServer(
   recordWriter(world, id, false);
   world.detached.delete(id);
   const taken = before.lineage.map(({ branch }) => branch);
-  const failure = status.leads
-    ? null
-    : await finishStep(control.steps!.promote(taken)).then(() => null, describeFailure);
+  // An old leader that stays out holds its writes back.
+  const step = status.leads ? control.steps!.holdWrites(false) : control.steps!.promote(taken);
+  const failure = await finishStep(step).then(() => null, describeFailure);
   const look = await lookUntil(
     world,
     failure === null ? stepMs : 0,

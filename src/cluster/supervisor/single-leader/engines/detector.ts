@@ -5,6 +5,7 @@ import type { OperatorDependencies } from '../../operator.ts';
 import { linksPass } from '../../real-servers.ts';
 import type { LiveServer, ServersLook } from './look.ts';
 import { readWriters } from './writers.ts';
+import { majorityOf } from '../../../../replication/quorum.ts';
 
 /** Followers that have lost their leader, and that are enough for a failover. */
 export interface LeaderLoss {
@@ -44,7 +45,7 @@ export class LeaderLossDetector {
       return missingSinceMs !== null && nowMs - missingSinceMs >= parseDuration(timeout)!;
     });
     if (failover === 'manual') return null;
-    const needed = failover === 'naive' ? 1 : Math.floor(this.#dependencies.nodes.length / 2) + 1;
+    const needed = failover === 'naive' ? 1 : majorityOf(this.#dependencies.nodes.length);
     // A follower that has not noticed the loss yet may have the longest log, so all that are in reach take part.
     const inReach = (from: NodeId, servers: readonly LiveServer[]): readonly NodeId[] =>
       servers.map(({ id }) => id).filter((id) => id === from || linksPass(this.#dependencies, from, id));

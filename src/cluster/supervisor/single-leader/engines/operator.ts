@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../../replication/node-id.ts';
-import { within } from '../../../engines/real/server-link.ts';
+import { within } from '../../../engines/real/server-prober.ts';
 import type { LeaderControl } from '../../../engines/single-leader/control.ts';
 import { keepConfiguration } from '../../configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../operator.ts';
@@ -180,10 +180,14 @@ class LeaderKeeper {
   async #failOver({ among, ms }: LeaderLoss, look: ServersLook): Promise<void> {
     const { events } = this.#world;
     const { node: old } = readWriters(this.#world);
-    const from = (this.#seen?.id === old ? this.#seen : look.lineage.at(-1)?.epoch) ?? { text: '0@-' };
+    const from = this.#seen?.id === old ? this.#seen.epoch : (look.lineage.at(-1)?.epoch.text ?? '0@-');
     const by = look.options['failover']!;
     let sinceMs = performance.now();
-    const lap = (): number => Math.round(-sinceMs + (sinceMs = performance.now()));
+    const lap = (): number => {
+      const beganMs = sinceMs;
+      sinceMs = performance.now();
+      return Math.round(sinceMs - beganMs);
+    };
     try {
       const change = { way: 'failover', node: null, force: false, among } as const;
       const { node, epoch } = await this.change(change, (chosen) => {
@@ -191,7 +195,7 @@ class LeaderKeeper {
         const votes = by === 'quorum' ? among.length : null;
         const fields = {
           epoch: chosen.epoch,
-          from: 'epoch' in from ? from.epoch : from.text,
+          from,
           by,
           votes,
           ms: lap(),

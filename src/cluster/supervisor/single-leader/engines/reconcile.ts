@@ -13,7 +13,7 @@ export class Reconciler {
   readonly #world: ChangeWorld;
   readonly #running = new Map<NodeId, Promise<void>>();
   /** The last order to each node, or the last time at which it needed none. */
-  readonly #last = new Map<NodeId, { readonly order: string; readonly atMs: number }>();
+  readonly #last = new Map<NodeId, { readonly situation: string; readonly atMs: number }>();
 
   constructor(world: ChangeWorld) {
     this.#world = world;
@@ -33,20 +33,30 @@ export class Reconciler {
     const { node: chosen } = readWriters(this.#world);
     if (leader?.id !== chosen) return this.#releaseDetached(look, chosen);
     for (const server of servers) {
-      const { id, status, node } = server;
+      const { id, status } = server;
       if (id === chosen || this.#running.has(id) || !linksPass(this.#world, id, chosen)) continue;
       const relation = judgeServer(look.lineage, leader.status, status);
       const isForked = relation === 'forked' || (relation === 'unrelated' && status.source !== chosen);
-      const isAimed = status.source === chosen && !this.#world.detached.has(id);
-      const order = `${node.process?.identity?.pid} ${chosen} ${isForked} ${isAimed} ${look.options['rejoin']} ${look.options['fencing']}`;
-      const last = this.#last.get(id);
-      const isNew = last?.order !== order;
-      const isFine = isAimed && (status.hearsSource || status.copy !== null || status.stopped !== null);
-      if (!isFine && !isNew && performance.now() - last.atMs < repeatMs) continue;
-      this.#last.set(id, { order, atMs: performance.now() });
-      if (isFine || (isNew && isAimed && !isForked)) continue;
-      this.#run(id, () => this.#follow(look, server, isForked));
+      if (this.#needsOrder(look, server, isForked)) this.#run(id, () => this.#follow(look, server, isForked));
     }
+  }
+
+  /** A server gets an order when its situation has changed, and again after `repeatMs` if it still does not follow. */
+  #needsOrder(
+    { leader, options }: ServersLook,
+    { id, status, node }: LiveServer,
+    isForked: boolean,
+  ): boolean {
+    const hasRightSource = status.source === leader!.id && !this.#world.detached.has(id);
+    const facts = [node.process?.identity?.pid, leader!.id, isForked, hasRightSource];
+    const situation = [...facts, options['rejoin'], options['fencing']].join();
+    const last = this.#last.get(id);
+    const isNew = last?.situation !== situation;
+    const follows = hasRightSource && (status.hearsSource || status.copy !== null || status.stopped !== null);
+    if (!follows && !isNew && performance.now() - last.atMs < repeatMs) return false;
+    this.#last.set(id, { situation, atMs: performance.now() });
+    // A server that has just got the right source needs time to connect.
+    return !follows && !(isNew && hasRightSource && !isForked);
   }
 
   /** A change that has failed leaves followers detached, and the old leader may come back. */

@@ -4,7 +4,7 @@ import type { ReplicaStatus } from '../../../../replication/protocol.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
 import { ReplabError } from '../../../control/errors.ts';
 import type { Methods } from '../../../control/message.ts';
-import { within } from '../../../engines/real/server-link.ts';
+import { within } from '../../../engines/real/server-prober.ts';
 import type { ServerControl } from '../../../engines/real/server.ts';
 import type { LeaderControl } from '../../../engines/single-leader/control.ts';
 import type { OperatorDependencies } from '../../operator.ts';

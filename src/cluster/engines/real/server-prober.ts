@@ -10,11 +10,11 @@ const digestWaitMs = 150;
 type Digest = Awaited<ReturnType<ServerControl['digest']>>;
 
 /** The supervisor's use of a `ServerControl`: probes with deadlines, digests, and settings that are retried. */
-export class ServerLink {
+export class ServerProber {
   readonly control: ServerControl;
   readonly #hasDigests: boolean;
   readonly #onFailure: (reason: string) => void;
-  #asked: { readonly sinceMs: number; readonly answer: Promise<ReplicaStatus | null> } | null = null;
+  #asked: Promise<ReplicaStatus | null> | null = null;
   #silentSince: number | null = null;
   #lastState = '';
   #digest: (Digest & { readonly state: string }) | null = null;
@@ -38,10 +38,10 @@ export class ServerLink {
     const endMs = performance.now() + deadlineMs;
     const left = (): number => endMs - performance.now();
     this.#silentSince ??= performance.now();
-    if (this.#asked !== null) await within(this.#asked.answer, left());
+    if (this.#asked !== null) await within(this.#asked, left());
     if (this.#asked !== null) return null;
     const answer = this.#readStatus().finally(() => (this.#asked = null));
-    this.#asked = { sinceMs: performance.now(), answer };
+    this.#asked = answer;
     const status = await within(answer, left());
     if (status === null) return null;
     this.#silentSince = null;
