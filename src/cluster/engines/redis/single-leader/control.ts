@@ -80,7 +80,8 @@ export class RedisControl implements LeaderControl {
       dataVersion: changeMarks.map((name) => info.get(name)).join(),
       digest: null,
       keys: countKeys(info),
-      suspects: source === null || hearsSource ? [] : [source],
+      // Redis gives up a silent connection up to two seconds after `hearsSource` has become false.
+      suspects: source === null || hearsSource || info.get('master_link_status') === 'up' ? [] : [source],
       stopped: null,
       // A write is in the data before its client waits for followers.
       pending: 0,
