@@ -46,6 +46,13 @@ const synonyms: Readonly<Record<string, string>> = {
   sibling: 'help leaderless',
   siblings: 'help leaderless',
   'read-repair': 'help leaderless',
+  engine: 'engines',
+  ...Object.fromEntries(
+    ['postgres', 'postgresql', 'pg', 'mariadb', 'mysql', 'valkey', 'etcd'].map((name) => [
+      name,
+      'help databases',
+    ]),
+  ),
 };
 
 /** ` Did you mean X?`, or nothing. */

@@ -17,7 +17,7 @@ export const enginesCommand = defineCommand({
   name: 'engines',
   summary: 'list the databases that can run on the nodes, their versions, and what each can do',
   notes: [
-    'replab looks for the programs on the PATH and in the usual folders of servers. If REPLAB_ENGINE_PATH is set, it looks only in the folders that this variable names. `replab help engines` says more.',
+    'replab looks for the programs on the PATH and in the usual folders of servers. If REPLAB_ENGINE_PATH is set, it looks only in the folders that this variable names. `replab help databases` says more.',
   ],
   args: {
     engine: completing(

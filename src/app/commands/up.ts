@@ -6,7 +6,7 @@ import { takeDownCluster } from '../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability } from '../../model/spec.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { findModeOf, type EngineAndMode } from '../../cluster/engines/engines.ts';
+import { findModeOf, findRealEngine, type EngineAndMode } from '../../cluster/engines/engines.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { maxShards } from '../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../cluster/supervisor/launch.ts';
@@ -240,8 +240,10 @@ function jsonOf({ dir, kept, reaped, spec, event, verified }: Up, snapshot: Snap
 
 function upText({ kept, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
   const warnings = findModeOf(snapshot)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
+  const { warning } = findRealEngine(snapshot.engine) ?? {};
   const notes = [
     ...describeVerifiedLinks(verified, style),
+    ...(warning === undefined ? [] : [style.caution(warning)]),
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
     ...(reaped > 0

@@ -10,6 +10,7 @@ export const etcdEngine: RealEngine = {
   schemes: ['http', 'https', 'etcd', 'etcds'],
   attaching: { usualPort: 2379, tlsSchemes: ['https', 'etcds'] },
   nameHost: nameSecretHost,
+  warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },
   async find(env) {

@@ -24,6 +24,8 @@ export interface RealEngine {
   readonly speaksResp?: true;
   /** For servers without a login, whose HTTP interface answers only for a host name that is made from the password. */
   nameHost?(password: string): string;
+  /** A sentence that `up` prints about every cluster of this engine. */
+  readonly warning?: string;
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
   readonly modes: Readonly<Partial<Record<ModeName, RealMode>>>;
