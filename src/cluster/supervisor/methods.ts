@@ -71,6 +71,7 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     async disk({ action, node: id, name }) {
       await whileUp();
       const node = find(cluster, id);
+      if (action === 'restore') cluster.operator.refuseOtherDisk?.(id);
       const { event, bytes, frozenMs } = await node[action](name);
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },

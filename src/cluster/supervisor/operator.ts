@@ -35,6 +35,8 @@ export interface ClusterOperator {
   skip?(node: NodeId): Promise<Methods['skip']['result']>;
   /** For real engines: the role in which the server of a node starts. Throws if it must not start now. */
   planStart?(node: NodeId, control: ServerControl): Pick<ServerNode, 'source' | 'leads'>;
+  /** Throws if the node could not start again with another disk. */
+  refuseOtherDisk?(node: NodeId): void;
   readonly members: MemberOperator;
 }
 

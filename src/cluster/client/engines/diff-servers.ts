@@ -3,14 +3,17 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
 import { ReplabError } from '../../control/errors.ts';
-import type { EngineContents } from '../../engines/real/driver.ts';
+import type { Driver, EngineContents } from '../../engines/real/driver.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
 import { clientRules, hasOneWriter } from '../modes.ts';
 import { diffTables } from '../diff-tables.ts';
 import { askDirectly, type EngineCluster } from './drivers.ts';
+import { findModeOf } from '../../engines/engines.ts';
+import { resultAs } from '../speech.ts';
 
 interface ServerRead extends EngineContents {
   readonly view: NodeView;
+  readonly objects: readonly string[];
   /** The log did not grow during the read, so the contents are exactly those at `place`. */
   readonly isStill: boolean;
 }
@@ -67,7 +70,8 @@ async function readServer(cluster: EngineCluster, view: NodeView): Promise<Serve
       const { place: before } = await driver.locate();
       const contents = await driver.readContents();
       if (contents.place === null && hasOneWriter(cluster.spec.mode)) return unread('it has no data yet');
-      return { ...contents, view, isStill: before?.offset === contents.place?.offset };
+      const objects = await listObjects(cluster, driver);
+      return { ...contents, objects, view, isStill: before?.offset === contents.place?.offset };
     });
   } catch (error) {
     if (error instanceof ReplabError) return unread('it does not answer');
@@ -95,6 +99,13 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
     });
   const tables = diffTables(nameRows(best), nameRows(one));
   const isEqual = keys.length + tables.length === 0 && logs !== 'forked';
+  // The checksums of the servers cover more than replab reads, such as the groups of a stream in Redis.
+  if (isEqual && one !== best && snapshot.divergence.state === 'diverged' && digestOf(one) !== digestOf(best))
+    return {
+      node: one.view.id,
+      state: 'unknown',
+      reason: 'its checksum differs, in something that `diff` does not show',
+    };
   return {
     node: one.view.id,
     at: places?.locate(snapshot, one.place) ?? null,
@@ -107,12 +118,26 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
   };
 }
 
-function nameRows({ tables }: EngineContents) {
+/** The indexes, views and triggers. */
+async function listObjects({ spec }: EngineCluster, driver: Driver): Promise<readonly string[]> {
+  if (!findModeOf(spec)!.accepted.operations.includes('tables')) return [];
+  const context = { options: spec.options, members: spec.nodes, isLocal: true };
+  const outcome = await driver.run({ kind: 'tables' }, context);
+  if (outcome.type !== 'ok') throw new Error('the server does not list its indexes');
+  return resultAs('tables', outcome).objects;
+}
+
+function nameRows({ tables, objects }: ServerRead) {
   return {
-    objects: [],
+    objects,
     tables: tables.map((table) => ({
       ...table,
       rows: table.rows.map((row) => nameValues(table.columns, row)),
     })),
   };
+}
+
+function digestOf({ view }: ServerRead): string {
+  const { digest = null } = view as { readonly digest?: string | { readonly value: string } | null };
+  return typeof digest === 'string' ? digest : (digest?.value ?? '');
 }

@@ -72,8 +72,8 @@ function caughtUp(nodes: readonly NodeId[]): Condition {
 }
 
 function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
-  if (node.applied === null || node.lag.forked === null)
-    return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
+  if (node.applied === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
+  if (node.lag.forked === null) return "has a log that replab cannot compare with the leader's";
   if (node.stopped !== null) return node.stopped;
   if (node.keptOut === true) return 'stays out with writes that the leader lacks';
   const joins = describeJoin({ member: node.member!, copy: node.copy }, node.behind);

@@ -59,6 +59,10 @@ export async function copyMariaData(node: ServerNode, source: NodeId, admin: Mar
     '--routines',
     '--events',
     '--hex-blob',
+    // Older versions cannot copy the history of system-versioned tables.
+    ...(node.installation.version.localeCompare('10.11', 'en', { numeric: true }) >= 0
+      ? ['--dump-history']
+      : []),
     '--add-drop-database',
     `--result-file=${dump}`,
     '--databases',

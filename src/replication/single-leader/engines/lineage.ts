@@ -8,6 +8,8 @@ export interface BranchView {
   readonly epoch: EpochView;
   /** The branch from which it forked, and the last offset that both have; null if it is the first, or not known. */
   readonly parent: LogPlace | null;
+  /** A leader has gone on from another disk since, so a log can contain an offset and still lack its write. */
+  readonly isRewritten?: true;
 }
 
 /** All branches that the supervisor has seen, the oldest first. Snapshots have them as `branches`. */

@@ -59,6 +59,9 @@ export class ServerObserver implements Observer<ServerStatus> {
   note(answers: readonly ProbeAnswer<ServerStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
+    const last = this.#lineage.at(-1)?.epoch;
+    if (answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk))
+      this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
     for (const { status } of answered)
       if (status.hearsSource && !this.#knows(status.branch))
@@ -122,7 +125,8 @@ export class ServerObserver implements Observer<ServerStatus> {
 
   #viewLost(leading: readonly AnsweredServer[]): LostView {
     const unseen = leading.length > 0 || this.#lastWriter === null ? [] : [this.#lastWriter];
-    const complete = this.#uncertain.length === 0 && leading.length > 0;
+    const isRewritten = this.#lineage.some((one) => one.isRewritten === true);
+    const complete = this.#uncertain.length === 0 && leading.length > 0 && !isRewritten;
     const total = complete ? 0 : null;
     const lists = { former: [], atRisk: [], unreadable: [], timedOut: [], upTo: [] };
     return { acknowledged: total, perhaps: total, complete, unseen, ...lists };

@@ -54,7 +54,9 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   } catch (error) {
     if (!(error instanceof ReplabError)) throw error;
   }
-  if (leader === null) return { ...none, complete: false, unknown: ['no leader answers'] };
+  const why =
+    view === undefined ? 'no leader answers' : `replab cannot read the keys of ${view.id}, the leader`;
+  if (leader === null) return { ...none, complete: false, unknown: [why] };
   if (snapshot.lost.acknowledged === 0 && snapshot.lost.complete)
     return { ...none, complete: true, unknown: [] };
   const judged = [];
@@ -121,7 +123,7 @@ function judgeByPlace({ line, floor }: Attempted, { lineage, end }: Leader): Fat
     const position = parsePosition(text ?? '');
     return position && findPlace(lineage, position);
   });
-  if (!place) return 'unknown';
+  if (!place || lineage.some((one) => one.branch === place.branch && one.isRewritten)) return 'unknown';
   // On the leader's own branch, a later place is a write that came after the leader was asked.
   if (place.branch === end.branch) return 'kept';
   const common = findCommonOffset(lineage, end, place);

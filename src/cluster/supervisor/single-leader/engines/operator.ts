@@ -16,7 +16,7 @@ import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
-import { planServerStart, readWriters, recordWriter } from './writers.ts';
+import { planServerStart, readWriters, recordWriter, refuseLeaderDisk } from './writers.ts';
 
 /** After a promotion, the command waits this long for the other nodes to follow. */
 const followMs = 15_000;
@@ -39,6 +39,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     },
     finishEarlier: () => Promise.resolve(),
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
+    refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
     promote,
     skip: (node) => skipAtFollower(dependencies, node),
     members: createServerMembers(dependencies, promote),

@@ -55,3 +55,16 @@ export function planServerStart(
     advice: `Choose a new leader first: \`replab failover -c ${spec.name}\`, then \`replab start -c ${spec.name} ${id}\`.`,
   });
 }
+
+/** A restore restarts a node that runs. The leader would stop, and then be refused. */
+export function refuseLeaderDisk(dependencies: OperatorDependencies, id: NodeId): void {
+  const { nodes, spec } = dependencies;
+  const { node, isElected } = readWriters(dependencies);
+  const runs = nodes.some((one) => one.id === id && one.process !== null);
+  if (id !== node || isElected || !runs || nodes.length === 1) return;
+  throw new ReplabError('unsupported', {
+    cluster: spec.name,
+    detail: `${id} is the leader. If it led with an older disk, its followers would discard their data`,
+    advice: `Let another node lead first: \`replab switchover -c ${spec.name}\`.`,
+  });
+}
