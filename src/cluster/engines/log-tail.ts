@@ -5,6 +5,12 @@ const tailBytes = 4096;
 /** Lines of the native stack trace that Node.js prints after the reason for an abort. */
 const nativeStack = /^\s*(\d+: 0x|-+ \w+ stack trace -+$)/;
 
+/** The lines with which PostgreSQL and MariaDB give up. Lines about their shutdown follow. */
+const fatal = /\b(?:FATAL|PANIC): |\[ERROR\] /;
+/** These end only one connection, or name no reason. */
+const notTheReason =
+  /the database system is|terminating|\bconnection\b|authentication|pg_hba|primary server:|WAL stream|Slave |\] Aborting/;
+
 /**
  * Finds the reason for the end of a process in its log, from `start` on: the last line that names an error, else the
  * last line that is not empty. (After an uncaught error, Node also prints a stack and its version.) Null when there is
@@ -28,8 +34,15 @@ export function lastWords(path: string, start = 0): string | null {
       .split('\n')
       .filter((line) => !nativeStack.test(line));
     const errorLine = lines.findLast((line) => /^\s*(Uncaught )?[A-Z]\w*(Error|Exception)\b/.test(line));
-    return (errorLine ?? lines.findLast((line) => line.trim() !== ''))?.trim() ?? null;
+    return (errorLine ?? findFatal(lines) ?? lines.findLast((line) => line.trim() !== ''))?.trim() ?? null;
   } finally {
     closeSync(file);
   }
+}
+
+function findFatal(lines: readonly string[]): string | null {
+  const at = lines.findLastIndex((line) => fatal.test(line) && !notTheReason.test(line));
+  if (at === -1) return null;
+  const detail = /\bDETAIL: +(.*)/.exec(lines[at + 1] ?? '')?.[1];
+  return detail === undefined ? lines[at]! : `${lines[at]}: ${detail}`;
 }

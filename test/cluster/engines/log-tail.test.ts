@@ -19,6 +19,13 @@ test.for([
     0,
     'node[7]: Assertion failed: threads',
   ],
+  [
+    'the reason of a server above its shutdown',
+    'FATAL:  too low\nDETAIL:  max_connections\nFATAL:  the database system is shutting down\nLOG:  shut down\n',
+    0,
+    'FATAL:  too low: max_connections',
+  ],
+  ['the error of MariaDB', '0 [ERROR] no plugin\n0 [ERROR] Aborting\n', 0, '0 [ERROR] no plugin'],
   ['nothing', '', 0, null],
   ['only what came after the start', 'earlier\n', 8, null],
   ['the end of a long file', `${'x'.repeat(100_000)}\nlast\n`, 0, 'last'],
