@@ -238,6 +238,9 @@ function findTrouble(
   if (status.degraded) return caution('acknowledges without its followers');
   if (leading.length === 0 || status.leads) return null;
   if ((view.behind ?? 0) > 0) return caution(`is ${formatDistance(view.behind!, unit)} behind`);
+  // An attached server may hide its source, or know the leader by another address.
+  if (status.hearsSource && status.source === null)
+    return view.behind === null ? caution('follows a server that replab cannot identify') : null;
   return status.hearsSource && status.source === leading[0]!.id
     ? null
     : caution(`does not hear ${leading[0]!.id}`);
