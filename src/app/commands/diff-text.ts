@@ -69,8 +69,15 @@ export function diffJson({ reference, nodes }: ClusterDiff, limit: number) {
   };
 }
 
-function referenceJson({ node, at, keys, leads, tables }: NonNullable<ClusterDiff['reference']>) {
-  return { node, at: at === null ? null : positionView(at), keys, leads, ...(tables && { tables }) };
+function referenceJson({ node, at, keys, leads, tables, scope }: NonNullable<ClusterDiff['reference']>) {
+  return {
+    node,
+    at: at === null ? null : positionView(at),
+    keys,
+    leads,
+    ...(tables && { tables }),
+    ...(scope !== undefined && { scope }),
+  };
 }
 
 const paints = { equal: 'good', behind: 'caution', diverged: 'bad', unknown: 'caution' } as const;
@@ -80,7 +87,7 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
   const against =
     reference === null
       ? 'no node answers'
-      : `compared with ${reference.about}, ${describeReference(reference)}`;
+      : `compared with ${reference.about}, ${describeReference(reference)}${reference.scope === undefined ? '' : `; only ${reference.scope} counts`}`;
   const hasPositions = reference?.at !== null;
   const rows = nodes.map((node): TableCell[] => [
     { text: node.node, paint: 'bold' },

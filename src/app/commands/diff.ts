@@ -13,7 +13,7 @@ export const diffCommand = defineCommand({
     'replab reads each node at one position of its log, and compares it with the leader. If no node leads, it compares with the node that has the newest log. Faults do not affect this.',
     '`behind`: the node has exactly the data that the leader had at this position, and gets the rest when it catches up. `diverged`: the node has data that the log of the leader does not explain.',
     "Tables are compared row by row, and the type of a value counts: 1, 1.0 and '1' differ. Under `--publish`, only the published part counts. If a node lacks entries that change tables, or entries of a log without old values, it is `behind` although it may have diverged too (`mayHaveDiverged` in `--json`).",
-    'On a real engine, `diverged` needs a forked log, or the same position with other data. Any other node that differs is `behind`, with `mayHaveDiverged`.',
+    'On a real engine, `diverged` needs a forked log, or the same position with other data. Any other node that differs is `behind`, with `mayHaveDiverged`. If replab may not read all rows, the result is `unknown` and not `equal`. An attached PostgreSQL is compared only in the database of its URL.',
     'In the mode `leaderless`, there is no log. replab compares each node with what all nodes have together. `behind`: the node lacks versions of its keys, which reads of these keys or `replab repair` bring to it. A node for which hints wait is never called equal.',
     'In the mode `multi-leader`, replab compares each node with the one that has the most changes. `diverged`: both have the same changes, and still differ.',
   ],

@@ -45,6 +45,8 @@ interface Reference {
   readonly keys: number;
   /** Absent if it has no tables. `publish`: the part of them that is compared; null for all. */
   readonly tables?: { readonly count: number; readonly rows: number; readonly publish: string | null };
+  /** The only part of the servers that is compared, such as `the database app`. */
+  readonly scope?: string;
   /** The node leads. */
   readonly leads: boolean;
 }

@@ -99,6 +99,9 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
       });
       expect(await sql('begin; delete from t; select 1/0; commit')).toBe('sql-error');
       expect(await sql('delete from t; commit; select 1')).toBe('sql-not-allowed');
+      expect(await sql("delete from t; /* /* */ ' */ commit; --'\nselect 1/0")).toBe('sql-not-allowed');
+      expect(await sql('delete from t; /* /* */')).toBe('sql-error');
+      expect(await sql("create tablespace s location '/nowhere'")).toBe('sql-not-allowed');
       expect(await ask(leader, { kind: 'query', sql: 'delete from t' })).toBe('sql-error');
       expect(await ask(follower, { kind: 'sql', sql: 'delete from t' })).toBe('not-leader');
       expect((await follower.readContents()).tables).toEqual([

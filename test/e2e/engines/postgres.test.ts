@@ -108,6 +108,35 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
     expect((await ok('events')).match(/snapshot-installed/g)).toHaveLength(2);
   });
 
+  test('diff covers other databases and names hidden rows, and a standby that pauses its replay says why', async () => {
+    const replab = await postgres('--nodes', '2');
+    const { ok, say } = replab;
+    const app = await connectAsApp(replab, 'n1');
+    await app.query('create database app');
+    await app.query(`create role guest login password 'x'; create table secret (); create table filtered ();
+      alter table filtered enable row level security; grant select on filtered, replab_kv to guest`);
+    await app.visit('app', (other) => other.query('create table t (v int)'));
+    await converge(replab);
+
+    const urls = await Promise.all(['n1', 'n2'].map((node) => ok('url', node)));
+    const asGuest = urls.map((url) => url.trim().replace(/\/\/.*@/, '//guest:x@'));
+    expect(await ok('attach', '-c', 'guest', asGuest.join())).not.toContain('does not hear');
+    expect(await say(['diff', '-c', 'guest'])).toMatchObject({
+      exit: 2,
+      stdout: expect.stringMatching(/^unknown .* only the database postgres[^]*filtered, secret/),
+    });
+    await ok('down', '-c', 'guest');
+
+    await ok('cut', 'n1:n2');
+    await app.visit('app', (other) => other.query('insert into t values (1)'));
+    expect(await say(['diff'])).toMatchObject({ exit: 2, stdout: expect.stringMatching(/n2 +app\.t /) });
+    await ok('heal');
+    await app.query('alter system set max_connections = 400');
+    await ok('restart', 'n1');
+    const reason = 'n2 has paused its replay: it has max_connections = 300, and the leader 400';
+    await until('n2 to halt', async () => (await ok('status')).includes(reason), patience);
+  });
+
   test('the npm package serves without pg_basebackup and pg_rewind, in a directory with odd characters', async () => {
     const project = tempDir();
     const native = await imitatePackage(project);

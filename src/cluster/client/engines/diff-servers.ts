@@ -2,6 +2,7 @@ import { compareText } from '../../../lib/text.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
+import { readRecord } from '../../control/cluster-record.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { Driver, EngineContents } from '../../engines/real/driver.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
@@ -14,6 +15,7 @@ import { resultAs } from '../speech.ts';
 interface ServerRead extends EngineContents {
   readonly view: NodeView;
   readonly objects: readonly string[];
+  readonly leads: boolean;
   /** The log did not grow during the read, so the contents are exactly those at `place`. */
   readonly isStill: boolean;
 }
@@ -47,7 +49,7 @@ async function diffOnce(cluster: EngineCluster, snapshot: Snapshot): Promise<Clu
   const results = all.map((one) => ('view' in one ? compare(snapshot, best!, one) : one));
   const nodes = snapshot.nodes.map(({ id }) => results.find(({ node }) => node === id)!);
   if (best === undefined) return { reference: null, nodes };
-  const { view, place, pairs, tables } = best;
+  const { view, place, pairs, tables, scope } = best;
   const [at, leads] = [clientRules(snapshot).places?.locate(snapshot, place) ?? null, view.id === writer];
   const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);
   const reference = {
@@ -57,6 +59,7 @@ async function diffOnce(cluster: EngineCluster, snapshot: Snapshot): Promise<Clu
     at,
     keys: pairs.length,
     ...(tables.length > 0 && { tables: { count: tables.length, rows, publish: null } }),
+    ...(scope !== undefined && { scope }),
     leads,
   };
   return { reference, nodes };
@@ -65,13 +68,15 @@ async function diffOnce(cluster: EngineCluster, snapshot: Snapshot): Promise<Clu
 async function readServer(cluster: EngineCluster, view: NodeView): Promise<ServerRead | Unread> {
   const unread = (reason: string): Unread => ({ node: view.id, state: 'unknown', reason });
   if (view.state !== 'running') return unread(`it is ${view.state}`);
+  const read = readRecord(cluster.dir);
+  const isAttached = read.type === 'record' && read.record.attached !== undefined;
   try {
     return await askDirectly(cluster, view, async (driver) => {
-      const { place: before } = await driver.locate();
-      const contents = await driver.readContents();
+      const { place: before, leads } = await driver.locate();
+      const contents = await driver.readContents(isAttached);
       if (contents.place === null && hasOneWriter(cluster.spec.mode)) return unread('it has no data yet');
-      const objects = await listObjects(cluster, driver);
-      return { ...contents, objects, view, isStill: before?.offset === contents.place?.offset };
+      const objects = [...(contents.objects ?? []), ...(await listObjects(cluster, driver))];
+      return { ...contents, objects, view, leads, isStill: before?.offset === contents.place?.offset };
     });
   } catch (error) {
     if (error instanceof ReplabError) return unread('it does not answer');
@@ -89,6 +94,7 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
     ? logs === 'forked' || isSameLog
     : snapshot.divergence.state === 'diverged' && best.view.behind === 0 && one.view.behind === 0;
   const state = hasDiverged ? 'diverged' : 'behind';
+  const unread = [...new Set([...(best.unread ?? []), ...(one.unread ?? [])])];
   const [expected, found] = [new Map(best.pairs), new Map(one.pairs)];
   const keys = [...new Set([...expected.keys(), ...found.keys()])]
     .filter((key) => expected.get(key) !== found.get(key))
@@ -97,15 +103,16 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
       const [reference = null, node = null] = [expected.get(key), found.get(key)];
       return { key, state, reference, node, changedAt: null };
     });
-  const tables = diffTables(nameRows(best), nameRows(one));
+  const tables = diffTables(nameRows(best, unread), nameRows(one, unread));
   const isEqual = keys.length + tables.length === 0 && logs !== 'forked';
+  const unknown = (reason: string): Unread => ({ node: one.view.id, state: 'unknown', reason });
+  if (isEqual && unread.length > 0)
+    return unknown(`replab may not or cannot read all rows of ${unread.join(', ')}`);
+  if (isEqual && logs === 'unrelated' && one !== best && one.leads && best.leads)
+    return unknown(`it leads beside ${best.view.id}, and replab cannot compare their logs`);
   // The checksums of the servers cover more than replab reads, such as the groups of a stream in Redis.
   if (isEqual && one !== best && snapshot.divergence.state === 'diverged' && digestOf(one) !== digestOf(best))
-    return {
-      node: one.view.id,
-      state: 'unknown',
-      reason: 'its checksum differs, in something that `diff` does not show',
-    };
+    return unknown('its checksum differs, in something that `diff` does not show');
   return {
     node: one.view.id,
     at: places?.locate(snapshot, one.place) ?? null,
@@ -113,7 +120,7 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',
     keys,
-    ...(best.tables.length + one.tables.length > 0 && { tables }),
+    ...(best.tables.length + one.tables.length + tables.length > 0 && { tables }),
     ...(!isEqual && !hasDiverged && { mayHaveDiverged: true }),
   };
 }
@@ -127,13 +134,18 @@ async function listObjects({ spec }: EngineCluster, driver: Driver): Promise<rea
   return resultAs('tables', outcome).objects;
 }
 
-function nameRows({ tables, objects }: ServerRead) {
+/** A table that only one node could read is not a difference. */
+function nameRows({ tables, objects }: ServerRead, unread: readonly string[]) {
+  const isUnread = (name: string): boolean =>
+    unread.some((one) => (one.endsWith('.*') ? name.startsWith(one.slice(0, -1)) : name === one));
   return {
     objects,
-    tables: tables.map((table) => ({
-      ...table,
-      rows: table.rows.map((row) => nameValues(table.columns, row)),
-    })),
+    tables: tables
+      .filter(({ name }) => !isUnread(name))
+      .map((table) => ({
+        ...table,
+        rows: table.rows.map((row) => nameValues(table.columns, row)),
+      })),
   };
 }
 

@@ -18,5 +18,9 @@ export interface PlaceRules {
     after: readonly Position[],
   ): Promise<Extract<Outcome, { readonly type: 'refused' }> | null>;
   /** `forked`: the log that ends at `other` has entries that the log that ends at `end` will never get. */
-  compare(snapshot: Snapshot, end: LogPlace | null, other: LogPlace | null): 'same' | 'forked' | 'other';
+  compare(
+    snapshot: Snapshot,
+    end: LogPlace | null,
+    other: LogPlace | null,
+  ): 'same' | 'forked' | 'unrelated' | 'other';
 }

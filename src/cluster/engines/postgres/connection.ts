@@ -35,7 +35,7 @@ export class PgConnection {
   readonly #endpoint: Endpoint;
   readonly #socket = new Socket();
   readonly #client: pg.Client;
-  #isOpen = true;
+  readonly #closed = new AbortController();
   #notices: PgNotice[] = [];
   #last: Promise<unknown> = Promise.resolve();
 
@@ -79,7 +79,7 @@ export class PgConnection {
   }
 
   get isOpen(): boolean {
-    return this.#isOpen;
+    return !this.#closed.signal.aborted;
   }
 
   /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
@@ -126,9 +126,27 @@ export class PgConnection {
     });
   }
 
+  /** Uses another database of the server. That connection ends at once, because it would block `DROP DATABASE`. */
+  async visit<T>(database: string, use: (other: PgConnection) => Promise<T>): Promise<T> {
+    const { signal } = this.#closed;
+    const other = await PgConnection.open({ ...this.#endpoint, database }, signal);
+    const close = (): void => other.close();
+    signal.addEventListener('abort', close);
+    try {
+      signal.throwIfAborted();
+      const result = await use(other);
+      // The server would log each RST.
+      await other.#client.end();
+      return result;
+    } finally {
+      signal.removeEventListener('abort', close);
+      close();
+    }
+  }
+
   /** Ends the connection with RST. */
   close(): void {
-    this.#isOpen = false;
+    this.#closed.abort();
     if (this.#socket.destroyed) return;
     if (this.#socket.readyState === 'open' && this.#endpoint.tls === undefined)
       this.#socket.resetAndDestroy();

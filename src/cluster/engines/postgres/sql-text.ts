@@ -10,7 +10,7 @@ export interface PgTransactionText {
 
 /** Comments, texts, quoted names and words are single tokens, because `;` and `?` mean nothing inside them. */
 const token =
-  /--[^\n]*|\/\*[^]*?\*\/|e'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\d_]*)?\$)[^]*?\1|[\p{L}_][\p{L}\d_$]*|[^]/giu;
+  /--[^\n\r]*|\/\*|e'(?:[^'\\]|\\[^]|'')*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\d_]*)?\$)[^]*?\1|[\p{L}_][\p{L}\d_$]*|[^]/iuy;
 
 const beginning = /^(?:begin|start transaction)\b/;
 const plainCommit = /^(?:commit|end)(?: work| transaction)?$/;
@@ -20,12 +20,12 @@ const ending = /^(?:commit|end|abort|prepare transaction|rollback(?!(?: work| tr
 export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransactionText | Refused {
   const all = [{ text: '', words: [] as string[] }];
   let used = 0;
-  for (const [text] of sql.matchAll(token)) {
+  for (const text of splitTokens(sql)) {
     const last = all.at(-1)!;
     if (text === ';' && !isInsideBody(last.words)) all.push({ text: '', words: [] });
     else if (text === '?' && params.length > 0) last.text += ` ${writePgValue(params[used++] ?? null)} `;
     else last.text += text;
-    if (!/^(?:\s|;|--|\/\*)/.test(text)) last.words.push(text.toLowerCase());
+    if (!/^(?:\s|;|--|\/\*[^])/.test(text)) last.words.push(text.toLowerCase());
   }
   if (used !== params.length) {
     const detail = `the number of ? in the text is ${used}, and the number of parameters is ${params.length}`;
@@ -41,7 +41,32 @@ export function parsePgTransaction({ sql, params = [] }: SqlText): PgTransaction
     const detail = 'a request is one transaction, so BEGIN and COMMIT can only stand around all of it';
     return { ok: false, code: 'sql-not-allowed', detail };
   }
+  if (inner.some(({ head }) => head.startsWith('create tablespace '))) {
+    const detail =
+      'a tablespace has the same folder on every node, so nodes on one machine would share its files';
+    return { ok: false, code: 'sql-not-allowed', detail };
+  }
   return { begin: isWrapped ? statements[0]!.text : 'begin', statements: inner.map(({ text }) => text) };
+}
+
+function* splitTokens(sql: string): Generator<string> {
+  for (let at = 0; at < sql.length;) {
+    token.lastIndex = at;
+    const [first] = token.exec(sql)!;
+    const text = first === '/*' ? (readComment(sql.slice(at)) ?? first) : first;
+    at += text.length;
+    yield text;
+  }
+}
+
+/** PostgreSQL nests comments. Null if the comment has no end; the server then refuses the whole request. */
+function readComment(text: string): string | null {
+  let depth = 0;
+  for (const { 0: mark, index } of text.matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) return text.slice(0, index + 2);
+  }
+  return null;
 }
 
 /** The body of a function (`BEGIN ATOMIC … END`) and the actions of a rule have semicolons of their own. */

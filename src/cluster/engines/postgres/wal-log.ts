@@ -11,6 +11,9 @@ import {
 
 type WalRow = Record<'lsn' | 'xid' | 'kind' | 'description' | 'relations', string>;
 
+/** A change of the catalog lists hundreds of cache entries, which say nothing about replication. */
+const cacheMessages = /; inval msgs:[^;]*/;
+
 /** The decoded WAL. The offset of a record is its end, which is the position of a server that has applied it. */
 export async function readPgLog(
   connection: PgConnection,
@@ -71,6 +74,6 @@ async function readRows(connection: PgConnection, source: string): Promise<reado
 }
 
 function describeRecord({ lsn, xid, kind, description, relations }: WalRow): EngineLogRecord {
-  const parts = [relations, xid === '0' ? '' : `tx ${xid}`, description.trim()];
+  const parts = [relations, xid === '0' ? '' : `tx ${xid}`, description.replace(cacheMessages, '').trim()];
   return { offset: parseLsn(lsn), native: lsn, kind, text: parts.filter((part) => part !== '').join(': ') };
 }

@@ -21,8 +21,8 @@ export interface Driver {
   run(op: Op, context: DriverContext): Promise<DriverOutcome>;
   /** A read that begins after this call shows the log at least up to `place`. It is null while the server has no data. */
   locate(): Promise<{ readonly leads: boolean; readonly place: LogPlace | null }>;
-  /** All data of the users, from one moment if the engine can do that. */
-  readContents(): Promise<EngineContents>;
+  /** All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. */
+  readContents(isAttached?: boolean): Promise<EngineContents>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
   readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string>;
   /** Creates replab's table in a cluster that replab did not start. Only `attach --write` leads to this. */
@@ -61,6 +61,12 @@ export interface EngineContents {
   readonly pairs: readonly (readonly [key: string, value: string])[];
   /** The tables besides replab's own. */
   readonly tables: readonly (TableShape & { readonly rows: readonly (readonly ColumnValue[])[] })[];
+  /** Other things that all nodes must have, such as `database app`. */
+  readonly objects?: readonly string[];
+  /** The tables whose rows could not all be read. `app.*` stands for all tables of a database. */
+  readonly unread?: readonly string[];
+  /** The only part of the server that was read, such as `the database app`. */
+  readonly scope?: string;
 }
 
 export interface LogRange {

@@ -89,9 +89,9 @@ export function compareServerLogs(
   snapshot: Snapshot,
   end: LogPlace | null,
   other: LogPlace | null,
-): 'same' | 'forked' | 'other' {
+): 'same' | 'forked' | 'unrelated' | 'other' {
   if (end === null || other === null) return 'other';
   const verdict = judgePlace(lineageIn(snapshot), end, other);
-  if (verdict === 'forked') return verdict;
+  if (verdict === 'forked' || verdict === 'unrelated') return verdict;
   return verdict === 'yes' && end.offset === other.offset ? 'same' : 'other';
 }

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { assert } from '../../../../lib/assert.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
@@ -31,6 +32,7 @@ export class PhysicalControl implements LeaderControl {
   #configuring: Promise<unknown> = Promise.resolve();
   #keys = 0;
   #needsCopy = false;
+  #pause: { readonly applied: number; readonly reason: string | null } | null = null;
   #nextCheck = performance.now() + checkMs;
 
   constructor(view: ServerView) {
@@ -50,7 +52,9 @@ export class PhysicalControl implements LeaderControl {
   }
 
   async status(): Promise<ServerStatus> {
-    const status = { ...(await this.#probe.read()), keys: this.#view.isAttached ? -1 : this.#keys };
+    const { isPaused, ...read } = await this.#probe.read();
+    const keys = this.#view.isAttached ? -1 : this.#keys;
+    const status = { ...read, keys, ...(isPaused && (await this.#explainPause(read.applied))) };
     if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
     // The supervisor calls `follow` for a follower without a source, and that asks for a restart.
     return this.#needsCopy ? { ...status, source: null, hearsSource: false } : status;
@@ -95,6 +99,23 @@ export class PhysicalControl implements LeaderControl {
   get #node(): ServerNode {
     assert(this.#started !== null, 'a server is configured only after `begin`');
     return this.#started;
+  }
+
+  /**
+   * A standby pauses if a setting such as `max_connections` is lower than on its primary, and a promotion then ends it.
+   * Only its log says so. After `pg_wal_replay_pause()` it can still lead, so it must stay a candidate of a failover.
+   */
+  async #explainPause(applied: number): Promise<Pick<ServerStatus, 'stopped' | 'needsSkip'>> {
+    if (this.#view.isAttached)
+      return { stopped: 'has paused its replay; the log of the server says why', needsSkip: false };
+    if (this.#started !== null && this.#pause?.applied !== applied) {
+      const log = await readFile(this.#started.logFile, 'utf8').catch(() => '');
+      const ofThisStart = log.slice(Math.max(0, log.lastIndexOf('starting PostgreSQL')));
+      const [, own, needed] = /(\w+ = \d+) is a lower setting .* value was (\d+)/.exec(ofThisStart) ?? [];
+      const reason = `has paused its replay: it has ${own}, and the leader ${needed}. A new copy brings the leader's settings`;
+      this.#pause = { applied, reason: own === undefined ? null : reason };
+    }
+    return { stopped: this.#pause?.reason ?? null };
   }
 
   async #setSource(source: NodeId | null): Promise<void> {

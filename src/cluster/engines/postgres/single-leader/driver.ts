@@ -94,8 +94,8 @@ class PostgresDriver implements Driver {
     return { leads: row!.standby === 'f', place: toPgPlace(this.#facts, row!) };
   }
 
-  readContents(): Promise<EngineContents> {
-    return readPgContents(this.#connection);
+  readContents(isAttached = false): Promise<EngineContents> {
+    return readPgContents(this.#connection, isAttached);
   }
 
   readLog(range: LogRange): ReturnType<Driver['readLog']> {
@@ -156,8 +156,8 @@ class PostgresDriver implements Driver {
     if (op.kind === 'sql' && op.holdMs !== undefined) await this.#hold(op.holdMs);
     const end = await this.#commit(isAlone ? 'begin' : '', timeoutMs, refuseSql, 'reset all');
     if (end.type !== 'ok') return end;
-    const warnings = [...answer.notices, ...end.notices].map(
-      ({ severity, message }) => `${severity}: ${message}`,
+    const warnings = [...answer.notices, ...end.notices].map(({ severity, message }) =>
+      severity === 'WARNING' ? String(message) : `${severity}: ${message}`,
     );
     return succeed(end, { kind: 'sql', statements: results.map(toStatementResult), warnings });
   }
@@ -169,7 +169,7 @@ class PostgresDriver implements Driver {
 
   async #listTables(): Promise<DriverOutcome> {
     const tables = (await listPgTables(this.#connection))
-      .filter(({ name }) => name !== pgKeyTableName)
+      .filter(({ name, access }) => name !== pgKeyTableName && access !== 'none')
       .map(({ name, columns, key }) => ({ name, columns, key }));
     const objects = await listPgObjects(this.#connection);
     return succeed({ ...(await this.locate()), copies: 1 }, { kind: 'tables', tables, objects });

@@ -23,6 +23,7 @@ interface ProbeRow extends PgPlaceRow {
   readonly conninfo: string | null;
   readonly pending: string;
   readonly starved: string;
+  readonly paused: string;
 }
 
 /** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
@@ -36,7 +37,7 @@ export class PhysicalProbe {
     this.#line = line;
   }
 
-  async read(): Promise<Omit<ServerStatus, 'keys'>> {
+  async read(): Promise<Omit<ServerStatus, 'keys'> & { readonly isPaused: boolean }> {
     const connection = await this.#line.connect();
     let row = await this.#ask(connection);
     if (!this.#view.isAttached && endsInsideRecord(row)) {
@@ -66,6 +67,7 @@ export class PhysicalProbe {
       degraded: false,
       stopped: null,
       digest: null,
+      isPaused: row.paused === 't',
     };
   }
 
@@ -79,6 +81,7 @@ export class PhysicalProbe {
     const [row] = await connection.query<ProbeRow>(`select
       exists (select from pg_stat_get_activity(null) where backend_type = 'startup'
         and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')) as starved,
+      case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end as paused,
       case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else pg_current_wal_insert_lsn() end as newest,
       (select coalesce(status, 'streaming') from pg_stat_wal_receiver) as receiver,
       (select 'host=' || sender_host || ' port=' || sender_port from pg_stat_wal_receiver) as sender,
