@@ -1,7 +1,10 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { markOf, readRecord, writeRecord, type ClusterRecord } from './cluster-record.ts';
 import { lockDir, type DirLock } from './dir-lock.ts';
+import { entryFile } from './entries.ts';
 import { ReplabError } from './errors.ts';
 import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } from './process-identity.ts';
 import { clusterDir, noSuchCluster, removeClusterDir } from './state-dir.ts';
@@ -65,6 +68,7 @@ export async function removeCluster(root: string, name: string): Promise<EndedPr
       return { ended: 0 };
     }
     const ended = await endProcesses(name, read.record);
+    await sweepAgain(dir, read.record);
     removeClusterDir(dir, read.record.socket);
     return ended;
   });
@@ -76,6 +80,7 @@ export async function keepCluster(root: string, name: string): Promise<EndedProc
     const read = readRecord(dir);
     if (read.type !== 'record') return { ended: 0 };
     const ended = await endProcesses(name, read.record);
+    await sweepAgain(dir, read.record);
     try {
       if (read.record.phase !== 'kept') writeRecord(dir, { ...read.record, phase: 'kept', faults: [] });
     } catch {
@@ -83,6 +88,18 @@ export async function keepCluster(root: string, name: string): Promise<EndedProc
     }
     return ended;
   });
+}
+
+/**
+ * The reaper may have died with its supervisor, and then the shared memory of the servers is still there. Only an engine
+ * knows how to free it, so a new reaper does that.
+ */
+async function sweepAgain(dir: string, { reaper, phase }: ClusterRecord): Promise<void> {
+  if (reaper === undefined || phase === 'kept') return;
+  const args = [entryFile('reaper'), dir, 'now'];
+  const child = spawn(process.execPath, args, { stdio: 'ignore', timeout: sweepMs, killSignal: 'SIGKILL' });
+  // The data must be removable even if no process can start.
+  await once(child, 'exit').catch(() => {});
 }
 
 async function withLock<T>(root: string, name: string, act: (dir: string) => Promise<T>): Promise<T> {

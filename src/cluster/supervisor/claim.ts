@@ -29,6 +29,7 @@ import { assert } from '../../lib/assert.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
 import { openRecordFile, type RecordFile } from './record-file.ts';
+import { sweepServers } from './sweep-servers.ts';
 import { completeSpec } from './spec.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { keepKnownOptions } from './attached.ts';
@@ -66,6 +67,8 @@ export async function claimCluster(
     if (existing !== null && attached !== undefined)
       throw new ReplabError('cluster-exists', { cluster: name });
     const reaped = existing === null ? 0 : (await endProcesses(name, existing)).ended;
+    // The reaper may have died with the supervisor.
+    if (existing?.reaper !== undefined) await sweepServers(dir);
     const record = openRecordFile(
       dir,
       existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec),

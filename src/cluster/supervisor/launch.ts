@@ -10,7 +10,7 @@ import { readRecord, type ReadRecord } from '../control/cluster-record.ts';
 import { errorFromWire, ReplabError } from '../control/errors.ts';
 import { keepCluster, removeCluster } from '../control/leftovers.ts';
 import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../control/state-dir.ts';
-import { entryFile } from '../engines/entries.ts';
+import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../engines/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';

@@ -6,7 +6,7 @@ import type { FromLoad, ToLoad } from '../control/load-message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { identify, markVariable, type ProcessIdentity } from '../control/process-identity.ts';
 import { paths } from '../control/state-dir.ts';
-import { entryFile } from '../engines/entries.ts';
+import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../engines/log-tail.ts';
 import { parentDeathCommand } from '../engines/parent-death.ts';
 

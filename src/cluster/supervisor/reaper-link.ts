@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { builtInEngine } from '../../model/spec.ts';
 import { identify, type ProcessIdentity } from '../control/process-identity.ts';
-import { entryFile } from '../engines/entries.ts';
+import { entryFile } from '../control/entries.ts';
 import { parentDeathCommand } from '../engines/parent-death.ts';
 import type { RecordFile } from './record-file.ts';
 

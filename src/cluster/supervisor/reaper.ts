@@ -4,7 +4,7 @@
  * line names a process: `+ {identity}` has started, `- {identity}` has ended.
  *
  * A real engine always needs it, because a killed server leaves processes and shared memory. The argument is then the
- * directory of the cluster.
+ * directory of the cluster. With `now` after it, the reaper sweeps although it has watched no process.
  */
 import { createInterface } from 'node:readline';
 import { descendantsOf, killIdentity, type ProcessIdentity } from '../control/process-identity.ts';
@@ -26,6 +26,6 @@ lines.on('close', () => {
     dir === undefined ? one : [one, ...descendantsOf(one)],
   );
   for (const identity of doomed) killIdentity(identity, 'SIGKILL');
-  if (dir !== undefined && watched.size > 0)
+  if (dir !== undefined && (watched.size > 0 || process.argv[3] === 'now'))
     void import('./sweep-servers.ts').then(({ sweepServers }) => sweepServers(dir));
 });

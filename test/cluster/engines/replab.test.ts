@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { isAlive, listMarked } from '../../../src/cluster/control/process-identity.ts';
 import type { NodeProcess } from '../../../src/cluster/engines/engine.ts';
-import { entryFile } from '../../../src/cluster/engines/entries.ts';
+import { entryFile } from '../../../src/cluster/control/entries.ts';
 import { replabEngine } from '../../../src/cluster/engines/replab/replab.ts';
 import { parentDeathCommand } from '../../../src/cluster/engines/parent-death.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';

@@ -8,7 +8,7 @@ import { isAlive, listMarked, markVariable } from '../../../src/cluster/control/
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';
 import { clusterDir } from '../../../src/cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
-import { entryFile } from '../../../src/cluster/engines/entries.ts';
+import { entryFile } from '../../../src/cluster/control/entries.ts';
 import { launchCluster } from '../../../src/cluster/supervisor/launch.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { endAfterTest, recordIn } from './live.ts';

@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';
+import { waitGone } from '../../../src/cluster/control/process-identity.ts';
 import { realEngines } from '../../../src/cluster/engines/engines.ts';
 import type { RealEngine } from '../../../src/cluster/engines/real/real-engine.ts';
 import { root } from '../../support/root.ts';
@@ -78,6 +79,22 @@ async function expectCleanInterrupt(engine: RealEngine): Promise<void> {
     show: listLeft,
   });
 }
+
+test.skipIf(!(showsFootprints && (await isEngineInstalled('postgres'))))(
+  'down frees the shared memory of PostgreSQL if the reaper has died with the supervisor',
+  long,
+  async () => {
+    const stateHome = tempDir();
+    const { ok } = shell(stateHome);
+    await ok('up', '--engine', 'postgres', '--nodes', '1');
+    const { supervisor, reaper } = findRecord(stateHome);
+    const listLeft = noteFootprint(supervisor.pid);
+    for (const { pid } of [reaper!, supervisor]) process.kill(pid, 'SIGKILL');
+    await waitGone([supervisor], 30_000);
+    await ok('down');
+    expect(listLeft()).toEqual([]);
+  },
+);
 
 for (const engine of realEngines) {
   test(`without ${engine.name}, up exits with 7, and up and engines print the command that installs it`, async () => {

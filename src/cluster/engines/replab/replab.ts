@@ -4,7 +4,7 @@ import { ReplabError } from '../../control/errors.ts';
 import { identify, markVariable } from '../../control/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../node/store/disk-files.ts';
 import type { Engine } from '../engine.ts';
-import { entryFile } from '../entries.ts';
+import { entryFile } from '../../control/entries.ts';
 import { parentDeathCommand } from '../parent-death.ts';
 import { ReplabProcess } from './process.ts';
 
