@@ -64,12 +64,12 @@ export async function removeCluster(root: string, name: string): Promise<EndedPr
     const read = readRecord(dir);
     if (read.type === 'newer') throw new ReplabError('state-newer', { cluster: name, schema: read.schema });
     if (read.type !== 'record') {
-      removeClusterDir(dir, null);
+      await removeClusterDir(dir, null);
       return { ended: 0 };
     }
     const ended = await endProcesses(name, read.record);
     await sweepAgain(dir, read.record);
-    removeClusterDir(dir, read.record.socket);
+    await removeClusterDir(dir, read.record.socket);
     return ended;
   });
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { clusterNamePattern } from '../../model/spec.ts';
@@ -234,7 +235,7 @@ export function refuseForeignDirectory(dir: string): void {
  * Removes a cluster's directory with its data, and its socket. First it renames the directory, so that a killed removal
  * never leaves half of a cluster. If there are files that are not from replab, it removes only replab's own files.
  */
-export function removeClusterDir(dir: string, socket: string | null): void {
+export async function removeClusterDir(dir: string, socket: string | null): Promise<void> {
   finishRemoval(dir);
   try {
     if (socket !== null && dirname(socket) !== dir) rmSync(socket, { force: true });
@@ -247,6 +248,8 @@ export function removeClusterDir(dir: string, socket: string | null): void {
   } catch (error) {
     throw stateFileError(dir, error);
   }
+  // A real engine has thousands of files, and each removal may wait for the disk. This call overlaps the waits.
+  await rm(removedPath(dir), { recursive: true, force: true }).catch(() => {});
   finishRemoval(dir);
 }
 

@@ -82,7 +82,7 @@ export async function claimCluster(
     return { lock, record, kept: existing !== null, reaped };
   } catch (error) {
     // The directory has no data of a cluster, so this claim has created it.
-    if (lock.isOurs() && readRecord(dir).type === 'missing' && isBare(dir)) removeClusterDir(dir, null);
+    if (lock.isOurs() && readRecord(dir).type === 'missing' && isBare(dir)) await removeClusterDir(dir, null);
     lock.release();
     throw error;
   }

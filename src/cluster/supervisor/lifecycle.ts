@@ -106,6 +106,6 @@ export async function takeDown(
   const isOurs = record.lost() === null;
   if (keep && isOurs) record.tryChange({ phase: 'kept', faults: [] });
   record.close();
-  if (!keep && isOurs) removeClusterDir(dir, record.now.socket);
+  if (!keep && isOurs) await removeClusterDir(dir, record.now.socket);
   return { ended: ended.filter(Boolean).length + loads + strays.ended, event };
 }

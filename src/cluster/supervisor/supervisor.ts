@@ -44,7 +44,7 @@ export async function startSupervisor({
     // The cluster has never run. So only data from before the start stay.
     try {
       if (claim.kept) claim.record.tryChange({ phase: 'kept' });
-      else if (claim.lock.isOurs()) removeClusterDir(dir, claim.record.now.socket);
+      else if (claim.lock.isOurs()) await removeClusterDir(dir, claim.record.now.socket);
     } finally {
       claim.lock.release();
     }

@@ -193,32 +193,32 @@ describe('the path of the control socket', () => {
     expect(() => chooseSocketPath(dir, { XDG_RUNTIME_DIR: runtime })).toThrow(/directory-unsafe/);
   });
 
-  test('removing a cluster removes a socket elsewhere too', () => {
+  test('removing a cluster removes a socket elsewhere too', async () => {
     const root = tempDir();
     const dir = clusterIn(root, 'c1');
     const socket = join(tempDir(), 'short.sock');
     writeFileSync(socket, '');
-    removeClusterDir(dir, socket);
+    await removeClusterDir(dir, socket);
     expect([statSync(socket, { throwIfNoEntry: false }), readdirSync(root)]).toEqual([undefined, []]);
   });
 
-  test('what others put into it stays, and so does a directory that is not ours', () => {
+  test('what others put into it stays, and so does a directory that is not ours', async () => {
     const root = tempDir();
     const dir = clusterIn(root, 'c1');
     writeRecord(dir, recordOf('c1'));
     writeFileSync(join(dir, 'notes.txt'), 'mine');
     expect(() => refuseForeignDirectory(dir)).not.toThrow();
-    removeClusterDir(dir, null);
+    await removeClusterDir(dir, null);
     expect(readdirSync(dir)).toEqual(['notes.txt']);
     expect(() => refuseForeignDirectory(dir)).toThrow(/state-foreign/);
     expect(readRecord(dir)).toEqual({ type: 'missing' });
   });
 
-  test('what a removal that was killed had left goes with the next', () => {
+  test('what a removal that was killed had left goes with the next', async () => {
     const root = tempDir();
     mkdirSync(join(root, '.c1~removed', 'nodes'), { recursive: true });
     expect(listClusters(root)).toEqual([]);
-    removeClusterDir(clusterIn(root, 'c1'), null);
+    await removeClusterDir(clusterIn(root, 'c1'), null);
     expect(readdirSync(root)).toEqual([]);
   });
 
