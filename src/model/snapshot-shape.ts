@@ -1,7 +1,7 @@
 import { assert } from '../lib/assert.ts';
 import { objectShape, scalar, type ValueShape } from '../lib/shape.ts';
 import { replicationModes } from '../replication/modes.ts';
-import type { HealthFinding } from '../replication/observer.ts';
+import type { HealthFinding, ModeFields } from '../replication/observer.ts';
 import type {
   AddressView,
   FaultView,
@@ -124,10 +124,16 @@ export const anyMode = 'any';
 
 /**
  * The shape of a snapshot in a mode. `expect` checks the paths of its expression against it, so that a typing error is
- * an error, and not a condition that is always true.
+ * an error, and not a condition that is always true. `ofEngine`: the fields of a real engine, which add to the mode's.
  */
-export function snapshotShape(mode: string): ValueShape & { readonly kind: 'object' } {
-  const modes = replicationModes.filter(({ name }) => mode === anyMode || mode === name);
+export function snapshotShape(
+  mode: string,
+  ofEngine: ModeFields | null = null,
+): ValueShape & { readonly kind: 'object' } {
+  const modes = [
+    ...replicationModes.filter(({ name }) => mode === anyMode || mode === name),
+    ...(ofEngine === null ? [] : [{ fields: ofEngine }]),
+  ];
   const ofReplicas = modes.flatMap(({ fields }) =>
     fields.replica.map((field) => [field.name, field.shape] as const),
   );

@@ -178,6 +178,8 @@ export type RefusedCode =
   | 'not-confirmed'
   /** Another region takes the writes of the key. */
   | 'not-home'
+  /** From a real engine: the value of the key is not a string. */
+  | 'wrong-type'
   /** The edit does not fit the value of the key. */
   | 'bad-edit'
   /** The write would lose by the wall clock, and still remove edits or increments. */
@@ -186,7 +188,14 @@ export type RefusedCode =
   | 'overloaded';
 
 /** An indefinite outcome: the operation may have happened, or may still happen. */
-export type UnknownCode = 'not-replicated' | 'stepped-down' | 'recovered' | 'turn-failed' | 'node-stopping';
+export type UnknownCode =
+  | 'not-replicated'
+  | 'stepped-down'
+  | 'recovered'
+  | 'turn-failed'
+  | 'node-stopping'
+  /** From a real engine: a statement has failed after earlier ones had committed. */
+  | 'partly-done';
 
 /**
  * The outcome of an operation. The node decides it; if no answer comes, the client treats it as `unknown`. `at` is the
@@ -221,6 +230,7 @@ export type Outcome =
   | {
       readonly type: 'unknown';
       readonly code: UnknownCode;
+      readonly detail?: string;
       readonly at?: Position;
       readonly copies?: number;
       /** The nodes that are known to have the write. */

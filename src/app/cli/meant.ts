@@ -1,5 +1,6 @@
 import type { Command } from '../commands/command.ts';
 import { commandNames } from '../commands/commands.ts';
+import { findEngineByAlias } from '../../cluster/engines/engines.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
@@ -47,12 +48,6 @@ const synonyms: Readonly<Record<string, string>> = {
   siblings: 'help leaderless',
   'read-repair': 'help leaderless',
   engine: 'engines',
-  ...Object.fromEntries(
-    ['postgres', 'postgresql', 'pg', 'mariadb', 'mysql', 'valkey', 'etcd'].map((name) => [
-      name,
-      'help databases',
-    ]),
-  ),
 };
 
 /** ` Did you mean X?`, or nothing. */
@@ -62,6 +57,7 @@ export function didYouMean(meant: string | null): string {
 
 /** The command, or the word of `others`, that the user most likely meant. */
 export function meantCommand(word: string, others: readonly string[] = []): string | null {
+  if (findEngineByAlias(word) !== null) return 'help databases';
   return Object.hasOwn(synonyms, word) ? synonyms[word]! : closestWord(word, [...commandNames, ...others]);
 }
 

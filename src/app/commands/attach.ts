@@ -87,5 +87,8 @@ async function readUrls(context: Context, given: readonly string[], file: string
   if (file === null) return given.length > 0 ? given.join(' ') : (process.env['REPLAB_ATTACH'] ?? '');
   if (given.length > 0)
     throw usageError('attach', 'Name the URLs as arguments or with --from, but not both.');
+  // The error for a missing file would print the name, and with it the password.
+  if (file.includes('://'))
+    throw usageError('attach', '--from takes the name of a file that contains the URLs, and not a URL.');
   return (await readInput(context, file, inputLimits.urls)).toString();
 }

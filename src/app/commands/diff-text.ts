@@ -134,6 +134,7 @@ function differenceText(node: NodeDiff): string {
   const found = countDifferences(node);
   if (node.forked) return `${found || '0 keys'}; its log has entries that the leader lacks`;
   if (found === '') return node.state === 'behind' ? 'none, but the node lacks entries' : 'none';
+  if (node.hasHalted) return `${found}; it has halted`;
   return node.mayHaveDiverged && node.state === 'behind'
     ? `${found}; compare again when it has caught up`
     : found;

@@ -1,5 +1,6 @@
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { diffShards } from '../../cluster/client/diff-cluster.ts';
+import { adviseOnHalt } from '../../cluster/client/engines/halts.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { defineCommand } from './command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
@@ -22,13 +23,15 @@ export const diffCommand = defineCommand({
   examples: [{ run: 'replab diff', does: 'show which keys differ, and why' }],
   run: (context, { options: { limit } }) =>
     withCluster(opening(context), async (cluster) => {
-      const diffs = await diffShards(cluster, await cluster.freshSnapshot());
+      const snapshot = await cluster.freshSnapshot();
+      const diffs = await diffShards(cluster, snapshot);
+      const halts = snapshot.nodes.flatMap(({ id }) => adviseOnHalt(id, snapshot) ?? []);
       const state = worstState(diffs.flatMap(({ nodes }) => nodes));
       return {
         kind: 'document',
         json: { schema: 'replab.diff/1', cluster: cluster.name, ...diffsJson(diffs, limit) },
         exit: exits[state],
-        note: () => (state === 'diverged' ? explainDivergence(cluster.spec.options) : ''),
+        note: () => (state === 'diverged' ? explainDivergence(cluster.spec.options) : halts.join('\n')),
         text: (style) => diffsText(diffs, limit, style),
       };
     }),

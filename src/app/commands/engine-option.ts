@@ -1,7 +1,9 @@
+import type { ClusterSummary } from '../../cluster/control/attach.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import {
   builtInEngine,
   engineNames,
+  findEngineByAlias,
   findModeOf,
   findRealEngine,
   type EngineAndMode,
@@ -9,7 +11,7 @@ import {
 import { requireInstallation } from '../../cluster/engines/real/require-engine.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { fixed } from './completes.ts';
-import { completing, parseWordOf, text } from './params.ts';
+import { completing, notOneOf, text, UsageError } from './params.ts';
 
 /** `--engine`, an option of `up`. */
 export const engineOption = completing(
@@ -17,9 +19,24 @@ export const engineOption = completing(
   text(
     'ENGINE',
     `the program that runs on the nodes: ${engineNames.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
-    parseWordOf(...engineNames),
+    parseEngine,
   ),
 );
+
+function parseEngine(given: string): string {
+  if (engineNames.includes(given)) return given;
+  throw new UsageError(notOneOf(engineNames).message, engineNames, findEngineByAlias(given));
+}
+
+/** The error names the mode and the engine, because the user may have asked for others. */
+export function refuseRunning({ name, spec }: ClusterSummary): ReplabError {
+  const database = findRealEngine(spec?.engine ?? builtInEngine)?.title;
+  return new ReplabError('cluster-exists', {
+    cluster: name,
+    mode: spec?.mode ?? null,
+    ...(database && { database }),
+  });
+}
 
 /** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
 export async function chooseEngineAndMode(

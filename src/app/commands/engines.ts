@@ -1,6 +1,12 @@
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { builtInEngine, engineNames, findRealEngine } from '../../cluster/engines/engines.ts';
+import {
+  builtInEngine,
+  engineNames,
+  findEngineByAlias,
+  findRealEngine,
+} from '../../cluster/engines/engines.ts';
 import type { Installation, RealEngine } from '../../cluster/engines/real/real-engine.ts';
+import { readEnginePath } from '../../cluster/engines/real/find-program.ts';
 import { engineMisfits } from '../../faults/on-engines.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import type { ModeFace } from '../../replication/mode.ts';
@@ -50,7 +56,7 @@ interface FoundEngine {
 }
 
 function noSuchEngine(name: string): ReplabError {
-  const meant = closestWord(name, engineNames);
+  const meant = findEngineByAlias(name) ?? closestWord(name, engineNames);
   const message = `There is no engine ${JSON.stringify(name)}; the engines are: ${engineNames.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
   return new ReplabError('usage', { command: 'engines', message });
 }
@@ -121,16 +127,24 @@ function findMisfit({ real, installation }: FoundEngine, face: ModeFace): string
 function listEngines(all: readonly FoundEngine[], style: Style): string {
   const rows = all.map((found) => [
     found.name,
-    readVersion(found) ?? { text: 'not installed', paint: 'caution' as const },
+    readVersion(found) ?? { text: describeAbsence(process.env), paint: 'caution' as const },
     found.faces.map(({ name }) => name).join(', '),
   ]);
   const missing = all.flatMap(({ real, installation }) =>
-    real !== null && installation === null ? [adviseInstall(real)] : [],
+    real !== null && installation === null ? [adviseInstall(real, process.env)] : [],
   );
   return [table(['ENGINE', 'VERSION', 'MODES'], rows, style), ...missing].join('\n');
 }
 
-export function adviseInstall(engine: RealEngine): string {
+/** With REPLAB_ENGINE_PATH, an engine may be installed in a folder where replab does not look. */
+export function describeAbsence(env: NodeJS.ProcessEnv): string {
+  return readEnginePath(env) === null ? 'not installed' : 'not in REPLAB_ENGINE_PATH';
+}
+
+export function adviseInstall(engine: RealEngine, env: NodeJS.ProcessEnv): string {
+  const only = readEnginePath(env);
+  if (only !== null)
+    return `Add the folder of ${engine.title} to REPLAB_ENGINE_PATH, which is ${only}, or unset the variable.`;
   const { debian, macos } = listInstallCommands(engine);
   return `Install ${engine.title} with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS.`;
 }
@@ -142,7 +156,7 @@ function describeEngine(found: FoundEngine, style: Style): string {
     return ['The built-in engine needs no installation, and has every fault.', ...modes].join('\n\n');
   const head =
     installation === null
-      ? `${real.title} is not installed. ${adviseInstall(real)}`
+      ? `${real.title} is ${describeAbsence(process.env)}. ${adviseInstall(real, process.env)}`
       : `${real.title} ${installation.version} is installed: ${installation.server}`;
   const limits = [
     style.bold('Not possible'),
@@ -152,9 +166,13 @@ function describeEngine(found: FoundEngine, style: Style): string {
   return [head, ...modes, limits.join('\n')].join('\n\n');
 }
 
+/** Only replab's own commands send these operations, so their names say nothing to a user. */
+const internalOperations: readonly string[] = ['copies', 'scan-versions'];
+
 function describeMode(face: ModeFace, misfit: string | null, style: Style): string {
   const { settings, operations, shards } = findLacks(face);
-  const lacks = [...(shards ? ['--shards'] : []), ...settings.map((name) => `--${name}`), ...operations];
+  const missing = operations.filter((kind) => !internalOperations.includes(kind));
+  const lacks = [...(shards ? ['--shards'] : []), ...settings.map((name) => `--${name}`), ...missing];
   return [
     `${style.bold(face.name)}: ${face.summary}`,
     ...(misfit === null ? [] : [`  ${style.caution(misfit)}`]),

@@ -41,9 +41,14 @@ export async function judgeExpectation(
 }
 
 /** `mode`: the mode of the cluster; null without a cluster. */
-export function compile(expression: string, beside: Beside, mode: string | null): Expectation {
+export function compile(
+  expression: string,
+  beside: Beside,
+  mode: string | null,
+  engine?: string,
+): Expectation {
   try {
-    return compileExpectation(expression, beside, mode);
+    return compileExpectation(expression, beside, mode, engine);
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     throw new ReplabError('usage', {

@@ -1,5 +1,6 @@
 import { greetClusters, type ClusterState, type ClusterSummary } from '../../cluster/control/attach.ts';
 import { labRoots } from '../../cluster/control/lab-cluster.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import { defineCommand } from './command.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
@@ -21,12 +22,19 @@ export const lsCommand = defineCommand({
       suggests: true,
       json: {
         schema: 'replab.ls/1',
-        clusters: clusters.map(({ name, state, spec, pid, dir }) => ({ name, state, spec, pid, dir })),
+        clusters: clusters.map(({ name, state, spec, pid, dir, isAttached }) => ({
+          name,
+          state,
+          spec,
+          pid,
+          dir,
+          ...(isAttached && { attached: true }),
+        })),
       },
       text: (style) =>
         clusters.length === 0
           ? 'There are no clusters. Start one: `replab up`.'
-          : table(['CLUSTER', 'STATE', 'MODE', 'NODES', 'SUPERVISOR'], clusters.map(rowOf), style, [3, 4]),
+          : tabulateClusters(clusters, style),
     };
   },
 });
@@ -37,10 +45,22 @@ const paints: Readonly<Partial<Record<ClusterState, keyof Style>>> = {
   unresponsive: 'bad',
 };
 
-function rowOf({ name, state, spec, pid }: ClusterSummary): readonly TableCell[] {
+/** The column ENGINE appears only if a cluster runs a real one. */
+function tabulateClusters(clusters: readonly ClusterSummary[], style: Style): string {
+  const hasEngines = clusters.some(({ spec }) => spec !== null && spec.engine !== builtInEngine);
+  const titles = ['CLUSTER', 'STATE', ...(hasEngines ? ['ENGINE'] : []), 'MODE', 'NODES', 'SUPERVISOR'];
+  const rows = clusters.map((one) => rowOf(one, hasEngines));
+  return table(titles, rows, style, [titles.length - 2, titles.length - 1]);
+}
+
+function rowOf(
+  { name, state, spec, pid, isAttached }: ClusterSummary,
+  hasEngines: boolean,
+): readonly TableCell[] {
   return [
     { text: name, paint: 'bold' },
     { text: state, paint: paints[state] ?? 'caution' },
+    ...(hasEngines ? [`${spec?.engine ?? '?'}${isAttached ? ', attached' : ''}`] : []),
     spec?.mode ?? '?',
     spec === null ? '?' : String(spec.nodes.length),
     pid === null ? '-' : String(pid),

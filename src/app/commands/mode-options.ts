@@ -127,8 +127,12 @@ export function checkGivenOptions(
         `The mode ${mode.name} has no option --${mistake.name}. It belongs to --mode ${other.name}.`,
       );
     }
-    case 'value':
-      throw usage(`--${mistake.name} is ${JSON.stringify(mistake.value)}; expected ${mistake.expected}.`);
+    case 'value': {
+      const where = engine === builtInEngine ? '' : ` with the engine ${engine}`;
+      throw usage(
+        `--${mistake.name} is ${JSON.stringify(mistake.value)}; expected ${mistake.expected}${where}.`,
+      );
+    }
     case 'together':
       throw usage(mistake.detail);
     case 'fixed': {

@@ -1,5 +1,6 @@
 import { ReplabError } from '../../cluster/control/errors.ts';
-import type { ModeFace, ModePreset } from '../../replication/mode.ts';
+import { builtInEngine, findModeOf, type EngineAndMode } from '../../cluster/engines/engines.ts';
+import type { ModePreset } from '../../replication/mode.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { fixed } from './completes.ts';
@@ -30,11 +31,15 @@ export function formatPreset({ settings }: ModePreset): string {
 }
 
 /** The settings of the mode's preset with this name; none without a name. */
-export function expandPreset(name: string | null, mode: ModeFace, command: string): ModeOptions {
+export function expandPreset(name: string | null, cluster: EngineAndMode, command: string): ModeOptions {
   if (name === null) return {};
+  const mode = findModeOf(cluster)!;
   const preset = mode.presets.find((one) => one.name === name);
   if (preset !== undefined) return preset.settings;
   const own = mode.presets.map((one) => one.name).join(', ') || 'none';
-  const message = `The mode ${mode.name} has no preset ${JSON.stringify(name)}; it has ${own}.`;
+  const message =
+    cluster.engine === builtInEngine
+      ? `The mode ${mode.name} has no preset ${JSON.stringify(name)}; it has ${own}.`
+      : `The engine ${cluster.engine} has no preset ${JSON.stringify(name)} in the mode ${mode.name}; it has ${own}. \`replab engines ${cluster.engine}\` lists its settings.`;
   throw new ReplabError('usage', { command, message });
 }

@@ -48,7 +48,7 @@ export const setCommand = defineCommand({
         word.startsWith(presetPrefix) ? 'presets' : 'single',
       );
       const settings = {
-        ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, mode, 'set'),
+        ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, cluster.spec, 'set'),
         ...Object.fromEntries(single.map((word) => parseSetting(word, mode.options, cluster))),
       };
       const { before, ...answer } = await cluster.request('set', { settings });

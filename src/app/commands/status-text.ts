@@ -1,4 +1,4 @@
-import { findModeOf } from '../../cluster/engines/engines.ts';
+import { findModeOf, findRealEngine } from '../../cluster/engines/engines.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { clientAt } from '../../model/place.ts';
 import { eachShard, shardCount } from '../../model/shard-view.ts';
@@ -47,7 +47,9 @@ function burdenLine({ id, clockErrorMs, waiting }: NodeView): readonly string[] 
 function aboutLine(snapshot: Snapshot): string {
   const { mode, nodes, options, tMs, divergence, events } = snapshot;
   const shards = shardCount(snapshot);
+  const engine = findRealEngine(snapshot.engine);
   return [
+    ...(engine === null ? [] : [engine.title]),
     mode,
     count(nodes.length, 'node'),
     ...(shards === 1 ? [] : [count(shards, 'shard')]),

@@ -38,7 +38,9 @@ export const statusCommand = defineCommand({
         json: snapshot,
         text: (style, columns) => statusText(snapshot, style, columns),
         note: () => cause,
-        next: [...remedies, ...listing, ...(cause === '' ? [] : [`replab diff -c ${cluster.name}`])],
+        next: [
+          ...new Set([...remedies, ...listing, ...(cause === '' ? [] : [`replab diff -c ${cluster.name}`])]),
+        ],
       };
     }),
 });

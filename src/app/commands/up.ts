@@ -22,7 +22,7 @@ import { statusText } from './status-text.ts';
 import { pushed } from './streams.ts';
 import type { Style } from './style.ts';
 import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from './verified-links.ts';
-import { chooseEngineAndMode, engineOption } from './engine-option.ts';
+import { chooseEngineAndMode, engineOption, refuseRunning } from './engine-option.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -118,12 +118,11 @@ export const upCommand = defineCommand({
     const name = context.cluster ?? defaultName;
     const running = summarizeClusters(context.root).find((one) => one.name === name && one.state === 'up');
     // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
-    if (running !== undefined)
-      throw new ReplabError('cluster-exists', { cluster: name, mode: running.spec?.mode ?? null });
+    if (running !== undefined) throw refuseRunning(running);
     const read = readRecord(clusterDir(context.root, name));
     const kept = read.type === 'record' ? read.record : null;
     const chosen = await chooseEngineAndMode(name, options, kept?.spec ?? null);
-    const preset = expandPreset(options.preset, findModeOf(chosen)!, 'up');
+    const preset = expandPreset(options.preset, chosen, 'up');
     const given = { ...preset, ...pickModeOptions(options) };
     const { nodes, durability, shards, regions, latency } = options;
     const asked = { nodes, durability, shards, regions, latency };

@@ -72,7 +72,7 @@ function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): Do
   );
   if (sentinels.length === 0)
     throw new ReplabError('unsupported', {
-      detail: `${cluster.name} has no Sentinels`,
+      detail: `the cluster ${cluster.name} has no Sentinels`,
       advice: 'Start a cluster that has them: `replab up -c sentinels --engine redis --failover sentinel`.',
     });
   const json = { schema: 'replab.sentinels/1', cluster: cluster.name, master: 'replab', sentinels };
@@ -83,7 +83,7 @@ function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
   const engine = findRealEngine(cluster.spec.engine);
   if (engine === null) return `redis://${target.address}`;
   if (cluster.attached !== undefined) {
-    const detail = `${cluster.name} is attached, and replab never prints the logins of such a cluster`;
+    const detail = `the cluster ${cluster.name} is attached, and replab never prints the logins of such a cluster`;
     const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
     throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
   }

@@ -1,14 +1,18 @@
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { conditions, conditionIn, type ConditionName } from '../../cluster/client/conditions.ts';
+import { adviseOnHalt } from '../../cluster/client/engines/halts.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
 import { selectNodes } from '../../cluster/client/selectors.ts';
+import { findingTrouble } from '../../cluster/client/trouble.ts';
 import { nodeMissing, waitFor } from '../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
+import { findRealEngine } from '../../cluster/engines/engines.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { someOf } from '../../lib/text.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { defineCommand } from './command.ts';
 import { fixed, nodeWords } from './completes.ts';
@@ -48,6 +52,7 @@ export const waitCommand = defineCommand({
     withCluster(opening(context), async (cluster) => {
       if (args.condition === 'converged' && cluster.attached !== undefined)
         throw refuseConverged(cluster.name);
+      if (args.condition === 'suspects') requireSuspects(cluster.spec);
       const nodes =
         args.nodes.length === 0
           ? []
@@ -98,8 +103,18 @@ export const waitCommand = defineCommand({
 function refuseConverged(cluster: string): ReplabError {
   return new ReplabError('unsupported', {
     cluster,
-    detail: `${cluster} is attached, and replab does not read all its data again and again`,
+    detail: `the cluster ${cluster} is attached, and replab does not read all its data again and again`,
     advice: `Use \`replab wait -c ${cluster} caught-up\`, and then compare once: \`replab diff -c ${cluster}\`.`,
+  });
+}
+
+function requireSuspects({ name, engine }: ClusterSpec): void {
+  const real = findRealEngine(engine);
+  if (real?.hidesSuspects !== true) return;
+  throw new ReplabError('unsupported', {
+    cluster: name,
+    detail: `A server of ${real.title} does not say which other servers it suspects`,
+    advice: `Wait for the result of an election: \`replab wait -c ${name} leader\`.`,
   });
 }
 
@@ -140,13 +155,16 @@ function wayOut(
   }
   if (name === 'converged' && clientRules(snapshot).needsRepair?.(missing) === true)
     return { remedy: `replab repair -c ${asked.cluster}` };
+  const awaited = nodeMissing(missing, snapshot);
+  const alternative =
+    findingTrouble(awaited ?? '', snapshot) === null ? adviseOnHalt(awaited, snapshot) : null;
+  if (alternative !== null) return { awaited, alternative };
   // With several writers, the cause is often not at the node that lacks something.
   const { next } =
     clientRules(snapshot).regional === undefined
       ? {}
       : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
   if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };
-  const awaited = nodeMissing(missing, snapshot);
   return awaited === null ? {} : { awaited };
 }
 

@@ -115,7 +115,7 @@ export class LabRun {
     const right: number[] = [];
     for (const [i, { expression, line }] of answers.entries()) {
       const { truth } = await this.#evaluate(line, () =>
-        compileExpectation(expression, beside, snapshot?.mode ?? null).judge(snapshot),
+        compileExpectation(expression, beside, snapshot?.mode ?? null, snapshot?.engine).judge(snapshot),
       );
       if (truth === true) right.push(i);
     }

@@ -1,4 +1,4 @@
-import { findModeOf } from '../../cluster/engines/engines.ts';
+import { findModeOf, findRealEngine } from '../../cluster/engines/engines.ts';
 import { screenColumnsOf } from '../commands/replica-columns.ts';
 import { viewNames } from '../commands/watch.ts';
 import { count } from '../../lib/text.ts';
@@ -81,7 +81,9 @@ function about(scene: Scene, columns: number): Line {
   const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
   const isCounted = !('unit' in snapshot && snapshot.unit === 'byte');
+  const engine = findRealEngine(snapshot.engine);
   const facts = [
+    ...(engine === null ? [] : [engine.title]),
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
     ...(columns < 100 ? options.slice(0, 2) : options),

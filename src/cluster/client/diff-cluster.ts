@@ -86,6 +86,8 @@ export interface NodeDiff {
   readonly tables?: readonly TableDiff[];
   /** The node lacks entries, and replab cannot tell from them whether they explain all differences. */
   readonly mayHaveDiverged?: true;
+  /** A server of a real engine applies no more transactions. */
+  readonly hasHalted?: true;
 }
 
 export type NodeResult =

@@ -112,6 +112,9 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
   return (snapshot, from) => {
     // The node gets its missing entries from the node that is ahead, once that one leads.
     const writer = fromWriter.includes(code) ? onlyWriter(snapshot) : null;
+    // A server cannot get its copy while no node takes writes.
+    if (code === 'copying' && writer === null && facts['database'] !== undefined)
+      return writerFacts(snapshot, node, from);
     const hears = typeof ahead === 'string' ? ahead : (writer ?? from);
     // A writer with a full disk sends nothing, and cannot hand over.
     const trouble =

@@ -250,8 +250,8 @@ class LinkedClient implements KeyValueClient {
   /** An error names the shard only if there are several. */
   #factsOf(shard: number): Facts {
     const { name, spec } = this.#cluster;
-    const program = findRealEngine(spec.engine)?.title;
-    if (program !== undefined) return { cluster: name, program };
+    const database = findRealEngine(spec.engine)?.title;
+    if (database !== undefined) return { cluster: name, database };
     return spec.shards === 1 ? { cluster: name } : { cluster: name, shard };
   }
 }

@@ -92,6 +92,8 @@ export interface ClusterSummary {
   /** Null when unreadable. */
   readonly spec: ClusterSpec | null;
   readonly pid: number | null;
+  /** Its servers run elsewhere. */
+  readonly isAttached?: true;
 }
 
 /** All clusters of this user. Uses only their directories and the process table, and connects to no supervisor. */
@@ -102,9 +104,10 @@ export function summarizeClusters(root: string): readonly ClusterSummary[] {
 function summarize({ name, dir, read }: ClusterEntry): ClusterSummary {
   if (read.type !== 'record') return { name, dir, state: 'unreadable', spec: null, pid: null };
   const { phase, spec, supervisor } = read.record;
-  if (phase === 'kept') return { name, dir, state: 'kept', spec, pid: null };
-  if (!isAlive(supervisor)) return { name, dir, state: 'gone', spec, pid: null };
-  return { name, dir, state: phase === 'ready' ? 'up' : phase, spec, pid: supervisor.pid };
+  const known = { name, dir, spec, ...(read.record.attached && { isAttached: true as const }) };
+  if (phase === 'kept') return { ...known, state: 'kept', pid: null };
+  if (!isAlive(supervisor)) return { ...known, state: 'gone', pid: null };
+  return { ...known, state: phase === 'ready' ? 'up' : phase, pid: supervisor.pid };
 }
 
 /** How long a list waits for a supervisor that may only be busy. */

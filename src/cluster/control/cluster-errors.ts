@@ -162,7 +162,8 @@ export const clusterErrors = {
   'cluster-exists': row(
     refused,
     (f) => `Cluster ${f.cluster} is already up.`,
-    (f) => `${f.mode ? `It has the mode ${f.mode}. ` : ''}A name belongs to one cluster at a time.`,
+    (f) =>
+      `${f.mode ? `It ${f.database ? `runs ${f.database} in` : 'has'} the mode ${f.mode}. ` : ''}A name belongs to one cluster at a time.`,
     (f) =>
       `Use it, or end it first: \`replab down${c(f)}\`. Or start another cluster: \`replab up -c ${f.cluster}-2\`.`,
   ),

@@ -44,6 +44,7 @@ export const refusedCodes = {
   'turn-failed': 'turn-failed',
   'not-an-integer': 'not-an-integer',
   overflow: 'overflow',
+  'wrong-type': 'wrong-type',
   'too-large': 'too-large',
   unsupported: 'unsupported',
   'sql-error': 'sql-error',
@@ -68,4 +69,5 @@ export const unknownCodes = {
   recovered: 'recovered',
   'turn-failed': 'commit-failed',
   'node-stopping': 'node-stopping',
+  'partly-done': 'partly-done',
 } as const satisfies Record<UnknownCode, ErrorCode>;

@@ -59,6 +59,8 @@ const sometimes: readonly (string | symbol)[] = [
   'look',
   'holders',
   'copies',
+  'database',
+  'onlyIn',
 ];
 
 /** Describes a row in general, with words in capitals (`NODE`) in place of facts. */
@@ -145,6 +147,7 @@ export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError
         ...facts,
         at: outcome.at === undefined ? null : formatPosition(outcome.at),
         copies: outcome.copies ?? null,
+        ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
         ...(outcome.holders === undefined
           ? {}
           : {

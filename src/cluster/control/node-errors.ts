@@ -38,6 +38,12 @@ export const nodeErrors = {
     (f) => because(f, `It is ${f.state ?? 'not running, or a fault cuts it off'}.`),
     (f) => endCause(f, `Start it: \`replab start${c(f)} ${f.node}\`.`),
   ),
+  'login-refused': row(
+    refused,
+    (f) => `Node ${f.node} refuses the login of replab.`,
+    (f) => detail(f, 'The user or its password has changed.'),
+    'Restore the old password with a client of the database. Or end the cluster, and start or attach it again.',
+  ),
   'no-such-copy': row(
     notFound,
     (f) => `The disk of ${f.node} has no copy called ${f.name}.`,
@@ -75,11 +81,8 @@ export const nodeErrors = {
   ),
   'sql-error': row(
     refused,
-    (f) => `${f.program ?? 'SQLite'}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
-    (f) =>
-      f.program === undefined
-        ? 'No statement of the request has changed anything.'
-        : 'The server has rolled back the open transaction. Some servers commit at a change of the schema.',
+    (f) => `${f.database ?? 'SQLite'}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
+    'No statement of the request has changed anything.',
     'Correct the statement, and send it again.',
   ),
   'sql-not-allowed': row(
@@ -93,6 +96,12 @@ export const nodeErrors = {
     (f) => `${f.key ?? 'The value'} is not an integer.`,
     '`incr` works on signed 64-bit integers in decimal.',
     (f) => `Use another key, or replace the value with a number: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
+  ),
+  'wrong-type': row(
+    refused,
+    (f) => `${f.key ?? 'The key'} is not a string.`,
+    'Redis has a value of another type there, such as a hash or a list. replab reads and changes only strings.',
+    (f) => `Use a Redis client for this key. \`replab url${c(f)}\` prints the address.`,
   ),
   overflow: row(
     refused,
@@ -119,6 +128,7 @@ export const nodeErrors = {
     (f) => {
       if (typeof f.neededMode === 'string')
         return `Start a cluster of that mode: \`replab up -c ${f.neededMode} --mode ${f.neededMode}\`.`;
+      if (f.database && !f.advice) return '`replab help databases` says what real engines can do.';
       return String(f.advice ?? '`replab modes` lists the modes; a cluster of another one may be able to.');
     },
   ),
@@ -153,6 +163,12 @@ export const nodeErrors = {
     'The node failed while it committed the write.',
     (f) => because(f, 'The write may or may not be on its disk.'),
     lookFirst,
+  ),
+  'partly-done': row(
+    unknown,
+    (f) => `The request failed halfway: ${f.detail ?? 'a statement was refused'}`.replace(/(?<![.?])$/, '.'),
+    'MariaDB commits at each change of the schema, so the statements up to the last such change stay in effect.',
+    'Look at the tables, and send only the statements that are missing.',
   ),
   'node-stopping': row(
     unknown,

@@ -86,7 +86,7 @@ function isOnClientLinks(fault: FaultParams): boolean {
 function refuseFault(cluster: string): never {
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `${cluster} is attached: its servers run elsewhere, and the traffic between them does not pass replab`,
+    detail: `the cluster ${cluster} is attached: its servers run elsewhere, and the traffic between them does not pass replab`,
     advice: `Put a fault on the links of clients: \`replab cut -c ${cluster} client:n1\`.`,
   });
 }
@@ -94,7 +94,7 @@ function refuseFault(cluster: string): never {
 function refuseAttached(cluster: string, what: string): never {
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `${cluster} is attached: it runs elsewhere, and replab does not ${what}`,
+    detail: `the cluster ${cluster} is attached: it runs elsewhere, and replab does not ${what}`,
     advice: `Use the tools of the database, and see the effect with \`replab watch -c ${cluster}\`.`,
   });
 }

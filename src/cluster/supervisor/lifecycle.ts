@@ -3,6 +3,7 @@ import { ReplabError } from '../control/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { endProcesses } from '../control/leftovers.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
+import { count } from '../../lib/text.ts';
 import type { ClusterReport } from '../../replication/observer.ts';
 import type { RunningCluster } from './cluster.ts';
 import { judgeRound } from './status.ts';
@@ -22,7 +23,7 @@ const graceMs = 1500;
  */
 export async function bringUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
   const { nodes, events, record, sampler } = cluster;
-  progress(`starting ${nodes.length} nodes`);
+  progress(`starting ${count(nodes.length, 'node')}`);
   const started = await Promise.allSettled(nodes.map((node) => node.start()));
   for (const one of started) if (one.status === 'rejected') throw one.reason;
   await cluster.operator.setUp(kept);

@@ -90,6 +90,7 @@ const sentences = {
   'not-home': 'another region takes the writes of the key',
   'bad-edit': 'the edit does not fit the value of the key',
   'clock-behind': 'the write would lose by the wall clock',
+  'wrong-type': 'the value is not a string',
   overloaded: 'the clients of this node have reached one of its limits',
 } as const satisfies Record<
   Exclude<Extract<Outcome, { type: 'refused' }>['code'], 'no-leader' | 'not-leader'>,
@@ -102,6 +103,7 @@ const unknownCodes: Readonly<Record<UnknownCode, true>> = {
   recovered: true,
   'turn-failed': true,
   'node-stopping': true,
+  'partly-done': true,
 };
 
 export interface ParsedFailure {

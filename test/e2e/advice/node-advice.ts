@@ -38,6 +38,9 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'no-such-copy': [{ line: 'disk n2 restore monday' }],
   'node-silent': [{ before: ['pause n2'], line: 'promote n2' }],
   'no-such-shard': { forPeople: 'which shard is meant' },
+  'wrong-type': { forPeople: 'what the other client is to do' },
+  'login-refused': { forPeople: 'the password of the server' },
+  'partly-done': { forPeople: 'which statements are missing' },
   'sql-error': { forPeople: 'which statement is meant' },
   'sql-not-allowed': { forPeople: 'which statement is meant' },
   behind: [

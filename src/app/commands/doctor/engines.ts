@@ -1,5 +1,5 @@
 import { realEngines } from '../../../cluster/engines/engines.ts';
-import { adviseInstall } from '../engines.ts';
+import { adviseInstall, describeAbsence } from '../engines.ts';
 import type { Check, MachineFinding } from './check.ts';
 
 export const enginesCheck: Check = {
@@ -8,7 +8,11 @@ export const enginesCheck: Check = {
     const real = realEngines.map(async (engine): Promise<MachineFinding> => {
       const found = await engine.find(env);
       return found === null
-        ? { level: 'note', what: `${engine.name} is not installed.`, fix: adviseInstall(engine) }
+        ? {
+            level: 'note',
+            what: `${engine.name} is ${describeAbsence(env)}.`,
+            fix: adviseInstall(engine, env),
+          }
         : { level: 'ok', what: `${engine.name} ${found.version} is installed: ${found.server}.` };
     });
     return [

@@ -9,6 +9,7 @@ import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
 import { clientRules, hasOneWriter } from '../modes.ts';
 import { diffTables } from '../diff-tables.ts';
 import { askDirectly, type EngineCluster } from './drivers.ts';
+import { findHalt } from './halts.ts';
 import { findModeOf } from '../../engines/engines.ts';
 import { resultAs } from '../speech.ts';
 
@@ -122,6 +123,7 @@ function compare(snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeRes
     keys,
     ...(best.tables.length + one.tables.length + tables.length > 0 && { tables }),
     ...(!isEqual && !hasDiverged && { mayHaveDiverged: true }),
+    ...(findHalt(one.view) !== null && { hasHalted: true }),
   };
 }
 

@@ -9,7 +9,7 @@ import { buildEndpoint } from '../../engines/real/login.ts';
 import type { Endpoint } from '../../engines/real/real-engine.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
-import { formatServerAddress } from '../../engines/attached/attachment.ts';
+import { formatServerAddress, hideLogin } from '../../engines/attached/attachment.ts';
 
 export type EngineCluster = Pick<ClusterConnection, 'name' | 'dir' | 'spec'>;
 
@@ -37,8 +37,14 @@ export async function openDriverAt(
   target: ClientTarget,
   signal: AbortSignal,
 ): Promise<Driver> {
-  const open = await findRealEngine(cluster.spec.engine)!.loadDriver();
-  return await open(findClientEndpoint(cluster, target), signal);
+  const engine = findRealEngine(cluster.spec.engine)!;
+  const open = await engine.loadDriver();
+  const endpoint = findClientEndpoint(cluster, target);
+  return await open(endpoint, signal).catch((error: Error) => {
+    if (engine.isLoginRefusal?.(error) !== true) throw error;
+    const detail = `${engine.title} answers: ${hideLogin(error.message, endpoint)}`;
+    throw new ReplabError('login-refused', { cluster: cluster.name, node: target.node, detail });
+  });
 }
 
 /** Uses a connection of its own for at most `withinMs`. The result is a word if the server gave no answer. */

@@ -5,6 +5,7 @@ import { checkPaths } from './check-paths.ts';
 import { type ExpectationVerdict, judgeExpression } from './judge.ts';
 import { type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';
 import { outcomeNames } from '../../control/exit-codes.ts';
+import { builtInEngine, findRealMode } from '../../engines/engines.ts';
 
 /** A checked expression. */
 export interface Expectation {
@@ -25,9 +26,10 @@ export function compileExpectation(
   text: string,
   beside: Beside = {},
   mode: string | null = null,
+  engine: string = builtInEngine,
 ): Expectation {
   const tree = parse(text);
-  const shape = checkPaths(tree, rootShape(beside, mode));
+  const shape = checkPaths(tree, rootShape(beside, mode, engine));
   if (shape.kind !== 'scalar' || (shape.type !== 'boolean' && shape.type !== 'any')) {
     throw new ExpressionError('the result is a value, not true or false: compare it with something');
   }
@@ -35,8 +37,8 @@ export function compileExpectation(
 }
 
 /** `mode`: the mode of the snapshot; null if there is no snapshot. */
-export function rootShape(beside: Beside, mode: string | null): ValueShape {
-  const own = mode === null ? {} : snapshotShape(mode).fields;
+export function rootShape(beside: Beside, mode: string | null, engine: string = builtInEngine): ValueShape {
+  const own = mode === null ? {} : snapshotShape(mode, findRealMode({ engine, mode })?.face.fields).fields;
   const others = Object.entries(beside).map(([name, value]) => [name, shapeOfValue(value)] as const);
   return { kind: 'object', fields: { ...own, ...Object.fromEntries(others) } };
 }

@@ -197,9 +197,9 @@ export const leaderErrors = {
   ),
   copying: row(
     refused,
-    (f) => `${f.node ?? 'This node'} has no data yet.`,
+    (f) => `${f.node ?? 'This node'} ${f.database ? 'cannot be read yet' : 'has no data yet'}.`,
     (f) =>
-      `Its disk is new, and it serves no reads until it has a complete copy from the leader${f.because ? `; ${f.because}` : ''}.`,
+      `${f.database ? 'It has no position in the log, because it is new or has lost it in a restart. It needs' : 'Its disk is new, and it serves no reads until it has'} a complete copy from the leader${f.because ? `; ${f.because}` : ''}.`,
     (f) => {
       const steps = [remedy(f), `\`replab wait${c(f)} caught-up\``].filter((step) => step !== null);
       return `Let it finish the copy: ${steps.join(', then ')}.`;

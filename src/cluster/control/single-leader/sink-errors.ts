@@ -65,9 +65,14 @@ export const sinkErrors = {
   ),
   'not-installed': row(
     notInstalled,
-    (f) => `The program ${f.program} is not installed.`,
-    'The command needs it, and cannot start it from any folder of the PATH.',
+    (f) => `${f.database ?? `The program ${f.program}`} ${f.onlyIn ? 'was not found' : 'is not installed'}.`,
     (f) =>
-      `Install it: \`apt-get install ${f.debian}\` on Debian and Ubuntu, \`brew install ${f.brew}\` on macOS.`,
+      f.onlyIn
+        ? `REPLAB_ENGINE_PATH is set, so replab looks only in ${f.onlyIn}, and the programs of ${f.database} are not there.`
+        : 'The command needs it, and cannot start it from any folder of the PATH.',
+    (f) =>
+      f.onlyIn
+        ? 'Add the folder of its programs to REPLAB_ENGINE_PATH, or unset the variable.'
+        : `Install it: \`apt-get install ${f.debian}\` on Debian and Ubuntu, \`brew install ${f.brew}\` on macOS.`,
   ),
 } as const satisfies Record<string, ErrorRow>;

@@ -23,7 +23,7 @@ export function hideLogin(text: string, { user, password }: Endpoint): string {
  */
 export function findAttachedNode({ servers }: Attachment, host: string, port: number): NodeId | null {
   const all = Object.entries(servers);
-  const hasHost = all.filter(([, server]) => nameHost(server.host) === nameHost(host));
+  const hasHost = all.filter(([, server]) => normalizeHost(server.host) === normalizeHost(host));
   const hasPort = all.filter(([, server]) => server.port === port);
   const exact = hasHost.filter((one) => hasPort.includes(one));
   if (exact.length > 0) return exact[0]![0];
@@ -31,6 +31,6 @@ export function findAttachedNode({ servers }: Attachment, host: string, port: nu
   return hasHost.length === 0 && hasPort.length === 1 ? hasPort[0]![0] : null;
 }
 
-function nameHost(host: string): string {
+export function normalizeHost(host: string): string {
   return ['localhost', '::1'].includes(host) ? '127.0.0.1' : host.toLowerCase();
 }

@@ -1,8 +1,9 @@
+import { lookup } from 'node:dns/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError, usageError } from '../../control/errors.ts';
 import type { Driver } from '../real/driver.ts';
 import type { Endpoint, RealEngine } from '../real/real-engine.ts';
-import { formatServerAddress, hideLogin } from './attachment.ts';
+import { formatServerAddress, hideLogin, normalizeHost } from './attachment.ts';
 import type { Attachment } from '../../control/attachment.ts';
 
 const answerMs = 10_000;
@@ -23,6 +24,7 @@ export async function contactServers(
   { servers, mayWrite }: Attachment,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
+  await refuseDoubles(servers);
   const visit = (id: NodeId, use: (driver: Driver) => Promise<void>) =>
     visitServer(engine, id, servers[id]!, signal, use);
   const [ids, writers] = [Object.keys(servers), new Set<NodeId>()];
@@ -43,6 +45,24 @@ export async function contactServers(
     if (failure !== null) throw new ReplabError('attach-failed', { detail: failure.text });
   }
   return failures.map(({ text }) => `${text}.`);
+}
+
+/** One server under two names would look like two leaders. */
+async function refuseDoubles(servers: Attachment['servers']): Promise<void> {
+  const resolved = Object.values(servers).map(async (server) => {
+    // The login reports a name that does not exist.
+    const found = await lookup(server.host, { all: true }).catch(() => []);
+    return { server, addresses: found.map(({ address }) => `${normalizeHost(address)} ${server.port}`) };
+  });
+  const all = await Promise.all(resolved);
+  for (const [i, { server, addresses }] of all.entries()) {
+    const same = all.slice(0, i).find((other) => other.addresses.some((one) => addresses.includes(one)));
+    if (same !== undefined)
+      throw usageError(
+        'attach',
+        `${formatServerAddress(same.server)} and ${formatServerAddress(server)} are the same server.`,
+      );
+  }
 }
 
 async function visitServer(

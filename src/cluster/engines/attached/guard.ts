@@ -10,7 +10,7 @@ export function requireWritePermission({ mayWrite }: Attachment, cluster: string
   if (mayWrite) return;
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `${cluster} was attached without \`--write\`, so replab changes nothing in it`,
+    detail: `the cluster ${cluster} was attached without \`--write\`, so replab changes nothing in it`,
     advice: `Detach it with \`replab down -c ${cluster}\`, and attach it again with \`--write\`. replab then writes only to its own table or keys.`,
   });
 }
@@ -22,7 +22,7 @@ export function guardAttached(attachment: Attachment, spec: ClusterSpec, op: Op)
   if (op.kind === 'sql' || op.kind === 'query')
     throw new ReplabError('unsupported', {
       cluster,
-      detail: `${cluster} is attached, and SQL could change data that do not belong to replab`,
+      detail: `the cluster ${cluster} is attached, and SQL could change data that do not belong to replab`,
       advice: 'Use the client of the database.',
     });
   if (!isWrite(op)) return;
@@ -32,7 +32,7 @@ export function guardAttached(attachment: Attachment, spec: ClusterSpec, op: Op)
   if (hasTable || namedKeys(op)!.every((key) => key.startsWith(ownKeyPrefix))) return;
   throw new ReplabError('unsupported', {
     cluster,
-    detail: `${cluster} is attached, and the key may belong to another program`,
+    detail: `the cluster ${cluster} is attached, and the key may belong to another program`,
     advice: `Use a key that begins with \`${ownKeyPrefix}\`, such as \`${ownKeyPrefix}x\`.`,
   });
 }

@@ -40,7 +40,7 @@ function parseServerUrl(
   const url = URL.parse(text);
   if (url === null || !/^([\w.-]+|\[[\da-f:.]+\])$/i.test(url.hostname) || url.hash !== '')
     throw refuse(
-      `${name} is not of the form SCHEME://USER:PASSWORD@HOST:PORT. Each server needs a URL of its own, and signs in a password need percent-encoding`,
+      `${name} is not of the form SCHEME://USER:PASSWORD@HOST:PORT. Each server needs a URL of its own, and special characters in a password need percent-encoding`,
     );
   const scheme = url.protocol.slice(0, -1);
   const engines = realEngines.filter((one) => one.attaching !== undefined);
@@ -61,7 +61,7 @@ function parseServerUrl(
     try {
       return part === '' ? null : decodeURIComponent(part);
     } catch {
-      throw refuse(`${name} has a % that begins no code. Write the sign itself as %25`);
+      throw refuse(`${name} has a % that begins no code. Write the character itself as %25`);
     }
   };
   const host = url.hostname.replaceAll(/[[\]]/g, '');

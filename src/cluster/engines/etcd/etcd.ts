@@ -5,11 +5,13 @@ import { nameSecretHost } from './secret-host.ts';
 
 export const etcdEngine: RealEngine = {
   name: 'etcd',
+  aliases: [],
   title: 'etcd',
   packages: { debian: 'etcd-server', brew: 'etcd' },
   schemes: ['http', 'https', 'etcd', 'etcds'],
   attaching: { usualPort: 2379, tlsSchemes: ['https', 'etcds'] },
   nameHost: nameSecretHost,
+  hidesSuspects: true,
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },

@@ -21,10 +21,12 @@ const operations: readonly Op['kind'][] = [
 
 export const mariadbEngine: RealEngine = {
   name: 'mariadb',
+  aliases: ['mysql', 'maria'],
   title: 'MariaDB',
   packages: { debian: 'mariadb-server', brew: 'mariadb' },
   schemes: ['mysql', 'mariadb'],
   login: { user: 'replab', database: 'replab' },
+  isLoginRefusal: ({ errno }) => errno === 1045,
   modes: { 'single-leader': defineMariaLeader(operations), 'multi-leader': defineMariaMesh(operations) },
   find: findMariadb,
   loadDriver: async () => (await import('./single-leader/driver.ts')).openMariaDriver,

@@ -5,11 +5,13 @@ import { pgLeaderMode } from './single-leader/mode.ts';
 
 export const postgresEngine: RealEngine = {
   name: 'postgres',
+  aliases: ['postgresql', 'pg', 'psql'],
   title: 'PostgreSQL',
   packages: { debian: 'postgresql', brew: 'postgresql@18' },
   schemes: ['postgres', 'postgresql'],
   attaching: { usualPort: 5432, tlsSchemes: [] },
   login: { user: 'postgres', database: 'postgres' },
+  isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
   loadDriver: async () => (await import('./single-leader/driver.ts')).openPostgresDriver,

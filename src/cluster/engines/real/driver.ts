@@ -51,7 +51,7 @@ export type DriverOutcome =
       readonly copies: number;
     }
   | Extract<Outcome, { readonly type: 'refused' }>
-  | (Pick<Extract<Outcome, { readonly type: 'unknown' }>, 'type' | 'code' | 'copies'> & {
+  | (Pick<Extract<Outcome, { readonly type: 'unknown' }>, 'type' | 'code' | 'copies' | 'detail'> & {
       readonly place?: LogPlace;
     });
 

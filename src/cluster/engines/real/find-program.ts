@@ -14,12 +14,17 @@ export function findProgram(
   env: NodeJS.ProcessEnv,
   more: readonly string[] = [],
 ): string | null {
-  const only = env['REPLAB_ENGINE_PATH'];
+  const only = readEnginePath(env);
   const dirs = only
     ? only.split(delimiter)
     : [...(env['PATH'] ?? '').split(delimiter), ...serverDirs, ...more];
   const paths = dirs.filter((dir) => isAbsolute(dir)).flatMap((dir) => names.map((name) => join(dir, name)));
   return paths.find(isProgram) ?? null;
+}
+
+/** The only folders in which replab may look for engines; null if the user has not named any. */
+export function readEnginePath(env: NodeJS.ProcessEnv): string | null {
+  return env['REPLAB_ENGINE_PATH'] || null;
 }
 
 export function isProgram(path: string): boolean {

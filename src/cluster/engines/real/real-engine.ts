@@ -12,6 +12,8 @@ import type { Endpoint } from '../../control/attachment.ts';
 export interface RealEngine {
   /** The word for `--engine`. */
   readonly name: string;
+  /** Other names that users try. replab answers them with a suggestion. */
+  readonly aliases: readonly string[];
   /** The name of the product, such as `PostgreSQL`. */
   readonly title: string;
   /** The names of its packages, for the advice to install it. */
@@ -24,6 +26,10 @@ export interface RealEngine {
   readonly speaksResp?: true;
   /** For servers without a login, whose HTTP interface answers only for a host name that is made from the password. */
   nameHost?(password: string): string;
+  /** Its servers do not say which other servers they miss. */
+  readonly hidesSuspects?: true;
+  /** Whether the error of a new connection is the server's refusal of the user or the password. */
+  isLoginRefusal?(error: Error & { readonly code?: unknown; readonly errno?: unknown }): boolean;
   /** A sentence that `up` prints about every cluster of this engine. */
   readonly warning?: string;
   /** The user and the database with which clients log in to a cluster of replab. */

@@ -1,13 +1,15 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { ReplabError } from '../../control/errors.ts';
 import { findRealMode } from '../engines.ts';
+import { readEnginePath } from './find-program.ts';
 import type { Installation, RealEngine } from './real-engine.ts';
 
 /** Throws `not-installed` if the machine lacks the engine. */
 export async function requireInstallation(engine: RealEngine, env: NodeJS.ProcessEnv): Promise<Installation> {
   const installation = await engine.find(env);
   if (installation !== null) return installation;
-  throw new ReplabError('not-installed', { program: engine.title, ...engine.packages });
+  const facts = { program: engine.title, ...engine.packages };
+  throw new ReplabError('not-installed', { ...facts, database: engine.title, onlyIn: readEnginePath(env) });
 }
 
 /** Like `requireInstallation`, and also throws `unsupported` if the installed version cannot run this cluster. */

@@ -4,6 +4,7 @@ import { redisLeaderMode } from './single-leader/mode.ts';
 
 export const redisEngine: RealEngine = {
   name: 'redis',
+  aliases: ['valkey'],
   title: 'Redis',
   packages: { debian: 'redis-server', brew: 'redis' },
   schemes: ['redis', 'rediss', 'valkey', 'valkeys'],
@@ -11,6 +12,7 @@ export const redisEngine: RealEngine = {
   speaksResp: true,
   // redis-cli sends the user of a URL even if it is empty.
   login: { user: 'default', database: null },
+  isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
   modes: { 'single-leader': redisLeaderMode },
   async find(env) {
     const server = findProgram(['redis-server', 'valkey-server'], env);

@@ -21,6 +21,8 @@ export interface RecordedLine {
   readonly life?: string;
   readonly type?: string;
   readonly at?: string;
+  /** Nanoseconds since the history began. */
+  readonly time?: number;
   readonly process?: number;
   readonly session?: string;
   readonly f?: string;

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { askDirectly } from '../../../../cluster/client/engines/drivers.ts';
 import { readServerKeys } from '../../../../cluster/client/engines/server-keys.ts';
@@ -70,7 +71,10 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
 }
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
-  const { attempts, workload } = await readAttempts(paths.history(cluster.dir, history), cluster.life());
+  const file = paths.history(cluster.dir, history);
+  const { attempts, workload } = await readAttempts(file, cluster.life());
+  // The times of the manual history count from the creation of its file.
+  const beganMs = history === manualHistory ? statSync(file).birthtimeMs : null;
   const byKey = Map.groupBy(attempts, ({ line }) => line.key ?? null);
   const values = new Map<string, unknown>();
   const valueOf = (key: string): unknown => {
@@ -88,7 +92,10 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
     const client = session ?? (history === manualHistory ? history : `${history}/${process}`);
     const text = value === null || typeof value === 'string' ? value : JSON.stringify(value);
     const state = fate === 'lost' ? 'missing' : 'undecided';
-    const unread = { was: null, wasKnown: false, entry: null, time: null, since: null };
+    const { time: sinceNs } = write.line;
+    const time =
+      beganMs === null || sinceNs === undefined ? null : new Date(beganMs + sinceNs / 1e6).toISOString();
+    const unread = { was: null, wasKnown: false, entry: null, time, since: null };
     const own = { shard: 0, at, key, value: text, operation: f, client };
     return [{ ...own, ...unread, acknowledged: true, state, nodes: [leader.id] }];
   });

@@ -155,10 +155,12 @@ class MariaDriver implements Driver {
     const after = await this.#observe('ROLLBACK; SET autocommit = 1', isSemiSync);
     const hasLogged = after.own !== before.own;
     if (!effect.ok && !hasLogged) return refuse(effect);
-    if (!effect.ok) {
-      const detail = `${effect.detail ?? 'the server stopped taking writes'} (earlier statements of the request stay in effect, because MariaDB commits at each change of the schema)`;
-      return { type: 'refused', code: 'sql-error', detail };
-    }
+    if (!effect.ok)
+      return {
+        type: 'unknown',
+        code: 'partly-done',
+        detail: effect.detail ?? 'the server stopped taking writes',
+      };
     const place = hasLogged ? toPlace(after.domain, after.own) : after.end;
     // The client is not told about a fallback. A follower has the write if the server counted none meanwhile.
     const isCopied = hasLogged && after.semiSync.includes('ON') && after.semiSync === before.semiSync;

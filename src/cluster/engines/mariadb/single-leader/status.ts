@@ -20,6 +20,9 @@ export async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promis
   const received =
     fetched !== null && fetched.server === last?.server ? Math.max(fetched.sequence, applied) : applied;
   const halt = channel?.halt ?? null;
+  // The supervisor tells a server without a source to follow, which leads to the copy that this one needs.
+  const source = channel === undefined || channel.isRefused ? null : channel.source;
+  const hearsSource = channel?.isHeard ?? false;
   return {
     leads,
     branch: last === null ? null : String(last.server),
@@ -30,14 +33,13 @@ export async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promis
     // A server that has halted cannot use the rest of its relay log, so a failover must not count it.
     received: halt === null ? received : applied,
     applied,
-    // The supervisor tells a server without a source to follow, which leads to the copy that this one needs.
-    source: channel === undefined || channel.isRefused ? null : channel.source,
-    hearsSource: channel?.isHeard ?? false,
+    source,
+    hearsSource,
     copy: null,
     degraded: leads && Number(isSemiSync) === 1 && counter('status') === 'OFF',
     digest: null,
     keys: 0,
-    suspects: [],
+    suspects: source === null || hearsSource ? [] : [source],
     stopped:
       halt === null
         ? null

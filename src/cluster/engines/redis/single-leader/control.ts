@@ -31,6 +31,7 @@ const changeMarks = [
 
 /** The supervisor's connection to one Redis server, and to the Sentinel beside it. */
 export class RedisControl implements LeaderControl {
+  readonly handsOver = true;
   readonly steps: FailoverSteps | undefined;
   readonly elect: LeaderControl['elect'];
   readonly #view: ServerView;

@@ -32,7 +32,8 @@ const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
   [/^(?:LOADING|MASTERDOWN)\b/, 'copying'],
   [/not an integer/, 'not-an-integer'],
   [/would overflow/, 'overflow'],
-  [/\b(?:WRONGTYPE|NOPERM|MOVED|CROSSSLOT)\b|unknown command/, 'unsupported'],
+  [/\bWRONGTYPE\b/, 'wrong-type'],
+  [/\b(?:NOPERM|MOVED|CROSSSLOT)\b|unknown command/, 'unsupported'],
   [/^(?:OOM|BUSY)\b/, 'overloaded'],
 ];
 

@@ -1,0 +1,27 @@
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { endCause } from '../../control/error-row.ts';
+import { findingTrouble } from '../trouble.ts';
+import { isOnRealEngine } from './drivers.ts';
+
+/** A server with several sources can halt for each of them. */
+type HaltingNode = NodeView & { readonly sources?: readonly { readonly halt: string | null }[] | null };
+
+/** Why a server applies no more transactions; null if it goes on. */
+export function findHalt({ stopped, sources }: HaltingNode): string | null {
+  return stopped ?? sources?.find(({ halt }) => halt !== null)?.halt ?? null;
+}
+
+/** Says how a halted server of a real engine can go on. Null for any other node. */
+export function adviseOnHalt(id: NodeId | null, snapshot: Snapshot): string | null {
+  const node = snapshot.nodes.find((one) => one.id === id);
+  const halt = node === undefined || !isOnRealEngine(snapshot) ? null : findHalt(node);
+  if (node === undefined || halt === null) return null;
+  // If no command of replab ends a halt, its reason ends with the advice.
+  const own = /; ([^;]+)$/.exec(halt)?.[1] ?? 'remove the cause that its log names';
+  const advice = endCause(
+    { ...findingTrouble(node.id, snapshot) },
+    `${own[0]!.toUpperCase()}${own.slice(1)}.`,
+  );
+  return `${id} has halted, and does not catch up by itself. ${advice}`;
+}
