@@ -3,7 +3,6 @@ import { ReplabError } from '../../cluster/control/errors.ts';
 import {
   builtInEngine,
   engineNames,
-  findEngineByAlias,
   findModeOf,
   findRealEngine,
   type EngineAndMode,
@@ -11,6 +10,7 @@ import {
 import { requireInstallation } from '../../cluster/engines/real/require-engine.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { fixed } from './completes.ts';
+import { findEngineByAlias } from './engine-names.ts';
 import { completing, notOneOf, text, UsageError } from './params.ts';
 
 /** `--engine`, an option of `up`. */

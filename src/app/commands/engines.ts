@@ -1,10 +1,5 @@
 import { ReplabError } from '../../cluster/control/errors.ts';
-import {
-  builtInEngine,
-  engineNames,
-  findEngineByAlias,
-  findRealEngine,
-} from '../../cluster/engines/engines.ts';
+import { builtInEngine, engineNames, findRealEngine } from '../../cluster/engines/engines.ts';
 import type { Installation, RealEngine } from '../../cluster/engines/real/real-engine.ts';
 import { readEnginePath } from '../../cluster/engines/real/find-program.ts';
 import { engineMisfits } from '../../faults/on-engines.ts';
@@ -14,6 +9,7 @@ import { findMode, replicationModes } from '../../replication/modes.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { defineCommand } from './command.ts';
 import { fixed } from './completes.ts';
+import { findEngineByAlias } from './engine-names.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
 import { completing, optional } from './params.ts';
 import type { Style } from './style.ts';
@@ -143,10 +139,10 @@ export function describeAbsence(env: NodeJS.ProcessEnv): string {
 
 export function adviseInstall(engine: RealEngine, env: NodeJS.ProcessEnv): string {
   const only = readEnginePath(env);
-  if (only !== null)
-    return `Add the folder of ${engine.title} to REPLAB_ENGINE_PATH, which is ${only}, or unset the variable.`;
   const { debian, macos } = listInstallCommands(engine);
-  return `Install ${engine.title} with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS.`;
+  const ways = `with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS`;
+  if (only === null) return `Install ${engine.title} ${ways}.`;
+  return `Add the folder of ${engine.title} to REPLAB_ENGINE_PATH, which is ${only}, or unset the variable. If the machine lacks it, install it ${ways}.`;
 }
 
 function describeEngine(found: FoundEngine, style: Style): string {

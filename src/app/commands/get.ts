@@ -8,6 +8,7 @@ import { siblingsIn, valueIn } from '../../cluster/client/speech.ts';
 import { count } from '../../lib/text.ts';
 import { nodeList, type NodeId } from '../../replication/node-id.ts';
 import { positionView } from '../../replication/position-view.ts';
+import { viewAnswerPlace } from './answer-place.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
@@ -225,7 +226,7 @@ function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, sh
     node,
     shard,
     role,
-    at: positionView(at),
+    at: viewAnswerPlace(cluster, at),
     as: session.as,
     waited,
     moved,

@@ -13,6 +13,7 @@ import type { Lost, Session, SessionWrite } from '../../cluster/client/session/c
 import type { HeldIdentity, IdentityRecord } from '../../cluster/client/session/identity.ts';
 import { samePosition, zeroPosition } from '../../replication/position.ts';
 import { positionView, type PositionView } from '../../replication/position-view.ts';
+import { viewAnswerPlace } from './answer-place.ts';
 import { selectNode } from '../../cluster/client/selectors.ts';
 import { explained } from '../../cluster/client/explain.ts';
 import { shardOfOp, siblingsIn } from '../../cluster/client/speech.ts';
@@ -218,7 +219,7 @@ export async function writeKeys(
       node: done.node,
       at: formatPlace(done.shard, done.at),
     }));
-    const position = positionView(answered.at);
+    const position = viewAnswerPlace(cluster, answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
     const seq = session.as === null || isOnRealEngine(cluster.spec) ? null : answered.seq;
@@ -253,10 +254,10 @@ export async function writeKeys(
 
 /** The position of a write. Real engines without a common log give none, so the node stands for it. */
 export function nameWrite(
-  { spec }: ClusterConnection,
+  cluster: ClusterConnection,
   { at, node }: Pick<SessionWrite, 'at' | 'node'>,
 ): string {
-  return isOnRealEngine(spec) && !modeRules(spec).hasCommonLog ? node : positionView(at).text;
+  return viewAnswerPlace(cluster, at)?.text ?? node;
 }
 
 /** A note about the writes that the session had seen and that the cluster has lost. */

@@ -114,7 +114,7 @@ function requireSuspects({ name, engine }: ClusterSpec): void {
   throw new ReplabError('unsupported', {
     cluster: name,
     detail: `A server of ${real.title} does not say which other servers it suspects`,
-    advice: `Wait for the result of an election: \`replab wait -c ${name} leader\`.`,
+    advice: 'Wait for another condition. `replab help wait` lists them.',
   });
 }
 

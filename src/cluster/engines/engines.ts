@@ -25,13 +25,6 @@ export function findRealEngine(name: string): RealEngine | null {
   return realEngines.find((engine) => engine.name === name) ?? null;
 }
 
-/** The engine that a user means by its name or by another one, in any case; null if there is none. */
-export function findEngineByAlias(word: string): string | null {
-  return (
-    realEngines.find(({ name, aliases }) => [name, ...aliases].includes(word.toLowerCase()))?.name ?? null
-  );
-}
-
 export function findRealMode({ engine, mode }: EngineAndMode): RealMode | null {
   const modes = findRealEngine(engine)?.modes ?? {};
   return Object.hasOwn(modes, mode) ? modes[mode as ModeName]! : null;

@@ -9,6 +9,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
       const { exit, stdout } = await run([...words, '--json']);
       return { exit, ...(JSON.parse(stdout) as object) };
     };
+    expect(await ok('status')).toContain('Redis · single-leader');
     await ok('put', 'kept', '1');
     await ok('wait', 'caught-up');
     await ok('partition', 'n1/n2,n3');
@@ -37,7 +38,13 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
       count: 2,
       onlyRecorded: true,
       writes: [
-        { key: 'x', value: '1', client: 'ann', state: 'missing' },
+        {
+          key: 'x',
+          value: '1',
+          client: 'ann',
+          time: expect.stringMatching(/Z$/) as string,
+          state: 'missing',
+        },
         { key: 'y', value: '1', state: 'missing' },
       ],
     });

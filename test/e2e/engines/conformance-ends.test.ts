@@ -104,6 +104,7 @@ for (const engine of realEngines) {
       run(['up', '--engine', engine.name], { env }),
       run(['engines', engine.name], { env }),
     ]);
+    for (const text of [up.stderr, listed.stdout]) expect(text).toContain('REPLAB_ENGINE_PATH');
     const command = expect.stringContaining(`apt-get install ${engine.packages.debian}`);
     expect(up).toMatchObject({ exit: 7, stderr: command });
     expect(listed).toMatchObject({ exit: 0, stdout: command });

@@ -8,6 +8,7 @@ import { isEngineInstalled } from './installed.ts';
 type Expected = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
 const withOneLeader = (isRedis: boolean): Expected => ({
+  'leader-follower': {},
   'sync-async': {},
   'new-follower': { 'data of the two nodes': 'equal' },
   'follower-catch-up': { 'full copies, long log and a crash': isRedis ? 1 : 0 },

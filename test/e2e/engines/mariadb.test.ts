@@ -32,6 +32,8 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
       const { ok, json, say } = shell;
       expect(await json('put', 'kept', '1')).toMatchObject({ copies: 2 });
       await ok('sql', 'create table t (v text); insert into t values (uuid())');
+      expect((await say(['sql', 'create table half (v text); wrong'])).exit).toBe(9);
+      expect((await say(['sql', 'insert into half values (1); wrong'])).exit).toBe(8);
       await ok('wait', 'caught-up');
       await awaitStatus(shell, /contents equal/);
 

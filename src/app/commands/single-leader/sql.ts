@@ -7,7 +7,7 @@ import { usageError } from '../../../cluster/control/errors.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
-import { positionView } from '../../../replication/position-view.ts';
+import { viewAnswerPlace } from '../answer-place.ts';
 import { changesSchema, onlyReads, splitStatements } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
@@ -159,9 +159,13 @@ async function query(
   );
   const answer = summarizeSql(resultAs('sql', read));
   const { node, role, lost, waited, moved } = read;
-  const at = positionView(read.at);
+  const at = viewAnswerPlace(cluster, read.at);
   const ahead = (snapshot && modeRules(cluster.spec).writer?.ahead(read, snapshot)) ?? [];
-  const clauses = [`${count(answer.count, 'row')} from ${node} at ${at.text}`, ahead, listReadNotes(read)];
+  const clauses = [
+    `${count(answer.count, 'row')} from ${node}${at === null ? '' : ` at ${at.text}`}`,
+    ahead,
+    listReadNotes(read),
+  ];
   const json = {
     schema,
     cluster: cluster.name,
@@ -204,7 +208,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   }
   const answer = summarizeSql(resultAs('sql', done));
   const { node, copies, lost } = done;
-  const position = positionView(done.at);
+  const position = viewAnswerPlace(cluster, done.at);
   const of = modeRules(cluster.spec).replicas;
   const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
   const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;

@@ -71,8 +71,6 @@ export const sinkErrors = {
         ? `REPLAB_ENGINE_PATH is set, so replab looks only in ${f.onlyIn}, and the programs of ${f.database} are not there.`
         : 'The command needs it, and cannot start it from any folder of the PATH.',
     (f) =>
-      f.onlyIn
-        ? 'Add the folder of its programs to REPLAB_ENGINE_PATH, or unset the variable.'
-        : `Install it: \`apt-get install ${f.debian}\` on Debian and Ubuntu, \`brew install ${f.brew}\` on macOS.`,
+      `${f.onlyIn ? 'Add the folder of its programs to REPLAB_ENGINE_PATH, or unset the variable. If the machine lacks it, install' : 'Install'} it: \`apt-get install ${f.debian}\` on Debian and Ubuntu, \`brew install ${f.brew}\` on macOS.`,
   ),
 } as const satisfies Record<string, ErrorRow>;

@@ -114,7 +114,7 @@ test('engines are looked for on the path, and are only asked for their version',
   );
   expect(readFileSync(join(dir, 'etcd.ran'), 'utf8')).toBe('--version\n');
   expect(await words('engines', '/x', { REPLAB_ENGINE_PATH: dir })).toContain(
-    'note: postgres is not installed.',
+    'note: postgres is not in REPLAB_ENGINE_PATH.',
   );
 });
 
