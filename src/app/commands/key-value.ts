@@ -12,7 +12,7 @@ import { keptGuarantees } from '../../cluster/client/session/guarantees.ts';
 import type { Lost, Session, SessionWrite } from '../../cluster/client/session/contract.ts';
 import type { HeldIdentity, IdentityRecord } from '../../cluster/client/session/identity.ts';
 import { samePosition, zeroPosition } from '../../replication/position.ts';
-import { positionView, type PositionView } from '../../replication/position-view.ts';
+import type { PositionView } from '../../replication/position-view.ts';
 import { viewAnswerPlace } from './answer-place.ts';
 import { selectNode } from '../../cluster/client/selectors.ts';
 import { explained } from '../../cluster/client/explain.ts';
@@ -163,7 +163,7 @@ export interface Written {
     readonly cluster: string;
     readonly node: NodeId;
     readonly shard: number;
-    readonly at: PositionView;
+    readonly at: PositionView | null;
     readonly copies: number;
     readonly of: number;
     readonly as: string | null;
