@@ -66,9 +66,10 @@ const asking = {
   skip: 'n2',
   checkpoint: '',
   sink: 'json:copy',
+  url: '',
 } as const satisfies Partial<Record<CommandName, string>>;
 
-/** Those that look at files, or at nothing, or have a test of their own (`up`, `down`). */
+/** Those that look at files, or at nothing, or have a test of their own (`up`, `attach`, `down`). */
 const others: readonly CommandName[] = [
   'lab',
   'pbs',
@@ -81,6 +82,7 @@ const others: readonly CommandName[] = [
   'sim',
   'modes',
   'engines',
+  'attach',
   'errors',
   'doctor',
   'completion',
@@ -151,7 +153,7 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
   const colour = await loadStyle(true);
   const lines = [
     ...['put x 1', 'put x 2', 'incr n', 'get x --as alice', 'token show alice', 'cas x 1 3', 'del x'],
-    ...['sql VALUES(1,NULL)', 'skip n2', 'checkpoint', 'sink json:copy'],
+    ...['sql VALUES(1,NULL)', 'skip n2', 'checkpoint', 'sink json:copy', 'url'],
     // Without the first: the cluster is up already.
     ...changing.slice(1).map(([line]) => line),
     ...[
@@ -199,7 +201,8 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
       });
     seen.add(name);
   }
-  expect(new Set([...seen, ...withoutText])).toEqual(new Set(commandNames));
+  // `attach` needs a database that runs elsewhere. It prints the table of `status`.
+  expect(new Set([...seen, ...withoutText, 'attach'])).toEqual(new Set(commandNames));
 });
 
 function contextIn(root: string): Context {

@@ -12,7 +12,7 @@ export interface LabRunOptions extends RunSettings {
   onStep?(step: LabStep): void;
 }
 
-interface Measured {
+export interface Measured {
   readonly name: string;
   /** Null: not known. */
   readonly value: unknown;

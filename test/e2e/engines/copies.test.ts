@@ -36,5 +36,6 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('diff on a real engine',
     const { exit, stdout } = await say(['diff']);
     expect(exit).not.toBe(0);
     expect(stdout).toContain('only_here');
+    await ok('expect', 'divergence.state = "diverged"', '--within', '30s');
   }, 180_000);
 });

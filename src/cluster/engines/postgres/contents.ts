@@ -143,7 +143,7 @@ function sumTables(connection: PgConnection): Promise<{ sums: string; keys: numb
       sums += JSON.stringify([columns, row]);
       if (name === pgKeyTableName) keys = Number(row!['count']);
     }
-    return { sums, keys };
+    return { sums: sums + (await listPgObjects(connection)).join(), keys };
   });
 }
 
