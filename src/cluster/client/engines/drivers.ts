@@ -40,8 +40,8 @@ export async function openDriverAt(
   const engine = findRealEngine(cluster.spec.engine)!;
   const open = await engine.loadDriver();
   const endpoint = findClientEndpoint(cluster, target);
-  return await open(endpoint, signal).catch((error: Error) => {
-    if (engine.isLoginRefusal?.(error) !== true) throw error;
+  return await open(endpoint, signal).catch((error: unknown) => {
+    if (!(error instanceof Error) || engine.isLoginRefusal?.(error) !== true) throw error;
     const detail = `${engine.title} answers: ${hideLogin(error.message, endpoint)}`;
     throw new ReplabError('login-refused', { cluster: cluster.name, node: target.node, detail });
   });
