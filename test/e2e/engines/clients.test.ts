@@ -51,9 +51,9 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
     expect(await read('diff')).toMatchObject({ exit: 1, nodes: [{ node: 'n1', reason: 'forked' }, {}, {}] });
     expect(await read(...own)).toMatchObject({ value: null, lost: [{ perhaps: true }] });
 
+    expect(await read('skip', 'n2')).toMatchObject({ exit: 0, changed: false });
     for (const line of [
       'checkpoint',
-      'skip n2',
       'log --cdc',
       'lost --restore',
       'sql .tables',
