@@ -48,7 +48,6 @@ export async function runLoad(
   const prefix = choosePrefix(cluster, id);
   const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
   const opening = await cluster.freshSnapshot();
-  const nodes = opening.nodes.map((node) => node.id);
   const model = modelIn(cluster, workload);
   const header = createHeader(cluster, opening, plan, workload);
   const beganAt = performance.now();
@@ -94,7 +93,7 @@ export async function runLoad(
       startTMs,
       tookMs,
       notBegun: pace.notBegun(),
-      nodes: [...new Set([...nodes, ...finals.logs.map(({ node }) => node)])],
+      nodes: [...new Set([...opening.nodes.map((node) => node.id), ...finals.logs.map(({ node }) => node)])],
       recorded,
       found,
       sessions,
