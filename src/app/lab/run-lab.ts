@@ -12,7 +12,7 @@ export interface LabRunOptions extends RunSettings {
   onStep?(step: LabStep): void;
 }
 
-export interface Measured {
+export interface LabMeasurement {
   readonly name: string;
   /** Null: not known. */
   readonly value: unknown;
@@ -28,7 +28,7 @@ export interface LabResult {
   /** The explanations with values from this run; empty if the run did not get that far. */
   readonly explained: readonly string[];
   /** The values of the lab's measures; empty if the run did not get that far. */
-  readonly measures: readonly Measured[];
+  readonly measures: readonly LabMeasurement[];
   /** The paragraphs of the explanations whose condition is true in this run. */
   readonly findings: readonly string[];
   /** The folder with the artifacts; null if they are not kept. */
@@ -86,7 +86,7 @@ class ChapterRun {
   readonly #run: LabRun;
   readonly #options: LabRunOptions;
   readonly add: (step: LabStep) => void;
-  readonly measures: Measured[] = [];
+  readonly measures: LabMeasurement[] = [];
   readonly findings: string[] = [];
   #isFixLeftOut = false;
 
