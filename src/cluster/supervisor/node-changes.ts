@@ -50,6 +50,7 @@ export async function addNode(
     await node.start();
     roster.announce(null);
     await verifyLinks(cluster, isUndisturbed(cluster) ? [id] : []);
+    await members.settle?.({ item });
     await cluster.sampler.fresh();
     return { changed: true, event, node: id, nodes: spec.nodes, region, fault };
   } catch (error) {
@@ -87,6 +88,7 @@ export async function removeNode(
     item({ progress: `stopping ${node.id}` });
     await node.stop();
     const deleted = await deleteNode(cluster, node, options, isForced);
+    await members.settle?.({ item });
     return { changed: true, node: node.id, nodes: spec.nodes, handedOver, moved, ...deleted };
   } catch (error) {
     roster.announce(null);

@@ -46,6 +46,8 @@ export interface MemberOperator {
   findSource(): Promise<NodeId>;
   /** For engines whose servers must know a new node before it starts. */
   admit?(node: NodeId): Promise<void>;
+  /** For engines whose servers need time to learn of a change of the nodes. It gives up without an error. */
+  settle?(call: Pick<ChangeCall, 'item'>): Promise<void>;
   /** For modes in which a new node takes over some keys. Throws if it cannot get them now. */
   awaitKeys?(node: NodeId, call: ChangeCall): Promise<MovedKeys>;
   /** Returns when the replicas no longer count on this node. Throws if they cannot do without it. */

@@ -99,6 +99,14 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     },
   );
 
+  test('Sentinels can replace the leader as soon as a node was added and another removed', async () => {
+    const { ok } = await redis('--failover', 'sentinel', '--election-timeout', '3s');
+    await ok('node', 'add', '--timeout', '60s');
+    await ok('node', 'rm', 'n2', '--timeout', '60s');
+    await ok('kill', 'n1');
+    expect(await ok('wait', 'leader', 'n3', 'n4', '--timeout', '90s')).toMatch(/n[34] leads/);
+  }, 240_000);
+
   test('Sentinels replace a leader that is cut off, and tell apps the new one', async () => {
     const replab = await redis('--failover', 'sentinel', '--sync', 'all', '--election-timeout', '3s');
     const { ok, say } = replab;

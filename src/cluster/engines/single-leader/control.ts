@@ -17,6 +17,8 @@ export interface LeaderControl extends ServerControl<ServerStatus> {
   /** Called on the leader before a new node starts, and before a removed one stops. `readSetting()` has both. */
   admit?(node: NodeId): Promise<void>;
   dismiss?(node: NodeId): Promise<void>;
+  /** For servers that discover each other: true once this one knows the `running` nodes, and no removed one. */
+  knowsMembers?(running: number): Promise<boolean>;
   /** A follower leaves out the transaction that `stopped` describes. Absent if the engine cannot do that. */
   skip?(): Promise<void>;
 }

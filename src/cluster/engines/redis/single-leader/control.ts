@@ -89,6 +89,10 @@ export class RedisControl implements LeaderControl {
     };
   }
 
+  async knowsMembers(running: number): Promise<boolean> {
+    return (await this.#sentinel?.knowsMembers(running)) ?? true;
+  }
+
   async begin(node: ServerNode): Promise<void> {
     this.#own = { dir: node.dir, resyncs: new ResyncWatcher(node) };
     await this.#sentinel?.awaitStart(node);

@@ -108,6 +108,18 @@ export class SentinelControl {
     this.#checkDueMs = performance.now() + 1000;
   }
 
+  /** After a reset, a Sentinel knows no replica until the master has named them. It could not fail over before that. */
+  async knowsMembers(running: number): Promise<boolean> {
+    const master = await this.#readMaster();
+    const [sentinels, replicas] = [
+      Number(master.get('num-other-sentinels')),
+      Number(master.get('num-slaves')),
+    ];
+    return (
+      Math.min(sentinels, replicas) >= running - 1 && sentinels < this.#view.readSetting().members.length
+    );
+  }
+
   async elect(to: NodeId | null): Promise<void> {
     if (to !== null)
       throw new ReplabError('unsupported', {

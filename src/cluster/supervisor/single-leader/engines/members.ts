@@ -1,10 +1,22 @@
+import { setTimeout as wait } from 'node:timers/promises';
 import { checkOptions } from '../../../../replication/check-options.ts';
 import { ReplabError } from '../../../control/errors.ts';
 import { findModeOf } from '../../../engines/engines.ts';
-import type { ClusterOperator, Led, MemberOperator, OperatorDependencies } from '../../operator.ts';
+import type {
+  ChangeCall,
+  ClusterOperator,
+  Led,
+  MemberOperator,
+  OperatorDependencies,
+} from '../../operator.ts';
 import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
 import { readWriters } from './writers.ts';
+import { within } from '../../../engines/real/server-prober.ts';
+import { linksPass } from '../../real-servers.ts';
+
+/** A Sentinel asks the master for its replicas every ten seconds. */
+const discoveryMs = 25_000;
 
 /** `node add` and `node rm` on a real engine with one leader. */
 export function createServerMembers(
@@ -29,6 +41,7 @@ export function createServerMembers(
     async admit(node) {
       await finishStep((await lookAtLeader()).leader.control.admit?.(node) ?? Promise.resolve());
     },
+    settle: ({ item }) => awaitDiscovery(dependencies, item),
     async release(node, removal) {
       const { leader, options } = await lookAtLeader();
       const remaining = spec.nodes.filter((id) => id !== node);
@@ -67,4 +80,20 @@ export function createServerMembers(
       };
     },
   };
+}
+
+async function awaitDiscovery(dependencies: OperatorDependencies, item: ChangeCall['item']): Promise<void> {
+  const endMs = performance.now() + discoveryMs;
+  for (let tries = 0; performance.now() < endMs; tries += 1, await wait(100)) {
+    const { servers, leader } = await lookAtAll(dependencies);
+    if (leader === null) return;
+    const near = servers.filter(({ id }) => id === leader.id || linksPass(dependencies, id, leader.id));
+    const answers = await Promise.all(
+      near.map(({ control }) =>
+        within(control.knowsMembers?.(near.length) ?? Promise.resolve(true), 1000).catch(() => false),
+      ),
+    );
+    if (answers.every((knows) => knows === true)) return;
+    if (tries === 0) item({ progress: 'waiting until the servers know each other' });
+  }
 }
