@@ -88,8 +88,7 @@ describe.runIf(canMount)('the disk is full', () => {
     expect(await say(['down', '--keep'])).toMatchObject({ exit: 0 });
     expect(identitiesIn(record).filter(isAlive)).toEqual([]);
     rmSync(join(disk, 'more'));
-    // The history and the logs of both nodes fill the disk almost by themselves, so the start needs a larger one.
-    expect(runs('mount', '-o', 'remount,size=4m', disk)).toBe(true);
+    expect(runs('mount', '-o', 'remount,size=4m', disk), 'room beside the data, which fill 3 MB').toBe(true);
     expect(await say(['up', '-q'])).toMatchObject({ exit: 0 });
     expect((await say(['get', acknowledged[0]!])).stdout).toHaveLength(200_001);
     fillUp(join(disk, 'more'));
