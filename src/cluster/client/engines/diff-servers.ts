@@ -13,6 +13,8 @@ import { findHalt } from './halts.ts';
 import { findModeOf } from '../../engines/engines.ts';
 import { resultAs } from '../speech.ts';
 
+const maxTries = 5;
+
 interface ServerRead extends EngineContents {
   readonly view: NodeView;
   readonly objects: readonly string[];
@@ -23,8 +25,19 @@ interface ServerRead extends EngineContents {
 
 type Unread = Extract<NodeResult, { readonly state: 'unknown' }>;
 
-/** Compares the servers of a real engine. A write in progress can look like a divergence, so one must show twice. */
+/** Compares the servers of a real engine. */
 export async function diffServers(cluster: EngineCluster, snapshot: Snapshot): Promise<ClusterDiff> {
+  const hadAll = (id: string): boolean => snapshot.nodes.some((view) => view.id === id && view.behind === 0);
+  for (let tries = 1; ; tries += 1) {
+    const diff = await diffConfirmed(cluster, snapshot);
+    // A log also grows without writes, as by the pings of Redis. A node that was read just before that looks behind.
+    const isInDoubt = diff.nodes.some(({ node, state }) => state === 'behind' && hadAll(node));
+    if (!isInDoubt || tries === maxTries) return diff;
+  }
+}
+
+/** A write in progress can look like a divergence, so one must show twice. */
+async function diffConfirmed(cluster: EngineCluster, snapshot: Snapshot): Promise<ClusterDiff> {
   const first = await diffOnce(cluster, snapshot);
   return first.nodes.some(({ state }) => state === 'diverged') ? await diffOnce(cluster, snapshot) : first;
 }
