@@ -1,23 +1,8 @@
-import type { Op } from '../../../replication/request.ts';
 import { findProgram, readProgramVersion } from '../real/find-program.ts';
 import type { Installation, RealEngine } from '../real/real-engine.ts';
 import { defineMariaMesh } from './multi-leader/mode.ts';
 import { defineMariaLeader } from './single-leader/mode.ts';
-
-const operations: readonly Op['kind'][] = [
-  'get',
-  'mget',
-  'exists',
-  'size',
-  'scan',
-  'put',
-  'del',
-  'incr',
-  'cas',
-  'sql',
-  'query',
-  'tables',
-];
+import { sqlEngineOperations } from '../real/sql-operations.ts';
 
 export const mariadbEngine: RealEngine = {
   name: 'mariadb',
@@ -27,7 +12,10 @@ export const mariadbEngine: RealEngine = {
   schemes: ['mysql', 'mariadb'],
   login: { user: 'replab', database: 'replab' },
   isLoginRefusal: ({ errno }) => errno === 1045,
-  modes: { 'single-leader': defineMariaLeader(operations), 'multi-leader': defineMariaMesh(operations) },
+  modes: {
+    'single-leader': defineMariaLeader(sqlEngineOperations),
+    'multi-leader': defineMariaMesh(sqlEngineOperations),
+  },
   find: findMariadb,
   loadDriver: async () => (await import('./single-leader/driver.ts')).openMariaDriver,
 };

@@ -14,6 +14,7 @@ import { judgePlace, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
 import type { LogPlace, ServerStatus } from './status.ts';
+import { majorityOf } from '../../quorum.ts';
 
 interface Remembered {
   readonly lineage: Lineage;
@@ -104,7 +105,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const seen = { nodes, answered, leading, lineage, unit, options, nowMs, samples: this.#samples };
     const { shard, leaders } = reportServers(seen);
     const failovers = this.#failovers.view;
-    const votesNeeded = options['failover'] === 'quorum' ? Math.floor(nodes.length / 2) + 1 : 0;
+    const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
     const unsure = `epoch ${this.#uncertain.at(-1)} began without a handover and may lack acknowledged writes; \`replab lost\` looks for them`;
     return {
       cluster: { leaders, lost: this.#viewLost(leading), failovers, votesNeeded, branches: lineage, unit },

@@ -18,6 +18,7 @@ import {
   type AnsweredServer,
 } from './servers.ts';
 import type { LogPlace } from './status.ts';
+import { majorityOf } from '../../quorum.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -211,7 +212,7 @@ function describeVacancy({ nodes, answered, lineage, options }: SeenServers): He
     return finding('bad', null, 'no leader: writes are refused', start);
   if (failover === 'manual')
     return finding('bad', null, 'no leader: writes are refused', `promote ${heirs[0]!.id}`);
-  const needed = failover === 'naive' ? 1 : Math.floor(nodes.length / 2) + 1;
+  const needed = failover === 'naive' ? 1 : majorityOf(nodes.length);
   if (answered.length >= needed)
     return {
       ...finding('bad', null, 'no leader: the followers wait for a failover', 'wait leader'),

@@ -2,26 +2,14 @@ import { defineMeshEngineMode } from '../../../../replication/multi-leader/engin
 import { listMeshEdges } from '../../../../replication/multi-leader/engines/topology.ts';
 import type { RealMode } from '../../real/real-engine.ts';
 import { readMajorVersion } from '../find-postgres.ts';
+import { sqlEngineOperations } from '../../real/sql-operations.ts';
 
 export const pgMeshMode: RealMode = {
   face: defineMeshEngineMode({
     summary:
       'each server takes writes, and subscribes to the own changes of all others; nothing resolves conflicts',
     options: [],
-    operations: [
-      'get',
-      'mget',
-      'exists',
-      'size',
-      'scan',
-      'put',
-      'del',
-      'incr',
-      'cas',
-      'sql',
-      'query',
-      'tables',
-    ],
+    operations: sqlEngineOperations,
     unit: 'byte',
     sendsOnlyOwn: true,
     findOptionsMistake: (options, members) =>

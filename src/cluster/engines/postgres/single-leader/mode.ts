@@ -9,6 +9,7 @@ import {
 } from '../../../../replication/single-leader/engines/options.ts';
 import type { RealMode } from '../../real/real-engine.ts';
 import { readMajorVersion } from '../find-postgres.ts';
+import { sqlEngineOperations } from '../../real/sql-operations.ts';
 
 const logKeep = pickLeaderOptions('log-keep')[0]!;
 
@@ -40,20 +41,7 @@ export const pgLeaderMode: RealMode = {
     summary: 'a primary takes the writes and streams its WAL to hot standbys, or its rows to subscribers',
     options: [...pickLeaderOptions('sync', 'ack', 'write-timeout'), ...supervisedOptions, walKeep, logKind],
     findOptionsMistake: findLogicalMistake,
-    operations: [
-      'get',
-      'mget',
-      'exists',
-      'size',
-      'scan',
-      'put',
-      'del',
-      'incr',
-      'cas',
-      'sql',
-      'query',
-      'tables',
-    ],
+    operations: sqlEngineOperations,
     unit: 'byte',
   }),
   findMisfit: (installation, options) => {

@@ -11,6 +11,7 @@ import { parseRedisInfo } from '../info.ts';
 import { listLiveRedisSettings, writeRedisConfig } from './files.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster } from './place.ts';
+import { majorityOf } from '../../../../replication/quorum.ts';
 
 /** The name under which apps ask the Sentinels for the leader. */
 const masterName = 'replab';
@@ -23,7 +24,7 @@ const handoverMs = 5000;
 function listSentinelSettings({ members, options }: ServerSetting) {
   const silenceMs = Math.ceil(readRedisMs(options, 'election-timeout'));
   return {
-    quorum: Math.floor(members.length / 2) + 1,
+    quorum: majorityOf(members.length),
     'down-after-milliseconds': silenceMs,
     // After a split vote, a Sentinel waits twice this long.
     'failover-timeout': 2 * silenceMs,
