@@ -34,15 +34,35 @@ export const folders: Readonly<Record<string, Folder>> = {
     packages: ['commander', 'chalk'],
   },
   'app/tui': {
-    from: ['app/lab', 'app/commands', 'cluster/client', 'cluster/engines', 'cluster/control', ...model],
+    from: [
+      'app/lab',
+      'app/commands',
+      'cluster/recording',
+      'cluster/client',
+      'cluster/engines',
+      'cluster/control',
+      ...model,
+    ],
     packages: ['chalk', 'ink', 'react', 'string-width'],
   },
   'app/lab': {
-    from: ['app/commands', 'cluster/client', 'cluster/engines', 'cluster/control', ...model],
+    from: [
+      'app/commands',
+      'app/report',
+      'app/page',
+      'cluster/recording',
+      'cluster/client',
+      'cluster/engines',
+      'cluster/control',
+      ...model,
+    ],
     packages: ['marked', 'yaml'],
   },
   'app/commands': {
     from: [
+      'app/report',
+      'app/page',
+      'cluster/recording',
       'cluster/supervisor',
       'cluster/load',
       'cluster/client',
@@ -53,6 +73,9 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...model,
     ],
   },
+  'app/report': { from: ['app/page', 'cluster/recording', 'cluster/engines', ...records, ...model] },
+  'app/page': { from: ['lib'], packages: ['marked'] },
+  'cluster/recording': { from: ['cluster/control', 'node/process', 'verify/history', ...model] },
   'cluster/supervisor': {
     from: ['cluster/engines', 'cluster/control', 'cluster/proxy', 'node/process', ...model],
   },

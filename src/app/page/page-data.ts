@@ -1,0 +1,173 @@
+/**
+ * The contents of a page, as plain JSON. The page draws them and knows nothing about replication. Every string is plain
+ * text that may come from users, except for the fields named `markdown`. All times are milliseconds on the axis of their
+ * timeline.
+ */
+export interface PageData {
+  readonly title: string;
+  /** The version of replab that wrote the page. */
+  readonly version: string;
+  /** Usually one. A page for several labs or engines has one for each. */
+  readonly runs: readonly PageRun[];
+}
+
+export type Tone = 'good' | 'warn' | 'bad' | 'plain';
+
+export interface PageRun {
+  readonly title: string;
+  readonly verdict: { readonly text: string; readonly tone: Tone } | null;
+  /** For example the seed, the date and the duration. */
+  readonly facts: readonly PageFact[];
+  /** The command lines that repeat the run; empty if they are not known. */
+  readonly again: readonly string[];
+  /** One for each cluster of the run. */
+  readonly timelines: readonly Timeline[];
+  /** The text of a lab in the order of reading; empty for other runs. */
+  readonly story: readonly StoryPart[];
+}
+
+export interface PageFact {
+  readonly name: string;
+  readonly value: string;
+}
+
+export type StoryPart =
+  | { readonly kind: 'heading'; readonly text: string }
+  /** Markdown of a lab's author, with values from the run. HTML in it is text, and it loads no images. */
+  | { readonly kind: 'text'; readonly markdown: string }
+  | { readonly kind: 'commands'; readonly commands: readonly StoryCommand[] }
+  | {
+      readonly kind: 'question';
+      readonly markdown: string;
+      /** `isRight`: the run made it true. `isPredicted`: the reader chose it. */
+      readonly answers: readonly {
+        readonly markdown: string;
+        readonly isRight: boolean;
+        readonly isPredicted: boolean;
+      }[];
+    }
+  | { readonly kind: 'facts'; readonly facts: readonly PageFact[] };
+
+export interface StoryCommand {
+  readonly text: string;
+  readonly comment: string | null;
+  readonly output: string;
+  /** For example `ok`, `failed` or `not run`. */
+  readonly result: string;
+  readonly tone: Tone;
+  /** The time of the command in the first timeline; null if it did not run while that cluster was up. */
+  readonly during: TimeRange | null;
+}
+
+export interface TimeRange {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export interface Timeline extends TimeRange {
+  readonly title: string;
+  /** The configuration of the cluster. */
+  readonly settings: readonly PageFact[];
+  /** The numbers of the whole timeline, such as the acknowledged writes. They also count what is not drawn. */
+  readonly totals: readonly PageFact[];
+  /** Sentences about data that are missing or left out. */
+  readonly notes: readonly string[];
+  /** From top to bottom. */
+  readonly lanes: readonly PageLane[];
+  /** Parts that a reader may want to see one at a time, such as the times between two resets. May be empty. */
+  readonly scenes: readonly (TimeRange & { readonly title: string })[];
+  readonly states: readonly LaneSpan[];
+  readonly faults: readonly (TimeRange & { readonly text: string })[];
+  /** Times in which the whole cluster is in trouble, such as `2 nodes lead: n1, n2`. */
+  readonly alarms: readonly (TimeRange & { readonly text: string })[];
+  readonly events: readonly PageEvent[];
+  /** By `fromMs`. */
+  readonly operations: readonly PageOperation[];
+  /** By `sentMs`. */
+  readonly messages: readonly PageMessage[];
+  /** `isRoutine`: the class is frequent and carries no data, such as heartbeats. It is hidden at first. */
+  readonly messageClasses: readonly { readonly name: string; readonly isRoutine: boolean }[];
+  readonly contradictions: readonly Contradiction[];
+  readonly plots: readonly Plot[];
+}
+
+export interface PageLane {
+  readonly name: string;
+  readonly kind: 'node' | 'client';
+}
+
+/** A node runs normally wherever it has no span. Every `lane` is an index into `Timeline.lanes`. */
+export interface LaneSpan extends TimeRange {
+  readonly lane: number;
+  readonly kind: 'leads' | 'paused' | 'down';
+  /** For example `leads in epoch 2@n2`. */
+  readonly text: string;
+}
+
+export interface PageEvent {
+  /** Null: the event is about the whole cluster. */
+  readonly lane: number | null;
+  readonly atMs: number;
+  /** `detail` events are many, and get a label only if there is room after all others. */
+  readonly kind: 'election' | 'crash' | 'loss' | 'command' | 'detail';
+  readonly name: string;
+  readonly text: string;
+  readonly key: string | null;
+}
+
+export interface PageOperation {
+  /** The lane of the client. */
+  readonly lane: number;
+  /** The lane of the node that answered or was asked; null if it is not known. */
+  readonly node: number | null;
+  readonly fromMs: number;
+  /** Null: no answer is recorded. */
+  readonly toMs: number | null;
+  readonly kind: 'read' | 'write';
+  readonly keys: readonly string[];
+  /** With its value, such as `put seat-12 Alice` or `get seat-12 → Bob`. */
+  readonly text: string;
+  readonly outcome: 'ok' | 'refused' | 'unknown';
+  /** For a write that is gone, the reason in a few words, such as `discarded by n1`; else null. */
+  readonly loss: string | null;
+  /** More for a reader who selects it, such as its position in the log; may be empty. */
+  readonly detail: string;
+}
+
+export interface PageMessage {
+  readonly from: number;
+  readonly to: number;
+  /** An index into `Timeline.messageClasses`. */
+  readonly class: number;
+  readonly sentMs: number;
+  /** Null: no arrival is recorded. */
+  readonly arrivedMs: number | null;
+  /** A `held` message without an arrival still waited at the end. `unknown`: the recording cannot tell. */
+  readonly fate: 'delivered' | 'delayed' | 'held' | 'lost' | 'unknown';
+  readonly text: string;
+  /** The operations that it carries or answers, as indexes into `Timeline.operations`. They give it its keys. */
+  readonly operations: readonly number[];
+}
+
+/** Operations that a checker found impossible together. */
+export interface Contradiction {
+  /** The claim that they violate, such as `linearizable`. */
+  readonly claim: string;
+  /** For example `the cluster promised this` or `allowed: …`; may be empty. */
+  readonly standing: string;
+  readonly why: readonly string[];
+  /** Indexes into `Timeline.operations`. */
+  readonly operations: readonly number[];
+}
+
+export interface Plot {
+  readonly title: string;
+  readonly unit: string;
+  /** `steps`: a value holds until the next point. `bars`: each point is a count in the time up to the next one. */
+  readonly shape: 'lines' | 'steps' | 'bars';
+  /** `[ms, value]` by time. Null: the value is not known, and the line has a gap. */
+  readonly series: readonly {
+    readonly name: string;
+    readonly points: readonly (readonly [number, number | null])[];
+  }[];
+}

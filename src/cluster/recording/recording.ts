@@ -1,0 +1,70 @@
+import type { ClusterEvent } from '../../model/event.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { MessageClass } from '../../replication/message-class.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { History } from '../../verify/history/operation.ts';
+
+/**
+ * The recorded life of a cluster. All times in it, also those of events, snapshots and faults, are milliseconds on one
+ * axis. The axis begins at the first `up`, and continues after `reset` and after `down --keep`.
+ */
+export interface Recording {
+  readonly spec: ClusterSpec;
+  /** The version of replab that ran the cluster. */
+  readonly version: string;
+  /** The wall clock at 0 ms, in milliseconds since 1970. */
+  readonly originMs: number;
+  /** The time of the last record. */
+  readonly endMs: number;
+  readonly events: readonly ClusterEvent[];
+  /** The oldest first. A snapshot is valid until the next one. */
+  readonly snapshots: readonly Snapshot[];
+  /** In the order in which they began. */
+  readonly histories: readonly RecordedHistory[];
+  /** The parts that are missing and the reasons, one sentence each. */
+  readonly gaps: readonly string[];
+  /** The messages between nodes that were sent or under way in this time, in the order in which they were sent. */
+  readMessages(fromMs: number, toMs: number): readonly RecordedMessage[];
+}
+
+export interface RecordedHistory {
+  /** The id of a load, or `manual`. There is one `manual` for each life of the data. */
+  readonly name: string;
+  /** The contents of its file, for checkers. */
+  readonly text: string;
+  /** The times of its operations count from `beganMs`. */
+  readonly history: History;
+  readonly beganMs: number;
+  /** The report of a load that has ended (`replab.load/1`); else null. */
+  readonly report: object | null;
+}
+
+/**
+ * - `delivered`: it arrived, and no fault on its link touched it.
+ * - `delayed`: it arrived, over a link that a fault made slow.
+ * - `held`: a fault stopped its link. It arrived after the heal, or it still waited at the end of the recording.
+ * - `lost`: it never arrived, and never will.
+ * - `unknown`: the recording cannot tell, for example because the receiver died before it wrote its last records.
+ */
+export type MessageFate = 'delivered' | 'delayed' | 'held' | 'lost' | 'unknown';
+
+export interface RecordedMessage {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly class: MessageClass;
+  readonly sentMs: number;
+  /** Null: no arrival is recorded. A duplicate is a message of its own with the same `sentMs`. */
+  readonly arrivedMs: number | null;
+  readonly fate: MessageFate;
+  /** The contents in a few words, such as `1@n1/5 to 1@n1/7`; may be empty. */
+  readonly text: string;
+  /** The operations of clients that it carries, acknowledges or answers. */
+  readonly operations: readonly OperationPlace[];
+}
+
+/** `history` is an index into `Recording.histories`, and `operation` is the id of an operation there. */
+export interface OperationPlace {
+  readonly history: number;
+  readonly operation: number;
+}
