@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { CheckReport } from '../../src/app/commands/check-report.ts';
+import type { CheckReport } from '../../src/verify/checkers/check-report.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';

@@ -1,7 +1,12 @@
 import { formatDuration } from '../../lib/duration.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { formatValue } from '../../verify/history/value.ts';
-import { isUnpromised, standingOf, type CheckedClaim, type CheckReport } from './check-report.ts';
+import {
+  isUnpromised,
+  standingOf,
+  type CheckedClaim,
+  type CheckReport,
+} from '../../verify/checkers/check-report.ts';
 import { count } from '../../lib/text.ts';
 import type { Style } from './style.ts';
 import { table } from './table.ts';

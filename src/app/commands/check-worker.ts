@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
 import { assert } from '../../lib/assert.ts';
-import { checkHistory, type CheckReport, type CheckRequest } from './check-report.ts';
+import { checkHistory, type CheckReport, type CheckRequest } from '../../verify/checkers/check-report.ts';
 
 /** The messages of the thread: lines of progress, and at the end the report or the mistake in the file. */
 export type FromChecker =

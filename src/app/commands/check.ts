@@ -1,7 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { promisify } from 'node:util';
-import { Worker } from 'node:worker_threads';
 import { gunzip } from 'node:zlib';
 import { isUtf8 } from 'node:buffer';
 import { checkers } from '../../verify/checkers/checkers.ts';
@@ -12,9 +11,9 @@ import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { historyFormats } from '../../verify/history/read-history.ts';
 import type { Value } from '../../verify/history/value.ts';
 import { closestWord } from '../../lib/closest-word.ts';
-import type { CheckReport, CheckRequest } from './check-report.ts';
+import type { CheckReport } from '../../verify/checkers/check-report.ts';
 import { byHandText, checkText } from './check-text.ts';
-import type { FromChecker } from './check-worker.ts';
+import { checkInThread } from './check-thread.ts';
 import { defineCommand, type Context } from './command.ts';
 import { listOf } from './completes.ts';
 import { historyFile, historyWords } from './histories.ts';
@@ -86,7 +85,7 @@ export const checkCommand = defineCommand({
     const given = args.history === '-' ? '-' : historyFile(context, args.history);
     const file = given === '-' ? 'standard input' : given;
     const recorded = await textOf(context, given);
-    const { report, exported } = await inThread(context, {
+    const { report, exported } = await checkInThread(context, {
       file,
       text: given === args.history ? recorded : await withLogsNow(context, given, recorded),
       format: options.format === 'guess' ? null : options.format,
@@ -166,30 +165,4 @@ function codeOf(error: unknown): string {
 
 function usage(message: string): ReplabError {
   return new ReplabError('usage', { command: 'check', message });
-}
-
-async function inThread(
-  context: Context,
-  request: CheckRequest,
-): Promise<{ readonly report: CheckReport; readonly exported: string | null }> {
-  const url = new URL(import.meta.url.endsWith('.ts') ? './check-worker.ts' : './check.js', import.meta.url);
-  const worker = new Worker(url, { name: 'check', workerData: request, execArgv: [] });
-  const { promise, resolve, reject } = Promise.withResolvers<Extract<FromChecker, { type: 'done' }>>();
-  worker.on('message', (message: FromChecker) => {
-    if (message.type === 'progress') context.progress(message.line);
-    else if (message.type === 'done') resolve(message);
-    else
-      reject(
-        new ReplabError('bad-history', { file: request.file, line: message.line, detail: message.message }),
-      );
-  });
-  worker.on('error', reject);
-  const abort = (): void => reject(context.signal.reason);
-  context.signal.addEventListener('abort', abort, { once: true });
-  try {
-    return await promise;
-  } finally {
-    context.signal.removeEventListener('abort', abort);
-    await worker.terminate();
-  }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkHistory } from '../../../src/app/commands/check-report.ts';
+import { checkHistory } from '../../../src/verify/checkers/check-report.ts';
 import { createRng } from '../../../src/lib/rng.ts';
 import { judgeHistory } from '../../../src/verify/checkers/judge.ts';
 import { lostWrites } from '../../../src/verify/checkers/lost-writes.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkHistory, type CheckReport } from '../../../src/app/commands/check-report.ts';
+import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import { checkText } from '../../../src/app/commands/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { checkers } from '../../../src/verify/checkers/checkers.ts';

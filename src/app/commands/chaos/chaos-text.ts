@@ -1,5 +1,5 @@
 import type { ChaosStep } from '../../../faults/chaos-plan.ts';
-import { standingOf, type CheckedClaim } from '../check-report.ts';
+import { standingOf, type CheckedClaim } from '../../../verify/checkers/check-report.ts';
 import type { Style } from '../style.ts';
 import { formatStepTime, type ChaosRun, type CheckedLoad } from './run-chaos.ts';
 

@@ -6,7 +6,7 @@ import { findModeOf } from '../../../cluster/engines/engines.ts';
 import type { ChaosStep } from '../../../faults/chaos-plan.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { workloadNames, workloads } from '../../../verify/workloads/workloads.ts';
-import type { CheckReport } from '../check-report.ts';
+import type { CheckReport } from '../../../verify/checkers/check-report.ts';
 import { checkCommand } from '../check.ts';
 import type { Context } from '../command.ts';
 import { loadCommand } from '../load.ts';

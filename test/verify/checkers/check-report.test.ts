@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { checkHistory, type CheckReport } from '../../../src/app/commands/check-report.ts';
+import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import { checkText } from '../../../src/app/commands/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { happenedLine, type ClusterSetup } from '../../../src/verify/history/setup.ts';
 import { writeHistory } from '../../../src/verify/history/write-history.ts';
-import { lanes } from '../../verify/checkers/lanes.ts';
+import { lanes } from './lanes.ts';
 
 const stale = lanes`
   1: |- write x=1 @n1 -|

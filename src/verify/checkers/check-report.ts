@@ -1,19 +1,19 @@
-import type { Checker, Figures, Finding } from '../../verify/checkers/checker.ts';
-import { deadline, timeIsUp } from '../../verify/checkers/checker.ts';
-import { checkers } from '../../verify/checkers/checkers.ts';
-import { judgeHistory, reasonNotApplicable } from '../../verify/checkers/judge.ts';
-import { drawLanes } from '../../verify/checkers/lanes.ts';
-import { partsOf, type Parts } from '../../verify/checkers/parts.ts';
-import type { Promised } from '../../verify/checkers/promise.ts';
-import { promisesOf } from '../../verify/checkers/promises.ts';
-import { initialValueShown } from '../../verify/checkers/provenance.ts';
-import { kinds, subjectOf, type SubjectKind, type Subject } from '../../verify/checkers/subject.ts';
-import { labelOf, nounFor } from '../../verify/checkers/words.ts';
-import type { Operation, OperationOutcome } from '../../verify/history/operation.ts';
-import { readHistory, type HistoryFormat } from '../../verify/history/read-history.ts';
-import type { Value } from '../../verify/history/value.ts';
-import { writeElle } from '../../verify/history/write-elle.ts';
-import { readVisibility, type ReplicaVisibility } from '../../verify/history/replica-facts.ts';
+import type { Checker, Figures, Finding } from './checker.ts';
+import { deadline, timeIsUp } from './checker.ts';
+import { checkers } from './checkers.ts';
+import { judgeHistory, reasonNotApplicable } from './judge.ts';
+import { drawLanes } from './lanes.ts';
+import { partsOf, type Parts } from './parts.ts';
+import type { Promised } from './promise.ts';
+import { promisesOf } from './promises.ts';
+import { initialValueShown } from './provenance.ts';
+import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
+import { labelOf, nounFor } from './words.ts';
+import type { Operation, OperationOutcome } from '../history/operation.ts';
+import { readHistory, type HistoryFormat } from '../history/read-history.ts';
+import type { Value } from '../history/value.ts';
+import { writeElle } from '../history/write-elle.ts';
+import { readVisibility, type ReplicaVisibility } from '../history/replica-facts.ts';
 
 export interface CheckRequest {
   /** The name of the history in the report. */
