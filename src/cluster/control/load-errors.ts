@@ -20,6 +20,13 @@ export const loadErrors = {
         : '`replab load` records one, and commands such as `put` and `get` record the history `manual`.',
     (f) => `Record one: \`replab load${c(f)} register --for 2s\`.`,
   ),
+  'no-such-run': row(
+    notFound,
+    (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
+    (f) =>
+      `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now, because `down` removes the recording of a cluster.'}`,
+    'Keep the run of a lab: `replab lab run leader-follower --ci --keep`. It prints the folder.',
+  ),
   'several-loads': row(
     usage,
     (f) => `${f.cluster} has several loads.`,
