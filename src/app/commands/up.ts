@@ -15,7 +15,7 @@ import { count } from '../../lib/text.ts';
 import { eventLine } from './event-text.ts';
 import { checkGivenOptions, pickModeOptions, withModeFlags } from './mode-options.ts';
 import { fixed } from './completes.ts';
-import { completing, flag, parseInteger, parseWordOf, text } from './params.ts';
+import { completing, flag, oneOf, parseInteger, parseWordOf, text } from './params.ts';
 import { expandPreset, modePresetNotes, presetOption } from './presets.ts';
 import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from './status-text.ts';
@@ -92,6 +92,7 @@ export const upCommand = defineCommand({
       fixed(...presetNames),
       text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
     ),
+    recording: oneOf('on|off', 'record messages and snapshots, for reports and replays', ['on', 'off'], 'on'),
     foreground: flag(
       'do not return, but print events as they happen; the cluster ends together with this process (for CI)',
     ),
@@ -132,6 +133,7 @@ export const upCommand = defineCommand({
       name,
       spec,
       bound: options.foreground || context.bound,
+      isRecorded: options.recording === 'on',
       signal: context.signal,
       onProgress: context.progress,
     });

@@ -6,6 +6,7 @@ import { placeRecord } from '../../cluster/control/lab-places.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors.ts';
 import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/control/state-dir.ts';
+import { copyRecording } from '../../cluster/recording/read-recording.ts';
 import type { Lab } from './lab.ts';
 
 /** The folder of a run. It contains the state directory of its cluster, and later the artifacts. */
@@ -16,7 +17,7 @@ export interface RunDir {
   readonly root: string;
   /** `cluster`, and the other clusters that the lab has started. */
   clusters(): readonly string[];
-  /** Copies the events, histories and logs of the clusters into the folder, while they are up. */
+  /** Copies the recordings, logs and saved results of the clusters into the folder, while they are up. */
   collect(): void;
   write(name: string, text: string): void;
   /** Marks the run as over, so that other runs do not remove its folder. */
@@ -56,8 +57,7 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
       for (const one of clusters()) {
         const from = join(state, one);
         const to = one === cluster ? dir : join(dir, 'clusters', one);
-        copy(paths.events(from), join(to, 'events.ndjson'));
-        copy(join(from, 'history'), join(to, 'history'));
+        copyRecording(from, to);
         copy(join(from, 'logs'), join(to, 'logs'));
         copy(paths.saved(from), join(to, 'saved'));
       }

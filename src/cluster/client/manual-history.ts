@@ -7,9 +7,9 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  readSync,
   renameSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -19,6 +19,8 @@ import { makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import type { Header } from '../../verify/history/operation.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { roundAxisMs } from '../../node/process/recording/axis.ts';
+import { openAxisClock } from './axis-clock.ts';
 import type { ModeRules } from './mode-rules.ts';
 
 /** An operation in the form that histories use. */
@@ -63,15 +65,18 @@ export class ManualHistory {
   readonly process: number | null;
   readonly #path: string;
   readonly #as: string | null;
+  readonly #axisMs: () => number;
   readonly #since: number;
   readonly #failure: unknown;
 
   constructor({ dir, nodes, life, rules, as, process }: RecordOptions) {
     this.#path = paths.history(dir, manualHistory);
     this.#as = as;
+    this.#axisMs = openAxisClock(dir);
     try {
       makePrivateDir(paths.histories(dir));
       begin(this.#path, {
+        beganMs: roundAxisMs(this.#axisMs()),
         life,
         nodes,
         initial: null,
@@ -79,7 +84,7 @@ export class ManualHistory {
         ...(rules.dropsWrites ? { dropsWrites: true } : {}),
       });
       this.process = process ?? nextProcess(paths.manualProcesses(dir));
-      this.#since = statSync(this.#path).birthtimeMs;
+      this.#since = readBeganMs(this.#path);
       this.#failure = null;
     } catch (error) {
       this.process = process;
@@ -138,7 +143,7 @@ export class ManualHistory {
   }
 
   #append(file: number, event: object): void {
-    const time = Math.max(0, Math.round((Date.now() - this.#since) * 1e6));
+    const time = Math.max(0, Math.round((this.#axisMs() - this.#since) * 1e6));
     const who = { process: this.process, ...(this.#as === null ? {} : { session: this.#as }) };
     appendFileSync(file, `${JSON.stringify({ ...event, ...who, time })}\n`);
   }
@@ -155,13 +160,25 @@ function nodeIn(error: unknown): { readonly node?: string } {
 }
 
 /** Creates the file with its first line already in it, so that several commands can do this at the same time. */
-function begin(path: string, about: Header): void {
+function begin(path: string, about: Header & { readonly beganMs: number }): void {
   if (existsSync(path)) return;
   const header = { schema: 'replab.history/1', ...about };
   const temporary = `${path}.${process.pid}`;
   writeFileSync(temporary, `${JSON.stringify(header)}\n`, { mode: 0o600 });
   unlessThere(() => linkSync(temporary, path));
   rmSync(temporary, { force: true });
+}
+
+/** The time on the axis of the recording from which the times in the history count. It is early in the first line. */
+function readBeganMs(path: string): number {
+  const file = openSync(path, 'r');
+  try {
+    const head = Buffer.alloc(100);
+    readSync(file, head);
+    return Number(/"beganMs":([\d.]+)/.exec(head.toString())?.[1] ?? 0);
+  } finally {
+    closeSync(file);
+  }
 }
 
 /**

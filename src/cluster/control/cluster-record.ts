@@ -7,6 +7,7 @@ import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { stateFileError } from './errors.ts';
 import type { ProcessIdentity } from './process-identity.ts';
 import type { Configuration } from '../../replication/layout.ts';
+import type { RecordingFacts } from './recording-facts.ts';
 import type { Attachment } from './attachment.ts';
 
 export const recordSchema = 'replab.cluster/1';
@@ -51,6 +52,7 @@ export interface ClusterRecord {
   readonly attached?: Attachment;
   /** The processes of loads in the background. */
   readonly loads?: readonly ProcessIdentity[];
+  readonly recording?: RecordingFacts;
 }
 
 /** The server of a real engine that should take the writes. It counts only for the data of `life`. */
@@ -169,13 +171,8 @@ function addMissingFields(record: ClusterRecord): ClusterRecord {
   return { ...record, life, spec: { ...record.spec, shards } };
 }
 
-/**
- * Checks each field as deeply as needed, so that code which uses a valid record never throws or signals a wrong
- * process.
- */
-const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => boolean } = {
-  schema: isText,
-  spec: (value) =>
+export function isSpec(value: unknown): boolean {
+  return (
     isObject(value) &&
     isText(value.name) &&
     isText(value.mode) &&
@@ -184,7 +181,17 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
     isList(value.nodes, isText) &&
     (value.shards === undefined || isCount(value.shards)) &&
     isObject(value.options) &&
-    (value.regions === undefined || areRegions(value.regions)),
+    (value.regions === undefined || areRegions(value.regions))
+  );
+}
+
+/**
+ * Checks each field as deeply as needed, so that code which uses a valid record never throws or signals a wrong
+ * process.
+ */
+const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => boolean } = {
+  schema: isText,
+  spec: isSpec,
   token: (value) => isText(value) && value.length >= 16,
   life: (value) => value === undefined || isText(value),
   phase: (value) => isText(value) && ['starting', 'ready', 'stopping', 'kept'].includes(value),
@@ -211,6 +218,9 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
     value === undefined || (isObject(value) && isText(value.node) && isList(value.former, isCount)),
   reaper: (value) => value === undefined || isIdentity(value),
   attached: (value) => value === undefined || (isObject(value) && isObject(value.servers)),
+  recording: (value) =>
+    value === undefined ||
+    (isObject(value) && isText(value.version) && [value.originMs, value.zeroMs].every(Number.isFinite)),
   loads: (value) => value === undefined || isList(value, isIdentity),
 };
 

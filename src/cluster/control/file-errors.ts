@@ -17,6 +17,12 @@ export const fileErrors = {
     (f) => detail(f, 'Its cluster.json is damaged.'),
     (f) => `Remove it with its data: \`replab down${c(f)}\`.`,
   ),
+  'recording-unreadable': row(
+    refused,
+    (f) => `The recording in ${f.path} cannot be read.`,
+    (f) => detail(f, 'Its files are damaged.'),
+    'Repeat the run to get a new recording.',
+  ),
   'state-foreign': row(
     refused,
     (f) => `${f.path ?? `The directory of ${f.cluster}`} does not belong to replab.`,

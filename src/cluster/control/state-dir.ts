@@ -44,6 +44,10 @@ export const paths = {
   socket: (dir: string): string => join(dir, 'control.sock'),
   lock: (dir: string): string => join(dir, 'lock'),
   events: (dir: string): string => join(dir, 'events.ndjson'),
+  /** The journals of snapshots and messages. */
+  recording: (dir: string): string => join(dir, 'recording'),
+  /** The histories of single commands from before each `reset`. */
+  formerHistories: (dir: string): string => join(dir, 'recording', 'former'),
   /** The memory of the mode's observer. */
   observed: (dir: string): string => join(dir, 'observed.json'),
   supervisorLog: (dir: string): string => join(dir, 'logs', 'supervisor.log'),
@@ -212,6 +216,7 @@ const ownNames: readonly string[] = [
   'nodes',
   'observed.json',
   'observed.json.new',
+  'recording',
   'saved',
   'sessions',
   'sinks',

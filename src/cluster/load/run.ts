@@ -1,4 +1,5 @@
 import type { Snapshot } from '../../model/snapshot.ts';
+import { openAxisClock } from '../client/axis-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { modeRules } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors.ts';
@@ -50,11 +51,12 @@ export async function runLoad(
   const opening = await cluster.freshSnapshot();
   const model = modelIn(cluster, workload);
   const header = createHeader(cluster, opening, plan, workload);
-  const beganAt = performance.now();
-  const nowMs = (): number => performance.now() - beganAt;
+  const axisMs = openAxisClock(cluster.dir);
+  const beganMs = axisMs();
+  const nowMs = (): number => axisMs() - beganMs;
   const history = new HistoryFile(
     paths.history(cluster.dir, id),
-    { ...header, load: { id, ...plan } },
+    { ...header, beganMs, load: { id, ...plan } },
     nowMs,
   );
   const live = await openLiveCluster(cluster);

@@ -1,16 +1,117 @@
-import type { Recording } from './recording.ts';
+import { chmodSync, copyFileSync, existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClusterEvent } from '../../model/event.ts';
+import { builtInEngine, type ClusterSpec } from '../../model/spec.ts';
+import { isSpec, readRecord } from '../control/cluster-record.ts';
+import { ReplabError, stateFileError } from '../control/errors.ts';
+import { snapshotJournal } from '../control/recording-facts.ts';
+import { makePrivateDir, paths } from '../control/state-dir.ts';
+import { findJournals, formatAxisTime, listNames, parseOrNull, readTextOrNull } from './files.ts';
+import { readRecordedEvents } from './read-events.ts';
+import { readRecordedHistories } from './read-histories.ts';
+import { readRecordedSnapshots } from './read-snapshots.ts';
+import type { RecordedHistory, Recording } from './recording.ts';
 
-/** Reads the recording in the directory of a cluster, which may be running, or in a copy from `copyRecording`. */
+const aboutSchema = 'replab.recording/1';
+
+/** A copy has this in place of the record of the cluster, which contains the token and logins. */
+interface About extends Pick<Recording, 'spec' | 'version' | 'originMs'> {
+  readonly schema: typeof aboutSchema;
+}
+
+const aboutPath = (dir: string): string => join(paths.recording(dir), 'about.json');
+
+/**
+ * Reads the recording in the directory of a cluster, which may be running, or in a copy from `copyRecording`. Throws
+ * `recording-unreadable`.
+ */
 export function readRecording(dir: string): Recording {
-  throw new Error(`not built yet: ${dir}`);
+  const about = readAbout(dir);
+  if (typeof about === 'string') throw new ReplabError('recording-unreadable', { path: dir, detail: about });
+  const { spec, version, originMs } = about;
+  const gaps: string[] = [];
+  const journals = findJournals(dir);
+  const snapshots = readRecordedSnapshots(journals.get(snapshotJournal) ?? [], gaps);
+  const histories = readRecordedHistories(dir, gaps);
+  const events = readRecordedEvents(dir, gaps);
+  gaps.push(...describeUnrecorded(spec, events, snapshots.length));
+  const endMs = Math.max(events.at(-1)?.tMs ?? 0, snapshots.at(-1)?.tMs ?? 0, ...histories.map(findEndMs));
+  return { spec, version, originMs, endMs, events, snapshots, histories, gaps, readMessages: () => [] };
 }
 
-/** Copies all that `readRecording` needs from the directory of a cluster to another folder. */
+/**
+ * Copies all that `readRecording` needs from the directory of a cluster to another folder. It copies no secret. Throws
+ * `disk-full`, `state-unwritable`.
+ */
 export function copyRecording(dir: string, to: string): void {
-  throw new Error(`not built yet: ${dir} ${to}`);
+  if (!existsSync(dir)) return;
+  for (const pathIn of [paths.recording, paths.formerHistories, paths.histories]) {
+    const names = listNames(pathIn(dir)).filter((name) => /\.(nd)?json$/.test(name));
+    if (names.length > 0) makePrivateDir(pathIn(to));
+    for (const name of names) copyIfThere(join(pathIn(dir), name), join(pathIn(to), name));
+  }
+  makePrivateDir(paths.recording(to));
+  copyIfThere(paths.events(dir), paths.events(to));
+  const about = readAbout(dir);
+  if (typeof about === 'string') return;
+  try {
+    writeFileSync(aboutPath(to), `${JSON.stringify(about, null, 2)}\n`, { mode: 0o600 });
+  } catch (error) {
+    throw stateFileError(aboutPath(to), error);
+  }
 }
 
-/** True if `readRecording` would find a recording in this folder. */
+/** True for the directory of a cluster and for a copy, even if `readRecording` then finds them damaged. */
 export function hasRecording(dir: string): boolean {
-  throw new Error(`not built yet: ${dir}`);
+  return existsSync(aboutPath(dir)) || existsSync(paths.events(dir)) || readRecord(dir).type === 'record';
+}
+
+/** Returns the reason if the folder has no usable recording. */
+function readAbout(dir: string): About | string {
+  const text = readTextOrNull(aboutPath(dir));
+  if (text !== null) {
+    const about = (parseOrNull(text) ?? {}) as Partial<About>;
+    if (typeof about.schema === 'string' && about.schema !== aboutSchema)
+      return 'A newer version of replab has made it';
+    const isWhole =
+      isSpec(about.spec) && typeof about.version === 'string' && Number.isFinite(about.originMs);
+    return isWhole ? (about as About) : 'Its file recording/about.json is damaged';
+  }
+  const read = readRecord(dir);
+  if (read.type === 'missing') return 'The folder has neither cluster.json nor recording/about.json';
+  if (read.type !== 'record') return 'Its cluster.json cannot be used';
+  const { spec, recording } = read.record;
+  if (recording === undefined) return 'An older version of replab has run this cluster';
+  return { schema: aboutSchema, spec, version: recording.version, originMs: recording.originMs };
+}
+
+function copyIfThere(from: string, to: string): void {
+  try {
+    copyFileSync(from, to);
+    chmodSync(to, 0o600);
+  } catch (error) {
+    if (existsSync(from)) throw stateFileError(to, error);
+  }
+}
+
+function describeUnrecorded(spec: ClusterSpec, events: readonly ClusterEvent[], snapshots: number): string[] {
+  const ups = events.filter(({ name }) => name === 'up');
+  const gaps = ups.flatMap(({ tMs, fields }, i) => {
+    if (fields['recorded'] !== false) return [];
+    const next = ups[i + 1];
+    const until = next === undefined ? 'on' : `to ${formatAxisTime(next.tMs)}`;
+    const when = ups.length === 1 ? '' : ` from ${formatAxisTime(tMs)} ${until}`;
+    return [
+      `Messages and snapshots were not recorded${when}, because the cluster ran with \`--recording off\`.`,
+    ];
+  });
+  if (gaps.length === 0 && snapshots === 0)
+    gaps.push('No snapshot was recorded. The disk may have been nearly full.');
+  if (spec.engine !== builtInEngine)
+    gaps.push(`Messages between the nodes are not recorded, because ${spec.engine} has its own protocol.`);
+  return gaps;
+}
+
+function findEndMs({ history, beganMs }: RecordedHistory): number {
+  return beganMs + history.operations.reduce((last, one) => Math.max(last, one.endMs ?? one.startMs ?? 0), 0);
 }

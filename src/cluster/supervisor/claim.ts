@@ -29,6 +29,7 @@ import { assert } from '../../lib/assert.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
 import { openRecordFile, type RecordFile } from './record-file.ts';
+import { continueAxis } from './recording-axis.ts';
 import { sweepServers } from './sweep-servers.ts';
 import { completeSpec } from './spec.ts';
 import type { Attachment } from '../control/attachment.ts';
@@ -117,6 +118,7 @@ function freshRecord(dir: string, spec: ClusterSpec, attached: Attachment | unde
     socket: chooseSocketPath(dir),
     faults: [],
     nextFault: 1,
+    recording: continueAxis(dir, undefined),
     highestEpoch: 0,
     nodes: complete.nodes.map((id) => ({ id, disk: diskOf(id), process: null })),
   };
@@ -135,6 +137,7 @@ function takenOver(dir: string, record: ClusterRecord, spec: ClusterSpec | null)
     faults: [],
     nodes: record.nodes.map((node) => ({ ...node, process: null })),
     loads: [],
+    recording: continueAxis(dir, record.recording),
   };
 }
 

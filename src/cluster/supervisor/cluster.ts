@@ -21,6 +21,7 @@ import { NodeHits } from './node-hits.ts';
 import { keepObserverMemory } from './observer-file.ts';
 import { startClusterReaper, type Reaper } from './reaper-link.ts';
 import type { RecordFile } from './record-file.ts';
+import { Recorder } from './recorder.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
@@ -45,19 +46,26 @@ export interface RunningCluster {
   readonly operator: ClusterOperator;
   readonly addresses: readonly AddressView[];
   readonly loads: Loads;
+  readonly recorder: Recorder;
   /** The time since `up`. */
   nowMs(): number;
 }
 
 /** Creates all parts and opens every link, but starts no node. */
-export async function createCluster(dir: string, record: RecordFile, proxy: Proxy): Promise<RunningCluster> {
+export async function createCluster(
+  dir: string,
+  record: RecordFile,
+  proxy: Proxy,
+  isRecorded = true,
+): Promise<RunningCluster> {
   const { token } = record.now;
   const { engine, services } = await loadEngine(record, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
   const opened = await proxy.open(listLinks(record.now.spec), mostClients);
-  const events = openEventLog(paths.events(dir), nowMs);
+  const recorder = new Recorder(dir, record, isRecorded);
+  const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
   const reaper = startClusterReaper(dir, record);
   const hits = new NodeHits();
   const world = {
@@ -85,16 +93,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: findModeOf(spec)!, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
-  const faults = createFaultControl({
-    cluster: spec.name,
-    regions: regionNames(spec.regions),
-    nodes,
-    hits,
-    proxy,
-    record,
-    events,
-    nowMs,
-  });
+  const faults = createFaultControl({ ...world, regions: regionNames(spec.regions), nodes, nowMs });
   const operator = createOperator({ spec, nodes, roster, sampler, record, events, faults, observer });
   const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(token) });
   const cluster: RunningCluster = {
@@ -114,6 +113,7 @@ export async function createCluster(dir: string, record: RecordFile, proxy: Prox
     operator,
     addresses: await openClusterAddresses(proxy, { spec, nodes, sampler, observer, events }),
     loads,
+    recorder,
     nowMs,
   };
   return cluster;

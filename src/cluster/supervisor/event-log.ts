@@ -1,5 +1,6 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import type { ClusterEvent } from '../../model/event.ts';
+import { roundAxisMs } from '../../node/process/recording/axis.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 
 type Fields = ClusterEvent['fields'];
@@ -22,9 +23,10 @@ const maxHeld = 20_000;
 /**
  * The event log of a cluster: a file with one event as JSON on each line. The numbers continue after the last event in
  * the file, so they never repeat. An incomplete last line, which a crash can leave, is ignored. Each event is written
- * to the file before the listeners get it. `nowMs` is the time since `up`.
+ * to the file before the listeners get it. `nowMs` is the time since `up`. Only the file also has the time on the axis
+ * of the recording.
  */
-export function openEventLog(path: string, nowMs: () => number): EventLog {
+export function openEventLog(path: string, nowMs: () => number, axisMs = nowMs): EventLog {
   let held = readEvents(path);
   let last = held.at(-1)?.seq ?? 0;
   const file = openSync(path, 'a', 0o600);
@@ -40,7 +42,7 @@ export function openEventLog(path: string, nowMs: () => number): EventLog {
       last += 1;
       const event: ClusterEvent = { seq: last, tMs: Math.round(nowMs()), node, name, fields };
       try {
-        writeSync(file, `${JSON.stringify(event)}\n`);
+        writeSync(file, `${JSON.stringify({ ...event, axisMs: roundAxisMs(axisMs()) })}\n`);
       } catch {
         // A full disk must not end the cluster: the event is in memory, and the next line may fit again.
       }
@@ -63,7 +65,16 @@ export function openEventLog(path: string, nowMs: () => number): EventLog {
   };
 }
 
+/** The time of the last event on the axis of the recording; 0 if there is none. */
+export function readLastAxisMs(path: string): number {
+  return readLines(path).at(-1)?.axisMs ?? 0;
+}
+
 function readEvents(path: string): ClusterEvent[] {
+  return readLines(path).map(({ axisMs: _, ...event }) => event);
+}
+
+function readLines(path: string): (ClusterEvent & { readonly axisMs?: number })[] {
   const events: ClusterEvent[] = [];
   for (const line of readOrEmpty(path).split('\n')) {
     const event = parse(line);

@@ -11,6 +11,7 @@ export interface ToSupervisor {
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
+  readonly isRecorded?: boolean | undefined;
   /** The cluster also ends when the channel closes later. */
   readonly bound: boolean;
 }

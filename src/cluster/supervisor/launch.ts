@@ -28,6 +28,8 @@ export interface LaunchOptions {
   readonly attached?: Attachment;
   /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
   readonly bound?: boolean;
+  /** False: the cluster records no messages and no snapshots. */
+  readonly isRecorded?: boolean;
   /** An abort takes down the cluster that is starting, and `launchCluster` rejects with the reason of the signal. */
   readonly signal?: AbortSignal;
   onProgress?(line: string): void;
@@ -140,7 +142,7 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
 function greet(
   child: ChildProcess,
   dir: string,
-  { name, spec, attached, bound = false }: LaunchOptions,
+  { name, spec, attached, isRecorded, bound = false }: LaunchOptions,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
     const failed = (): void => {
@@ -154,7 +156,7 @@ function greet(
       if (answer.type === 'listening') resolve(answer);
       else reject(errorFromWire(answer.code, answer.facts));
     });
-    const start: ToSupervisor = { type: 'start', spec, attached, bound };
+    const start: ToSupervisor = { type: 'start', spec, attached, isRecorded, bound };
     child.send(start, () => {});
   });
 }

@@ -92,6 +92,7 @@ export async function takeDown(
   // A node that finishes by itself writes into the directory. So it may do that only in a directory that is kept.
   const orderlyMs = keep && record.lost() === null ? graceMs : 0;
   sampler.stop();
+  cluster.recorder.close();
   const changesEnded = cluster.roster.changes.close();
   const faultsEnded = cluster.faults.stop();
   const event = events.append(null, 'down', { keep });

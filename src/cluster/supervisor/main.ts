@@ -37,8 +37,15 @@ function tell(message: FromSupervisor): Promise<void> {
 async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promise<void> {
   let supervisor: Supervisor;
   try {
-    const { spec, attached } = message;
-    supervisor = await startSupervisor({ dir: dir!, name: basename(dir!), spec, attached, proxy });
+    const { spec, attached, isRecorded } = message;
+    supervisor = await startSupervisor({
+      dir: dir!,
+      name: basename(dir!),
+      spec,
+      attached,
+      isRecorded,
+      proxy,
+    });
   } catch (error) {
     const { code, facts } = toReplabError(error);
     if (code === 'internal') console.error(error);

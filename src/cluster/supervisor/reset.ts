@@ -1,7 +1,9 @@
+import { existsSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { newLife } from '../control/cluster-record.ts';
 import { describeError, ReplabError, toReplabError } from '../control/errors.ts';
 import type { Methods } from '../control/message.ts';
-import { forgetUsers } from '../control/state-dir.ts';
+import { forgetUsers, makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import { diskName } from '../../replication/node-id.ts';
 import type { RunningCluster } from './cluster.ts';
 import { catchUp } from './lifecycle.ts';
@@ -38,6 +40,7 @@ export async function resetCluster(
   const { event } = await turned.done;
   try {
     for (const one of renewed) if (one.status === 'rejected') throw one.reason;
+    keepManualHistory(cluster.dir, event);
     forgetUsers(cluster.dir);
     sampler.forget();
     const led = await cluster.operator.setUp(false);
@@ -65,6 +68,19 @@ async function turnToEmpty(cluster: RunningCluster): Promise<Turned> {
   // writes behind these tokens are lost.
   cluster.record.tryChange({ life: newLife() });
   return { event: events.append(null, 'reset'), removeFormers };
+}
+
+/** Moves the history of single commands into the recording, under the number of the reset's event. */
+function keepManualHistory(dir: string, event: number): void {
+  const path = paths.history(dir, manualHistory);
+  if (!existsSync(path)) return;
+  try {
+    makePrivateDir(paths.formerHistories(dir));
+    renameSync(path, join(paths.formerHistories(dir), `${manualHistory}-${event}.ndjson`));
+  } catch (error) {
+    // The reset matters more than the recording.
+    console.error(error);
+  }
 }
 
 function incomplete(cluster: string, error: unknown): ReplabError {

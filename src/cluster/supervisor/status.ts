@@ -6,6 +6,7 @@ import type { ProbeReport } from '../engines/engine.ts';
 import { findModeOf } from '../engines/engines.ts';
 import type { ClusterReport, Observer, SeenNode } from '../../replication/observer.ts';
 import type { Proxy } from '../proxy/host.ts';
+import type { ProxyCounters } from '../proxy/message.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultControl } from './fault-control.ts';
 import type { ManagedNode } from './node.ts';
@@ -25,6 +26,7 @@ export interface StatusDependencies {
   /** The ports of the hubs, by node and service. */
   readonly hubs?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   readonly addresses: Snapshot['addresses'];
+  readonly recorder: { offer(snapshot: Snapshot, upMs: number): void };
   nowMs(): number;
   phase(): Snapshot['phase'];
 }
@@ -34,9 +36,20 @@ export interface StatusDependencies {
  * again first.
  */
 export async function takeSnapshot(world: StatusDependencies, fresh: boolean): Promise<Snapshot> {
-  const { spec, sampler } = world;
+  const { sampler } = world;
   const round = fresh ? await sampler.fresh() : sampler.latest;
-  const counters = await world.proxy.counters();
+  const snapshot = buildWithCounters(world, round, await world.proxy.counters());
+  // So every state that a command has seen is in the recording.
+  world.recorder.offer(snapshot, world.nowMs());
+  return snapshot;
+}
+
+export function buildWithCounters(
+  world: StatusDependencies,
+  round: Round,
+  counters: ProxyCounters,
+): Snapshot {
+  const { spec } = world;
   return buildSnapshot({
     cluster: spec.name,
     mode: spec.mode,

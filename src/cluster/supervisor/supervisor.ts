@@ -22,6 +22,7 @@ export interface SupervisorOptions {
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
+  readonly isRecorded?: boolean | undefined;
   /** The proxy. It starts while the cluster is claimed. */
   readonly proxy: Promise<Proxy>;
 }
@@ -32,11 +33,12 @@ export async function startSupervisor({
   name,
   spec,
   attached,
+  isRecorded,
   proxy,
 }: SupervisorOptions): Promise<Supervisor> {
   const claim = await claimCluster(dir, name, spec, attached);
   try {
-    const cluster = await createCluster(dir, claim.record, await proxy);
+    const cluster = await createCluster(dir, claim.record, await proxy, isRecorded);
     const supervisor = new Supervisor(cluster, claim);
     await supervisor.begin();
     return supervisor;
@@ -79,14 +81,21 @@ export class Supervisor implements Life {
   }
 
   async begin(): Promise<void> {
-    const { record, events, proxy } = this.#cluster;
+    const { record, events, proxy, recorder } = this.#cluster;
     const { socket, token, spec, attached } = record.now;
     if (this.claim.reaped > 0) events.append(null, 'reaped', { processes: this.claim.reaped });
     const all = createHandlers(this.#cluster, this);
     const handlers = attached === undefined ? all : limitToAttached(all, spec.name, attached);
     this.#server = await serveControl({ socketPath: socket, token, handlers });
     const { kept } = this.claim;
-    this.event = events.append(null, 'up', { nodes: spec.nodes.length, mode: spec.mode, kept });
+    const unrecorded = recorder.isOn ? {} : { recorded: false };
+    this.event = events.append(null, 'up', {
+      nodes: spec.nodes.length,
+      mode: spec.mode,
+      kept,
+      ...unrecorded,
+    });
+    recorder.follow({ ...this.#cluster, phase: () => this.phase() });
     this.#look = setInterval(() => this.#endIfLost(), lookMs);
     this.#up = this.#bringUp();
     // Commands that call `ready` get the error. There may be none.

@@ -117,6 +117,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'limit-too-low': { forPeople: 'limits are those of their shell' },
   'state-unwritable': { forPeople: 'rights in their own directories' },
   'state-corrupt': [{ restarts: true, before: damageRecord, line: 'status -c c1', then: ['up'] }],
+  'recording-unreadable': { forPeople: 'which run to repeat' },
   'state-foreign': { forPeople: 'files that are not ours' },
   'disk-full': { forPeople: 'which files to remove' },
   'state-older': [{ restarts: true, before: ageStore, line: 'up' }],

@@ -1,0 +1,46 @@
+import { basename, join } from 'node:path';
+import { manualHistory, paths } from '../control/state-dir.ts';
+import { HistoryMistake } from '../../verify/history/mistake.ts';
+import { readHistory } from '../../verify/history/read-history.ts';
+import { listNames, parseOrNull, readTextOrNull } from './files.ts';
+import type { RecordedHistory } from './recording.ts';
+
+/** Reads the histories of all lives of the data, and adds to `gaps`. */
+export function readRecordedHistories(dir: string, gaps: string[]): readonly RecordedHistory[] {
+  const files = [
+    ...listHistories(paths.formerHistories(dir)).map((path) => ({ path, name: manualHistory })),
+    ...listHistories(paths.histories(dir)).map((path) => ({ path, name: basename(path, '.ndjson') })),
+  ];
+  return files
+    .flatMap(({ path, name }) => {
+      const read = readOne(path, name);
+      if (typeof read === 'string') {
+        gaps.push(`The history ${name} is left out, because ${read}.`);
+        return [];
+      }
+      const report = parseOrNull(readTextOrNull(paths.loadReport(dir, name)) ?? '');
+      return [{ ...read, report: typeof report === 'object' ? report : null }];
+    })
+    .toSorted((a, b) => a.beganMs - b.beganMs);
+}
+
+function listHistories(dir: string): readonly string[] {
+  return listNames(dir).flatMap((name) => (name.endsWith('.ndjson') ? [join(dir, name)] : []));
+}
+
+/** Returns the reason if the history is of no use. */
+function readOne(path: string, name: string): Omit<RecordedHistory, 'report'> | string {
+  const whole = readTextOrNull(path);
+  if (whole === null) return 'its file cannot be read';
+  // A command may be writing the last line just now.
+  const text = whole.slice(0, whole.lastIndexOf('\n') + 1);
+  const header = parseOrNull(text.slice(0, text.indexOf('\n'))) as { readonly beganMs?: unknown } | null;
+  const beganMs = header?.beganMs;
+  if (typeof beganMs !== 'number') return 'its first line does not say when it began';
+  try {
+    return { name, text, history: readHistory(text, 'ndjson'), beganMs };
+  } catch (error) {
+    if (error instanceof HistoryMistake) return `line ${error.line} of its file is damaged`;
+    throw error;
+  }
+}

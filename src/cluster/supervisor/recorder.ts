@@ -1,0 +1,129 @@
+import type { LinkView, Snapshot } from '../../model/snapshot.ts';
+import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.ts';
+import { makePrivateDir, paths } from '../control/state-dir.ts';
+import { findDelta } from '../../lib/json-delta.ts';
+import { createAxisClock, roundAxisMs } from '../../node/process/recording/axis.ts';
+import { Journal, type RecordingPlace } from '../../node/process/recording/journal.ts';
+import type { RecordFile } from './record-file.ts';
+import { buildWithCounters, takeSnapshot, type StatusDependencies } from './status.ts';
+import { gistOf } from './watch.ts';
+
+const mebibyte = 1024 * 1024;
+/** The limits on disk. The nodes share theirs. */
+const mostBytes = { snapshots: 32 * mebibyte, nodes: 192 * mebibyte, proxy: 8 * mebibyte };
+/** After a round or an event the recorder waits this long, because the command behind it often takes a snapshot. */
+const settleMs = 10;
+/** With more links, their traffic is recorded less often: it changes all the time, and links grow with n². */
+const fewLinks = 100;
+const trafficMsPerLink = 4;
+
+/** The recording in the supervisor: it records snapshots, and tells the other writers where they record. */
+export class Recorder {
+  /** False after `up --recording off`. */
+  readonly isOn: boolean;
+  readonly axisMs: () => number;
+  readonly #record: RecordFile;
+  readonly #place: RecordingPlace;
+  readonly #journal: Journal;
+  #isClosed: boolean;
+  #last: Snapshot | null = null;
+  #gist = '';
+  #gistWithoutLinks = '';
+  #trafficAtMs = -Infinity;
+  #upAtMs: number | null = null;
+  #hasFailed = false;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(dir: string, record: RecordFile, isOn: boolean) {
+    const { zeroMs } = record.now.recording!;
+    this.isOn = isOn;
+    this.axisMs = createAxisClock(zeroMs);
+    this.#isClosed = !isOn;
+    this.#record = record;
+    this.#place = { dir: paths.recording(dir), zeroMs, mostBytes: mostBytes.snapshots };
+    this.#journal = new Journal(this.#place, snapshotJournal);
+    try {
+      makePrivateDir(this.#place.dir);
+    } catch (error) {
+      // The cluster runs without a recording.
+      console.error(error);
+    }
+  }
+
+  /** Undefined if the recording is off. */
+  placeOf(writer: 'node' | 'proxy'): RecordingPlace | undefined {
+    const share = writer === 'node' ? mostBytes.nodes / this.#record.now.nodes.length : mostBytes.proxy;
+    return this.isOn ? { ...this.#place, mostBytes: share } : undefined;
+  }
+
+  /** Looks for changes after each round and each event. It causes no probes. */
+  follow(world: StatusDependencies): void {
+    const schedule = (): void => {
+      if (this.#isClosed) return;
+      this.#timer ??= setTimeout(() => {
+        this.#timer = null;
+        if (this.#mayHaveChanged(world)) takeSnapshot(world, false).catch(() => {});
+      }, settleMs);
+    };
+    world.sampler.onRound(schedule);
+    world.events.subscribe(schedule);
+  }
+
+  /** Records a snapshot that was just built, if it shows a change. `upMs` is the time since `up`. */
+  offer(snapshot: Snapshot, upMs: number): void {
+    if (this.#isClosed) return;
+    const nowMs = this.axisMs();
+    const gist = gistOf(snapshot);
+    if ((gist === this.#gist && !this.#hasFailed) || this.#record.lost() !== null) return;
+    this.#gist = gist;
+    this.#gistWithoutLinks = gistOf({ ...snapshot, links: [] });
+    // The shift has whole ms, so that the times of a fault stay the same from one snapshot to the next.
+    const shiftMs = (this.#upAtMs ??= Math.round(nowMs - upMs));
+    const faults = snapshot.faults.map((fault) => ({
+      ...fault,
+      sinceMs: fault.sinceMs + shiftMs,
+      untilMs: fault.untilMs === null ? null : fault.untilMs + shiftMs,
+    }));
+    const links = this.#thinTraffic(snapshot.links, nowMs);
+    this.#write({ ...snapshot, tMs: roundAxisMs(nowMs), faults, links });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#journal.close();
+  }
+
+  /** Without a fault, the links do not change. This check saves the request for their counters, which costs most. */
+  #mayHaveChanged(world: StatusDependencies): boolean {
+    const isQuiet = this.#last?.faults.length === 0 && this.#last.links.every(holdsNothing);
+    if (this.#hasFailed || !isQuiet) return true;
+    const snapshot = buildWithCounters(world, world.sampler.latest, { links: [], hits: {} });
+    return gistOf(snapshot) !== this.#gistWithoutLinks;
+  }
+
+  #thinTraffic(links: readonly LinkView[], nowMs: number): readonly LinkView[] {
+    const before = this.#last?.links;
+    const isDue = links.length <= fewLinks || nowMs - this.#trafficAtMs >= trafficMsPerLink * links.length;
+    if (isDue || before?.length !== links.length) {
+      this.#trafficAtMs = nowMs;
+      return links;
+    }
+    return links.map((link, i) => ({ ...link, bytes: before[i]!.bytes, frames: before[i]!.frames }));
+  }
+
+  #write(snapshot: Snapshot): void {
+    this.#hasFailed = !this.#journal.append((isFirst) =>
+      JSON.stringify({
+        delta: findDelta(isFirst ? null : this.#last, snapshot) ?? {},
+        ...(this.#hasFailed ? { isAfterFailure: true } : {}),
+      } satisfies SnapshotLine),
+    );
+    // The observer of the mode may change the objects in its report later.
+    this.#last = { ...structuredClone({ ...snapshot, links: [] }), links: snapshot.links };
+  }
+}
+
+function holdsNothing({ held }: LinkView): boolean {
+  return held.forward + held.back === 0;
+}

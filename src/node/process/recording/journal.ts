@@ -1,0 +1,105 @@
+import { closeSync, openSync, readdirSync, rmSync, statfsSync, statSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Tells a process where and how much it records. */
+export interface RecordingPlace {
+  /** The folder. It exists already: a writer never creates it, because the cluster may have been removed. */
+  readonly dir: string;
+  /** See `createAxisClock`. */
+  readonly zeroMs: number;
+  /** The limit for all files of this writer together. */
+  readonly mostBytes: number;
+}
+
+export interface JournalFile {
+  readonly path: string;
+  /** Counts from 1. If the first file has a higher number, older ones were deleted. */
+  readonly number: number;
+}
+
+/** A full journal deletes one of this many parts. */
+const parts = 8;
+/** The journal leaves this much of the disk to the data of the nodes. */
+const spareBytes = 64 * 1024 * 1024;
+const checkEveryBytes = 256 * 1024;
+/** After a failure, the journal drops lines for this long. */
+const retryMs = 1000;
+
+/** The files of all journals in a folder, by the name of the journal, the oldest first. */
+export function listJournals(dir: string): ReadonlyMap<string, readonly JournalFile[]> {
+  const files = readdirSync(dir).flatMap((file) => {
+    const [, name, number] = /^([\w-]+)\.(\d+)\.ndjson$/.exec(file) ?? [];
+    return name === undefined ? [] : [{ name, path: join(dir, file), number: Number(number) }];
+  });
+  return Map.groupBy(
+    files.toSorted((a, b) => a.number - b.number),
+    ({ name }) => name,
+  );
+}
+
+/**
+ * Appends lines to numbered files, and deletes the oldest files when they take too much space. It never throws: if the
+ * disk is nearly full or refuses a line, the line is dropped. A torn line is always the last one of its file.
+ */
+export class Journal {
+  readonly #place: RecordingPlace;
+  readonly #name: string;
+  #file: number | null = null;
+  #bytes = 0;
+  #checkAtBytes = 0;
+  #retryAt = 0;
+
+  constructor(place: RecordingPlace, name: string) {
+    this.#place = place;
+    this.#name = name;
+  }
+
+  /** `createLine` learns whether its line is the first of a file. Returns false if the line was dropped. */
+  append(createLine: (isFirst: boolean) => string): boolean {
+    if (this.#file === null && performance.now() < this.#retryAt) return false;
+    try {
+      if (this.#bytes >= this.#place.mostBytes / parts) this.close();
+      if (this.#bytes >= this.#checkAtBytes) this.#requireRoom();
+      this.#file ??= this.#openNext();
+      const line = Buffer.from(`${createLine(this.#bytes === 0)}\n`);
+      if (writeSync(this.#file, line) < line.length) throw new Error('the line is torn');
+      this.#bytes += line.length;
+      return true;
+    } catch {
+      this.close();
+      this.#retryAt = performance.now() + retryMs;
+      return false;
+    }
+  }
+
+  /** The next line begins a new file. */
+  close(): void {
+    const file = this.#file;
+    this.#file = null;
+    this.#bytes = 0;
+    this.#checkAtBytes = 0;
+    try {
+      if (file !== null) closeSync(file);
+    } catch {
+      // The descriptor is free even after an error.
+    }
+  }
+
+  #requireRoom(): void {
+    const { bavail, bsize } = statfsSync(this.#place.dir);
+    if (bavail * bsize < spareBytes) throw new Error('the disk is nearly full');
+    this.#checkAtBytes = this.#bytes + checkEveryBytes;
+  }
+
+  #openNext(): number {
+    const { dir, mostBytes } = this.#place;
+    const files = listJournals(dir).get(this.#name) ?? [];
+    let bytes = mostBytes / parts;
+    for (const { path } of files.toReversed()) {
+      // Even an empty file takes a block, and counting it limits the number of files.
+      bytes += Math.max(4096, statSync(path).size);
+      if (bytes > mostBytes && path !== files.at(-1)?.path) rmSync(path);
+    }
+    return openSync(join(dir, `${this.#name}.${(files.at(-1)?.number ?? 0) + 1}.ndjson`), 'wx', 0o600);
+  }
+}
