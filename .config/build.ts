@@ -5,16 +5,16 @@
  * code twice does not disturb a cluster that runs from dist/.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { isBuiltin } from 'node:module';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type BuildOptions, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'rolldown';
+import { minifying } from './minify.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 
-/** Commands and supervisors both load these on demand. With a file of its own, each is in the package only once. */
-const clientLibraries = ['pg', 'mysql2'];
+/** Several groups load these on demand. With a file of its own, each is in the package only once. */
+const sharedLibraries = ['pg', 'mysql2', 'yjs'];
 
 /**
  * Name in dist/ → the module each process or thread starts with. Entries of one group share chunks. What starts with each
@@ -36,24 +36,8 @@ const groups: readonly Readonly<Record<string, string>>[] = [
     reaper: 'src/cluster/supervisor/reaper.ts',
   },
   { node: 'src/node/process/main.ts' },
-  ...clientLibraries.map((name) => ({ [name]: name })),
+  ...sharedLibraries.map((name) => ({ [name]: name })),
 ];
-
-/**
- * `require('assert')` in a CommonJS package cannot stay as it is in an ES module, which has no `require`: it
- * becomes an import.
- */
-const builtinsOfCommonJs: Plugin = {
-  name: 'builtins-of-commonjs',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^[a-z/_]+$/ }, ({ path, kind }) =>
-      kind === 'require-call' && isBuiltin(path) ? { path, namespace: 'builtin' } : null,
-    );
-    onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => ({
-      contents: `export * from 'node:${path}'; export { default } from 'node:${path}';`,
-    }));
-  },
-};
 
 /**
  * mysql2 brings the tables of all character sets, the names of all errors, and the certificates of Amazon, which replab
@@ -71,57 +55,62 @@ const standIns: Readonly<Record<string, string>> = {
     export const getEncoder = (encoding) => coder(encoding, (text) => Buffer.from(text));`,
 };
 
-const smallClients: Plugin = {
-  name: 'small-clients',
-  setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^[\w-]+$|constants\/errors/ }, ({ path, importer, kind }) => {
-      if (kind === 'import-statement' && clientLibraries.includes(path))
-        return { path: `./${path}.js`, external: true };
+const standIn = '\0stand-in:';
+
+const smallLibraries: Plugin = {
+  name: 'small-libraries',
+  resolveId: {
+    filter: { id: /^[\w-]+$|constants\/errors/ },
+    handler(path, importer = '', { kind }) {
+      if (kind === 'import-statement' && importer !== '' && sharedLibraries.includes(path))
+        return { id: `./${path}.js`, external: true };
       const hasStandIn = Object.hasOwn(standIns, path) && importer.includes('/node_modules/mysql2/');
-      return hasStandIn ? { path, namespace: 'stand-in' } : null;
-    });
-    onLoad({ filter: /.*/, namespace: 'stand-in' }, ({ path }) => ({ contents: standIns[path]! }));
+      return hasStandIn ? standIn + path : null;
+    },
   },
+  load: { filter: { id: new RegExp(`^${standIn}`) }, handler: (id) => standIns[id.slice(standIn.length)] },
 };
 
 const options = {
-  absWorkingDir: root,
-  outdir: dist,
-  bundle: true,
-  splitting: true,
-  // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
-  chunkNames: 'chunk-[hash]',
+  cwd: root,
   platform: 'node',
-  format: 'esm',
-  target: 'node24',
   // React picks its code by it: the other half is left out.
-  define: { 'process.env.NODE_ENV': '"production"' },
-  // Ink's developer tools ask for it, when they are asked for; nobody has it.
-  external: ['react-devtools-core'],
-  plugins: [smallClients, builtinsOfCommonJs],
-  legalComments: 'eof',
-  // Comments and indentation are a large part of the package. Names stay, so that a stack trace is still readable.
-  minifyWhitespace: true,
-  lineLimit: 200,
-  // For errors in tests, which run with --enable-source-maps. The package leaves the maps out.
-  sourcemap: 'linked',
-  sourcesContent: false,
-  logLevel: 'warning',
-  metafile: true,
+  transform: { target: 'node24', define: { 'process.env.NODE_ENV': '"production"' } },
+  // Ink's developer tools ask for the first, and pg for the second, but only in uses that replab does not have.
+  external: ['react-devtools-core', 'pg-native'],
+  plugins: [smallLibraries, ...minifying],
+  // No chunk imports an entry: that would run the entry's process a second time, or wait for it forever.
+  preserveEntrySignatures: 'strict',
+  checks: { pluginTimings: false },
   write: false,
-} as const satisfies BuildOptions;
+  output: {
+    dir: dist,
+    format: 'esm',
+    // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
+    chunkFileNames: 'chunk-[hash].js',
+    // Some file systems do not tell capitals from small letters.
+    hashCharacters: 'base36',
+    minify: false,
+    // For errors in tests, which run with --enable-source-maps. The package leaves the maps out.
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+  },
+} satisfies BuildOptions;
 
-const results = await Promise.all(groups.map((entryPoints) => build({ ...options, entryPoints }))).catch(() =>
-  // esbuild has said what is wrong.
-  process.exit(1),
+const results = await Promise.all(groups.map((input) => build({ ...options, input }))).catch(
+  (error: unknown) => {
+    console.error(String(error));
+    process.exit(1);
+  },
 );
-const outputFiles = results.flatMap((result) => result.outputFiles);
-const bundled = new Set(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)));
+const outputFiles = results.flatMap(({ output }) => output);
+const bundled = outputFiles.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
 
 mkdirSync(dist, { recursive: true });
-for (const { path, contents } of outputFiles) replace(path, contents);
-replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf([...bundled])));
-const built = new Set(outputFiles.map(({ path }) => basename(path)));
+for (const file of outputFiles)
+  replace(join(dist, file.fileName), Buffer.from(file.type === 'chunk' ? file.code : file.source));
+replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf(bundled.map((id) => relative(root, id)))));
+const built = new Set(outputFiles.map(({ fileName }) => fileName));
 for (const name of readdirSync(dist)) {
   if (/\.js(\.map)?$/.test(name) && !built.has(name)) rmSync(join(dist, name));
 }

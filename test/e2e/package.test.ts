@@ -94,6 +94,6 @@ describe('the package', () => {
       new Set(['CHANGELOG.md', 'LICENSE', 'README.md', 'bin', 'dist', 'labs', 'package.json']),
     );
     expect(installed.files).toContain('dist/licenses.txt');
-    expect(installed.size).toBeLessThan(1.8e6);
+    expect(installed.size).toBeLessThan(1.6e6);
   });
 });
