@@ -8,6 +8,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions, type Plugin } from 'rolldown';
+import { buildPage } from './build-page.ts';
 import { minifying } from './minify.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -97,20 +98,25 @@ const options = {
   },
 } satisfies BuildOptions;
 
-const results = await Promise.all(groups.map((input) => build({ ...options, input }))).catch(
-  (error: unknown) => {
-    console.error(String(error));
-    process.exit(1);
-  },
-);
+const [page, ...results] = await Promise.all([
+  buildPage(root),
+  ...groups.map((input) => build({ ...options, input })),
+]).catch((error: unknown) => {
+  console.error(String(error));
+  process.exit(1);
+});
 const outputFiles = results.flatMap(({ output }) => output);
 const bundled = outputFiles.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
 
 mkdirSync(dist, { recursive: true });
 for (const file of outputFiles)
   replace(join(dist, file.fileName), Buffer.from(file.type === 'chunk' ? file.code : file.source));
-replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf(bundled.map((id) => relative(root, id)))));
-const built = new Set(outputFiles.map(({ fileName }) => fileName));
+// A page travels without the package, so its script carries the licences of the code in it.
+replace(join(dist, 'page.js'), Buffer.from(`${page.script}/*!\n${licensesOf(page.inputs)}*/\n`));
+replace(join(dist, 'page.css'), Buffer.from(page.style));
+const inputs = [...page.inputs, ...bundled.map((id) => relative(root, id))];
+replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf(inputs)));
+const built = new Set(['page.js', ...outputFiles.map(({ fileName }) => fileName)]);
 for (const name of readdirSync(dist)) {
   if (/\.js(\.map)?$/.test(name) && !built.has(name)) rmSync(join(dist, name));
 }

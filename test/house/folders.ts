@@ -74,7 +74,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     ],
   },
   'app/report': { from: ['app/page', 'cluster/recording', 'cluster/engines', ...records, ...model] },
-  'app/page': { from: ['lib'], packages: ['marked'] },
+  'app/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
   'cluster/recording': { from: ['cluster/control', 'node/process', 'verify/history', ...model] },
   'cluster/supervisor': {
     from: ['cluster/engines', 'cluster/control', 'cluster/proxy', 'node/process', ...model],

@@ -1,0 +1,108 @@
+import { parseSubject } from '../draw/sight.ts';
+import { joinMarkup, tag, type Markup, type MarkupChild } from '../markup.ts';
+import type { Timeline } from '../page-data.ts';
+import { clipText } from '../wording.ts';
+import { pressViewerKey, viewerKeys } from './keys.ts';
+import type { Viewer } from './viewer.ts';
+
+const keyNames: Readonly<Record<string, string>> = { ArrowLeft: '←', ArrowRight: '→', Escape: 'Esc' };
+const suggestionsMax = 300;
+
+/** Adds the buttons, the filters and the list of keys, and makes the links to this figure move it. */
+export function connectControls(viewer: Viewer): void {
+  const { root, timeline } = viewer;
+  const keys = [...new Set(timeline.operations.flatMap((operation) => operation.keys))].toSorted();
+  root.insertAdjacentHTML('afterbegin', joinMarkup(writeControls(timeline, keys, `${root.id}-keys`)));
+  viewer.surface.insertAdjacentHTML('afterend', writeKeyList(timeline).markup);
+
+  viewer.onDrawn = () => {
+    for (const button of root.querySelectorAll<HTMLElement>('[data-scene]'))
+      button.ariaPressed = String(Number(button.dataset['scene']) === viewer.scene);
+    root.querySelector('[data-key=t]')!.ariaPressed = String(!viewer.sight.axis.isStretched);
+  };
+  root.addEventListener('click', ({ target }) => {
+    const { key, scene } = (target as Element).closest('button')?.dataset ?? {};
+    if (scene !== undefined) viewer.showScene(Number(scene));
+    if (key !== undefined) pressViewerKey(viewer, key);
+    // The button that closes the panel is gone now, and the focus must not be lost with it.
+    if (key === 'Escape') viewer.surface.focus({ preventScroll: true });
+  });
+  root.addEventListener('keydown', (event) => {
+    const isTyping = (event.target as Element).matches('[type=search]');
+    if (isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (pressViewerKey(viewer, event.key)) event.preventDefault();
+  });
+  root.addEventListener('input', () => {
+    const { value } = root.querySelector<HTMLInputElement>('[type=search]')!;
+    const matching = keys.includes(value) ? [value] : keys.filter((key) => key.includes(value));
+    const unchecked = root.querySelectorAll<HTMLInputElement>('[type=checkbox]:not(:checked)');
+    viewer.filter({
+      keys: value === '' ? null : new Set(matching),
+      hiddenClasses: new Set([...unchecked].map((box) => Number(box.value))),
+    });
+  });
+  document.addEventListener('click', (event) => followLink(viewer, event));
+}
+
+function followLink(viewer: Viewer, event: MouseEvent): void {
+  const link = (event.target as Element).closest('a');
+  if (link === null) return;
+  const isInside = viewer.root.contains(link);
+  if (!isInside && link.getAttribute('href') !== `#${viewer.root.id}`) return;
+  const { subject, during } = link.dataset;
+  if (subject !== undefined) viewer.reveal(parseSubject(subject));
+  if (during !== undefined) {
+    const [fromMs, toMs] = during.split(' ').map(Number);
+    viewer.choose(null);
+    viewer.showRange({ fromMs: fromMs!, toMs: toMs! });
+  }
+  // A link from outside also jumps to the figure, so that the browser's Back returns to the text.
+  if (isInside) event.preventDefault();
+  requestAnimationFrame(() => viewer.surface.focus({ preventScroll: true }));
+}
+
+function writeControls(timeline: Timeline, keys: readonly string[], listId: string): MarkupChild {
+  const { scenes, messageClasses } = timeline;
+  const writeButton = (key: string, text: string, name: string): Markup =>
+    tag('button', { 'data-key': key, 'aria-label': name, title: name }, text);
+  const sceneButtons = [{ title: 'Whole run' }, ...scenes].map(({ title }, i) =>
+    tag('button', { 'data-scene': i - 1, title }, clipText(title, 44)),
+  );
+  const boxes = messageClasses.map(({ name, isRoutine }, value) =>
+    tag('label', {}, tag('input', { type: 'checkbox', value, checked: !isRoutine }), name),
+  );
+  const suggestions = keys.slice(0, suggestionsMax).map((value) => tag('option', { value }));
+  return [
+    scenes.length > 1 &&
+      tag('div', { class: 'controls', role: 'group', 'aria-label': 'Scenes' }, sceneButtons),
+    tag(
+      'div',
+      { class: 'controls' },
+      writeButton('+', '+', 'Zoom in'),
+      writeButton('-', '−', 'Zoom out'),
+      writeButton('ArrowLeft', '←', 'Earlier'),
+      writeButton('ArrowRight', '→', 'Later'),
+      tag('button', { 'data-key': '0' }, 'Fit'),
+      tag('button', { 'data-key': 't' }, 'Time to scale'),
+      tag('input', {
+        type: 'search',
+        list: listId,
+        placeholder: 'Filter by key',
+        'aria-label': 'Filter by key',
+      }),
+      tag('datalist', { id: listId }, suggestions),
+      boxes.length > 0 && tag('span', {}, 'Messages:'),
+      boxes,
+    ),
+  ];
+}
+
+function writeKeyList(timeline: Timeline): Markup {
+  const items = viewerKeys
+    .filter(({ applies }) => applies?.(timeline) ?? true)
+    .map(({ keys, does }) =>
+      tag('li', {}, ...Object.keys(keys).map((key) => tag('kbd', {}, keyNames[key] ?? key)), does),
+    );
+  const pointer = tag('li', {}, 'Click to follow, drag to move, Ctrl + wheel to zoom. In the diagram:');
+  return tag('ul', { class: 'keys', 'aria-label': 'Keys' }, pointer, items);
+}

@@ -1,0 +1,47 @@
+import { unpackTimeline, type PackedTimeline } from '../packing.ts';
+import type { Timeline } from '../page-data.ts';
+import { connectControls } from './controls.ts';
+import { connectPointer } from './pointer.ts';
+import { Viewer } from './viewer.ts';
+
+addThemeSwitch();
+openListsForPrint();
+for (const section of document.querySelectorAll<HTMLElement>('.timeline')) {
+  const viewer = new Viewer(section.querySelector('.viewer')!, await readTimeline(section));
+  connectControls(viewer);
+  connectPointer(viewer);
+  viewer.start();
+}
+
+async function readTimeline(section: HTMLElement): Promise<Timeline> {
+  const text = atob(section.querySelector('script')!.textContent);
+  const bytes = new Uint8Array(text.length).map((_, i) => text.charCodeAt(i));
+  const stream = new Response(bytes).body!.pipeThrough(new DecompressionStream('deflate'));
+  return unpackTimeline((await new Response(stream).json()) as PackedTimeline);
+}
+
+function addThemeSwitch(): void {
+  const themes = ['system', 'light', 'dark'];
+  const button = document.createElement('button');
+  const choose = (theme: string): void => {
+    document.documentElement.dataset['theme'] = theme;
+    button.textContent = `Theme: ${theme}`;
+  };
+  button.addEventListener('click', () => {
+    choose(themes[(themes.indexOf(document.documentElement.dataset['theme']!) + 1) % themes.length]!);
+  });
+  choose('system');
+  document.querySelector('header')!.append(button);
+}
+
+/** Paper has no way to open a list. */
+function openListsForPrint(): void {
+  let closed: HTMLDetailsElement[] = [];
+  addEventListener('beforeprint', () => {
+    closed = [...document.querySelectorAll<HTMLDetailsElement>('details.lost-writes:not([open])')];
+    for (const list of closed) list.open = true;
+  });
+  addEventListener('afterprint', () => {
+    for (const list of closed) list.open = false;
+  });
+}

@@ -1,0 +1,169 @@
+import { select } from 'd3-selection';
+import { zoom, zoomIdentity, type D3ZoomEvent } from 'd3-zoom';
+import { drawDiagram, type DiagramRows } from '../draw/diagram.ts';
+import { drawFigure } from '../draw/figure.ts';
+import type { PointerTarget } from '../draw/pen.ts';
+import { buildFirstSight, buildStage, type Sight, type PageSubject } from '../draw/sight.ts';
+import { buildEvenAxis, buildStretchedAxis } from '../draw/time-axis.ts';
+import { joinMarkup, tag } from '../markup.ts';
+import type { TimeRange, Timeline } from '../page-data.ts';
+import { findSubjectRange, writeDetails } from './details.ts';
+
+/** The state of one figure in the browser. Every change draws the figure again, at most once in a frame. */
+export class Viewer {
+  readonly root: HTMLElement;
+  readonly timeline: Timeline;
+  readonly figure = document.createElement('figure');
+  /** Takes the keys and the pointer. Its contents are replaced for each view. */
+  readonly surface: HTMLElement;
+  sight: Sight;
+  targets: readonly PointerTarget[] = [];
+  /** An index into the scenes; -1 for the whole timeline. */
+  scene = -1;
+  wantsStretch = true;
+  onDrawn = (): void => {};
+
+  readonly #zoom = zoom<HTMLElement, unknown>();
+  #rows: DiagramRows | null = null;
+  #isDue = false;
+
+  constructor(root: HTMLElement, timeline: Timeline) {
+    this.root = root;
+    this.timeline = timeline;
+    this.sight = buildFirstSight(timeline, buildEvenAxis(timeline), root.clientWidth);
+    this.figure.innerHTML = joinMarkup([
+      tag('figcaption'),
+      tag('div', { class: 'surface', tabindex: 0, role: 'application', 'aria-label': 'Diagram and plots' }),
+      tag('aside', { class: 'details', 'aria-live': 'polite' }),
+    ]);
+    this.surface = this.figure.querySelector('.surface')!;
+    this.#zoom
+      .filter((event: MouseEvent) =>
+        // A plain wheel scrolls the page.
+        event.type === 'wheel' ? event.ctrlKey || event.metaKey : !event.button,
+      )
+      .wheelDelta(({ deltaY, deltaMode }: WheelEvent) =>
+        Math.max(-0.5, Math.min(0.5, -deltaY * (deltaMode === 0 ? 0.02 : 0.2))),
+      )
+      .clickDistance(4)
+      .on('zoom', ({ transform }: D3ZoomEvent<HTMLElement, unknown>) => {
+        const { left, right } = buildStage(this.sight);
+        const toShare = (x: number): number => (transform.invertX(x) - left) / (right - left);
+        this.#change({ shares: [toShare(left), toShare(right)] });
+      });
+  }
+
+  start(): void {
+    this.root.querySelector('.still')!.replaceWith(this.figure);
+    select(this.surface).call(this.#zoom).on('dblclick.zoom', null);
+    this.showScene(-1);
+    this.#draw();
+    new ResizeObserver(() => {
+      const width = this.root.clientWidth;
+      if (width === this.sight.width || width === 0) return;
+      this.filter({ width });
+      this.#showShares(...this.sight.shares);
+    }).observe(this.root);
+  }
+
+  showScene(scene: number): void {
+    this.scene = scene;
+    const range = this.timeline.scenes[scene] ?? this.timeline;
+    this.filter({
+      axis: this.wantsStretch ? buildStretchedAxis(this.timeline, range) : buildEvenAxis(range),
+    });
+    this.#showShares(0, 1);
+  }
+
+  toggleStretch(): void {
+    const { fromMs, toMs } = buildStage(this.sight);
+    this.wantsStretch = !this.wantsStretch;
+    this.showScene(this.scene);
+    this.#showShares(this.sight.axis.toShare(fromMs), this.sight.axis.toShare(toMs));
+  }
+
+  /** Changes something that can change the height of the lanes. */
+  filter(change: Partial<Sight>): void {
+    this.#rows = null;
+    this.#change(change);
+  }
+
+  zoomBy(factor: number): void {
+    this.#zoom.scaleBy(select(this.surface), factor);
+  }
+
+  /** Moves the view by a part of its width. */
+  panBy(part: number): void {
+    const [from, to] = this.sight.shares;
+    this.#showShares(from + part * (to - from), to + part * (to - from));
+  }
+
+  choose(selected: PageSubject | null): void {
+    this.#change({ selected });
+    this.figure.querySelector('.details')!.innerHTML = joinMarkup(
+      selected && writeDetails(this.timeline, selected),
+    );
+  }
+
+  /** Selects a thing, and moves the view to it if that is needed to see it. */
+  reveal(subject: PageSubject): void {
+    this.choose(subject);
+    const range = findSubjectRange(this.timeline, subject);
+    if (range === null) return;
+    const stage = buildStage(this.sight);
+    const isInView = range.fromMs >= stage.fromMs && range.toMs <= stage.toMs;
+    const isTiny = !this.sight.axis.isStretched && stage.toX(range.toMs) - stage.toX(range.fromMs) < 12;
+    if (!isInView || isTiny) this.showRange(range);
+  }
+
+  showRange({ fromMs, toMs }: TimeRange): void {
+    const holds = (scene: TimeRange): boolean => scene.fromMs <= fromMs && toMs <= scene.toMs;
+    const { scenes } = this.timeline;
+    if (this.scene >= 0 && !holds(scenes[this.scene]!)) this.showScene(scenes.findIndex(holds));
+    const { axis } = this.sight;
+    const marginMs = Math.max(5, (toMs - fromMs) * 0.4);
+    const [from, to] = [axis.toShare(fromMs), axis.toShare(toMs)];
+    const margin = Math.max((to - from) * 0.4, (axis.toShare(toMs + marginMs) - to) / 2);
+    this.#showShares(from - margin, to + margin);
+  }
+
+  #showShares(from: number, to: number): void {
+    const { left, right } = buildStage(this.sight);
+    const { axis } = this.sight;
+    // The narrowest view is about a tenth of a millisecond.
+    const scaleMax = Math.max(10, (axis.toMs(1) - axis.toMs(0)) * 10);
+    const scale = Math.max(1, Math.min(scaleMax, 1 / (to - from)));
+    const start = Math.max(0, Math.min(from, 1 - 1 / scale));
+    const extent: [[number, number], [number, number]] = [
+      [left, 0],
+      [right, 0],
+    ];
+    this.#zoom.extent(extent).translateExtent(extent).scaleExtent([1, scaleMax]);
+    const shift = left - scale * (left + start * (right - left));
+    this.#zoom.transform(select(this.surface), zoomIdentity.translate(shift, 0).scale(scale));
+  }
+
+  #change(change: Partial<Sight>): void {
+    this.sight = { ...this.sight, ...change };
+    if (this.#isDue) return;
+    this.#isDue = true;
+    this.surface.ariaBusy = 'true';
+    requestAnimationFrame(() => {
+      if (this.#isDue) this.#draw();
+    });
+  }
+
+  #draw(): void {
+    this.#isDue = false;
+    if (this.#rows === null) {
+      const whole: Sight = { ...this.sight, shares: [0, 1], selected: null };
+      this.#rows = drawDiagram(whole, buildStage(whole)).rows;
+    }
+    const { sheets, caption, targets } = drawFigure(this.sight, this.#rows);
+    this.surface.innerHTML = sheets.markup;
+    this.surface.ariaBusy = 'false';
+    this.figure.querySelector('figcaption')!.textContent = caption;
+    this.targets = targets;
+    this.onDrawn();
+  }
+}

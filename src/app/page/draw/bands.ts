@@ -1,0 +1,85 @@
+import { tag, type Markup } from '../markup.ts';
+import type { TimeRange, Timeline } from '../page-data.ts';
+import { fitLabel, measureLabel } from './flags.ts';
+import { Pen } from './pen.ts';
+import { clampToStage, printSubject, type Stage, type PageSubject } from './sight.ts';
+
+export const bandHeight = 17;
+const rowsMax = 8;
+const bandsMax = 400;
+
+interface Band {
+  readonly left: number;
+  readonly width: number;
+  readonly text: string;
+  readonly subject: PageSubject;
+}
+
+/** Returns the spans in view. Among very many, the widest stay. */
+function findBands(timeline: Timeline, list: 'faults' | 'alarms' | 'states', stage: Stage): Band[] {
+  const spans: readonly (TimeRange & { readonly text: string })[] = timeline[list];
+  return spans
+    .flatMap(({ fromMs, toMs, text }, index) => {
+      if (fromMs >= stage.toMs || toMs <= stage.fromMs) return [];
+      const left = clampToStage(stage, stage.toX(fromMs));
+      const width = Math.max(2, clampToStage(stage, stage.toX(toMs)) - left);
+      return [{ left, width, text, subject: { list, index } }];
+    })
+    .toSorted((a, b) => b.width - a.width)
+    .slice(0, bandsMax)
+    .toSorted((a, b) => a.left - b.left);
+}
+
+/** Tints the times of faults and alarms behind a diagram or a plot. */
+export function tintTroubles(timeline: Timeline, stage: Stage, top: number, bottom: number): Markup[] {
+  const pen = new Pen(stage);
+  for (const list of ['faults', 'alarms'] as const) {
+    for (const { left, width } of findBands(timeline, list, stage))
+      pen.box(`tint ${list}`, [left, top], width, bottom - top);
+  }
+  return pen.finish();
+}
+
+/** Draws faults and alarms as named bars. A name that is longer than its bar continues beside it. */
+export function drawTroubles(timeline: Timeline, stage: Stage): { bars: Markup[]; rows: number } {
+  const rows: (readonly [number, number])[][] = [];
+  const bands = [...findBands(timeline, 'faults', stage), ...findBands(timeline, 'alarms', stage)];
+  const bars = bands.map((band) => {
+    const sign = band.subject.list === 'alarms' ? '! ' : '';
+    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(300, stage.right - 16)));
+    const textWidth = measureLabel(text) + 8;
+    const textLeft = Math.min(band.left, stage.right - textWidth);
+    const end = Math.max(band.left + band.width, textLeft + textWidth);
+    let row = 0;
+    while (row < rowsMax && rows[row]?.some(([from, to]) => textLeft < to - 0.5 && from < end - 0.5))
+      row += 1;
+    if (row === rowsMax) return null;
+    (rows[row] ??= []).push([textLeft, end]);
+    return drawBand(band, band.subject.list, 2 + row * (bandHeight + 2), text, textLeft);
+  });
+  return { bars: bars.filter((bar) => bar !== null), rows: rows.length };
+}
+
+/** Draws the states of the nodes under the lines of their lanes. */
+export function drawStates(timeline: Timeline, stage: Stage, laneYs: readonly number[]): Markup[] {
+  const bands = findBands(timeline, 'states', stage).map((band) => ({
+    ...band,
+    state: timeline.states[band.subject.index]!,
+  }));
+  // A node can be paused while it leads: the later band covers the earlier one, whose text ends there.
+  return bands.map((band, i) => {
+    const next = bands.find((other, j) => j > i && other.state.lane === band.state.lane);
+    const room = Math.min(band.width, (next?.left ?? Infinity) - band.left) - 6;
+    const text = measureLabel(band.text) <= room ? band.text : fitLabel(band.state.kind, room);
+    return drawBand(band, band.state.kind, laneYs[band.state.lane]!, text, band.left);
+  });
+}
+
+function drawBand(band: Band, style: string, y: number, text: string, textLeft: number): Markup {
+  return tag(
+    'g',
+    { class: `band ${style}`, 'data-subject': printSubject(band.subject) },
+    tag('rect', { x: band.left, y, width: band.width, height: bandHeight, rx: 2 }),
+    tag('text', { x: textLeft + 4, y: y + 12.5 }, text),
+  );
+}

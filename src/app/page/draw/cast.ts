@@ -1,0 +1,84 @@
+import type { PageOperation } from '../page-data.ts';
+import { findFollowed, type Sight, type Stage } from './sight.ts';
+
+/** The things in view, as indexes. `single` things are drawn one by one, `crowd` things as counts over time. */
+export interface CastPart {
+  readonly single: readonly number[];
+  readonly crowd: readonly number[];
+}
+
+export interface Cast {
+  readonly operations: CastPart;
+  readonly messages: CastPart;
+  readonly events: CastPart;
+  readonly followedOperations: ReadonlySet<number>;
+  readonly followedMessages: ReadonlySet<number>;
+  /** For an operation in a contradiction, the index of the first such contradiction. */
+  readonly contradicting: ReadonlyMap<number, number>;
+}
+
+/** These limits bound the size of a drawing, however long the run was. */
+const singleMax = { operations: 250, messages: 900, events: 300 };
+const notableMax = 60;
+
+/** Applies the filters, and decides which things are drawn one by one. */
+export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, stage: Stage): Cast {
+  const followedOperations = new Set(findFollowed(timeline, selected));
+  const followedMessages = new Set<number>();
+  const contradicting = new Map(
+    timeline.contradictions
+      .flatMap(({ operations }, i) => operations.map((operation) => [operation, i] as const))
+      .toReversed(),
+  );
+  const hasKey = (operation: PageOperation): boolean => operation.keys.some((key) => keys?.has(key));
+
+  const operations = findIndexes(
+    timeline.operations,
+    (operation, i) =>
+      stage.shows(operation.fromMs, operation.toMs) &&
+      (keys === null || hasKey(operation) || followedOperations.has(i)),
+  );
+  const messages = findIndexes(timeline.messages, (message, i) => {
+    if (!stage.shows(message.sentMs, message.arrivedMs)) return false;
+    const isFollowed =
+      selected?.list === 'messages'
+        ? selected.index === i
+        : followedOperations.size > 0 && message.operations.some((one) => followedOperations.has(one));
+    if (isFollowed) followedMessages.add(i);
+    else if (hiddenClasses.has(message.class)) return false;
+    return isFollowed || keys === null || message.operations.some((one) => hasKey(timeline.operations[one]!));
+  });
+  const events = findIndexes(
+    timeline.events,
+    ({ atMs, key }) => stage.shows(atMs, null) && (keys === null || key === null || keys.has(key)),
+  );
+  return {
+    operations: divide(operations, singleMax.operations, [
+      (i) => followedOperations.has(i),
+      (i) => contradicting.has(i),
+      (i) => timeline.operations[i]!.loss !== null,
+    ]),
+    messages: divide(messages, singleMax.messages, [(i) => followedMessages.has(i)]),
+    events: divide(events, singleMax.events, [(i) => timeline.events[i]!.kind !== 'detail']),
+    followedOperations,
+    followedMessages,
+    contradicting,
+  };
+}
+
+function findIndexes<Item>(items: readonly Item[], test: (item: Item, i: number) => boolean): number[] {
+  const indexes: number[] = [];
+  for (let i = 0; i < items.length; i += 1) if (test(items[i]!, i)) indexes.push(i);
+  return indexes;
+}
+
+/** In a crowd, an even sample of each notable kind is also drawn one by one. */
+function divide(indexes: number[], limit: number, notable: readonly ((i: number) => boolean)[]): CastPart {
+  if (indexes.length <= limit) return { single: indexes, crowd: [] };
+  const single = notable.flatMap((isNotable) => {
+    const found = indexes.filter(isNotable);
+    const step = Math.ceil(found.length / notableMax);
+    return found.filter((_, i) => i % step === 0);
+  });
+  return { single: [...new Set(single)], crowd: indexes };
+}

@@ -1,0 +1,81 @@
+import { tag, type Markup } from '../markup.ts';
+import { printSubject, type Stage, type PageSubject } from './sight.ts';
+
+/** A label above a lane, on a pole that stands at its time. */
+export interface LaneFlag {
+  readonly x: number;
+  readonly text: string;
+  /** A second part, which is never struck through. */
+  readonly remark: string;
+  readonly style: string;
+  /** If room is short, a higher rank gets it first. Rank 0 only fills rows that exist anyway. */
+  readonly rank: number;
+  readonly subject: PageSubject;
+}
+
+export interface PlacedFlag extends LaneFlag {
+  readonly left: number;
+  readonly width: number;
+  readonly row: number;
+}
+
+export const flagRowHeight = 18;
+
+/** Labels have a font of fixed width, so their size is known without a browser. Other scripts may be twice as wide. */
+export function measureLabel(text: string): number {
+  return (text.length + (text.match(/[^\u0020-\u052f…→]/g)?.length ?? 0)) * 6.65;
+}
+
+/** Returns as much of the text as fits into `width` pixels. */
+export function fitLabel(text: string, width: number): string {
+  if (measureLabel(text) <= width) return text;
+  let start = text.slice(0, Math.max(0, Math.floor(width / 6.65)));
+  while (start !== '' && measureLabel(`${start}…`) > width) start = start.slice(0, -1);
+  return start.length < 3 ? '' : `${start.toWellFormed()}…`;
+}
+
+/** Stacks the flags of one lane so that none overlaps another, and leaves out those without room. */
+export function placeFlags(flags: readonly LaneFlag[], stage: Stage, rowsMax: number): PlacedFlag[] {
+  // From right to left, a burst becomes a staircase that reads downwards, and whose poles cross no label.
+  const byTime = flags.toSorted((a, b) => b.x - a.x);
+  const [needed, extra] = [byTime.filter(({ rank }) => rank > 0), byTime.filter(({ rank }) => rank === 0)];
+  let rows: PlacedFlag[][] = [];
+  const place = (flag: LaneFlag, limit: number): boolean => {
+    const width = measureLabel(flag.text + flag.remark) + 8;
+    const left = Math.max(0, Math.min(flag.x, stage.right - width));
+    for (let row = 0; row < limit; row += 1) {
+      const others = (rows[row] ??= []);
+      if (others.some((other) => left < other.left + other.width + 3 && other.left < left + width + 3))
+        continue;
+      others.push({ ...flag, left, width, row });
+      return true;
+    }
+    return false;
+  };
+  if (!needed.every((flag) => place(flag, rowsMax))) {
+    rows = [];
+    for (const flag of needed.toSorted((a, b) => b.rank - a.rank)) place(flag, rowsMax);
+  }
+  const rowsUsed = Math.min(rowsMax, Math.max(1, rows.length));
+  for (const flag of extra) place(flag, rowsUsed);
+  return rows.flat();
+}
+
+export function findFlagTop({ row }: PlacedFlag, laneY: number): number {
+  return laneY - 8 - (row + 1) * flagRowHeight;
+}
+
+export function drawFlag(flag: PlacedFlag, laneY: number): Markup {
+  const y = findFlagTop(flag, laneY);
+  return tag(
+    'g',
+    { class: `flag ${flag.style}`, 'data-subject': printSubject(flag.subject) },
+    tag('rect', { x: flag.left, y, width: flag.width, height: flagRowHeight - 2, rx: 3 }),
+    tag(
+      'text',
+      { x: flag.left + 4, y: y + 12 },
+      tag('tspan', {}, flag.text),
+      flag.remark !== '' && tag('tspan', { class: 'remark' }, flag.remark),
+    ),
+  );
+}

@@ -1,0 +1,133 @@
+import { bisector, max, nice } from 'd3-array';
+import { tag, type Markup } from '../markup.ts';
+import type { Plot } from '../page-data.ts';
+import { tintTroubles } from './bands.ts';
+import { Pen, printPoint, type PixelPoint } from './pen.ts';
+import { drawSheet } from './ruler.ts';
+import { clampToStage, type Sight, type Stage } from './sight.ts';
+
+type Points = Plot['series'][number]['points'];
+
+const [top, bottom] = [8, 84];
+const styleCount = 6;
+const namedMax = 12;
+const byTime = bisector((point: Points[number]) => point[0]);
+const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
+
+/** Returns the value of the last point at or before a time. */
+export function findPlotValue(points: Points, ms: number): number | null {
+  return points[byTime.right(points, ms) - 1]?.[1] ?? null;
+}
+
+export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
+  const visible = plot.series.map(({ points }) =>
+    points.slice(Math.max(0, byTime.right(points, stage.fromMs) - 1), byTime.left(points, stage.toMs) + 1),
+  );
+  const isBars = plot.shape === 'bars';
+  const drawn = isBars ? stackSeries(visible) : visible;
+  const highest = nice(0, max(drawn, (points) => max(points, ([, value]) => value)) || 1, 2)[1];
+  const toY = (value: number): number => bottom - (value / highest) * (bottom - top);
+  const pen = new Pen(stage);
+  const scale = [0, highest / 2, highest].map((value) => {
+    pen.line('grid', [stage.left, toY(value)], [stage.right, toY(value)]);
+    return tag('text', { x: stage.left - 10, y: toY(value) + 4 }, compact.format(value));
+  });
+  // With many series the columns are wider, so that the size of the drawing stays bounded.
+  const column = Math.ceil(drawn.length / 6);
+  const paths = drawn.map((points, i) => {
+    const runs = traceRuns(points, plot.shape, stage, toY).map((run) => thinOut(run, column));
+    const closed = runs.map((run): PixelPoint[] =>
+      isBars ? [[run[0]![0], bottom], ...run, [run.at(-1)![0], bottom]] : [...run, run.at(-1)!],
+    );
+    const d = closed.map((run) => `M${run.map(printPoint).join(' ')}`).join('');
+    return tag('path', { class: styleSeries(plot, i), d });
+  });
+  return tag(
+    'div',
+    { class: 'plot' },
+    drawHeading(plot),
+    drawSheet(
+      { style: 'chart', title: plot.title, height: bottom + 8 },
+      sight,
+      tintTroubles(sight.timeline, stage, top, bottom),
+      pen.finish(),
+      scale,
+      paths.toReversed(),
+    ),
+  );
+}
+
+function styleSeries({ shape }: Plot, i: number): string {
+  return `series s${i % styleCount}${shape === 'bars' ? ' bars' : ''}`;
+}
+
+function drawHeading(plot: Plot): Markup {
+  const d = plot.shape === 'bars' ? 'M1 1h24v10H1z' : 'M0 6h26';
+  const names = plot.series.slice(0, namedMax).map(({ name }, i) => {
+    const sample = tag('path', { class: styleSeries(plot, i), d });
+    return tag('span', {}, tag('svg', { viewBox: '0 0 26 12', 'aria-hidden': 'true' }, sample), name);
+  });
+  const others = plot.series.length - names.length;
+  return tag(
+    'p',
+    {},
+    tag('b', {}, plot.title),
+    tag('span', {}, plot.unit),
+    names,
+    others > 0 && tag('span', {}, `and ${others} more`),
+  );
+}
+
+/** Puts the bars of each series on top of those before it. */
+function stackSeries(series: readonly Points[]): Points[] {
+  return series.map((points, i) =>
+    points.map(([ms, value]) => [
+      ms,
+      value === null
+        ? null
+        : series.slice(0, i).reduce((total, below) => total + (findPlotValue(below, ms) ?? 0), value),
+    ]),
+  );
+}
+
+/** Returns the corners of the line, in one list for each stretch of known values. */
+function traceRuns(
+  points: Points,
+  shape: Plot['shape'],
+  stage: Stage,
+  toY: (value: number) => number,
+): PixelPoint[][] {
+  const runs: PixelPoint[][] = [[]];
+  for (const [i, [ms, value]] of points.entries()) {
+    if (value === null) {
+      runs.push([]);
+      continue;
+    }
+    const x = stage.toX(ms);
+    const inside = clampToStage(stage, x);
+    if (shape === 'lines') {
+      // A point outside moves along its line to the edge.
+      const [otherMs, other] = points[x < inside ? i + 1 : i - 1] ?? [ms, null];
+      const part = x === inside || other === null ? 0 : (inside - x) / (stage.toX(otherMs) - x || 1);
+      if (x === inside || other !== null)
+        runs.at(-1)!.push([inside, toY(value + part * ((other ?? 0) - value))]);
+    } else if (x <= stage.right) {
+      const lastEndMs = shape === 'bars' ? 2 * ms - (points[i - 1]?.[0] ?? ms) : stage.toMs;
+      const end = clampToStage(stage, stage.toX(points[i + 1]?.[0] ?? lastEndMs));
+      runs.at(-1)!.push([inside, toY(value)], [end, toY(value)]);
+    }
+  }
+  return runs.filter((run) => run.length > 0);
+}
+
+/** Keeps the first, lowest, highest and last corner of each column, so that no peak is lost. */
+function thinOut(run: readonly PixelPoint[], column: number): PixelPoint[] {
+  const columns = Map.groupBy(run, ([x]) => Math.floor(x / column));
+  return [...columns.values()]
+    .flatMap((corners) => {
+      const byHeight = corners.toSorted((a, b) => a[1] - b[1]);
+      const kept = [corners[0], corners.at(-1), byHeight[0], byHeight.at(-1)];
+      return corners.filter((corner) => kept.includes(corner));
+    })
+    .filter(([, y], i, all) => all[i - 1]?.[1] !== y || all[i + 1]?.[1] !== y);
+}

@@ -1,0 +1,54 @@
+import { tickStep, ticks } from 'd3-array';
+import { tag, type Markup, type MarkupChild } from '../markup.ts';
+import { printElapsed } from '../wording.ts';
+import { measureLabel } from './flags.ts';
+import { Pen } from './pen.ts';
+import type { Sight, Stage } from './sight.ts';
+
+const markCount = 120;
+
+/** One SVG as wide as the sight. */
+export function drawSheet(
+  { style, title, height }: { style: string; title: string; height: number },
+  { width }: Pick<Sight, 'width'>,
+  ...children: MarkupChild[]
+): Markup {
+  const viewBox = `0 0 ${width} ${height}`;
+  return tag('svg', { class: style, viewBox, role: 'img', 'aria-label': title }, children);
+}
+
+/** Draws the time axis. Its small marks are equal steps of time, so they crowd where time is compressed. */
+export function drawRuler(sight: Sight, stage: Stage): Markup {
+  const pen = new Pen(stage);
+  pen.line('rule', [stage.left, 27], [stage.right, 27]);
+  for (const ms of ticks(stage.fromMs, stage.toMs, markCount))
+    pen.line('rule', [stage.toX(ms), 22], [stage.toX(ms), 27]);
+  const labels = chooseTimes(sight, stage).map(({ x, text }) => {
+    pen.line('rule major', [x, 17], [x, 27]);
+    return tag('text', { x, y: 13 }, text);
+  });
+  return drawSheet({ style: 'ruler', title: 'Time axis', height: 28 }, sight, pen.finish(), labels);
+}
+
+export function explainRuler({ axis }: Sight, { fromMs, toMs }: Stage): string {
+  if (!axis.isStretched) return '';
+  const step = printElapsed(tickStep(fromMs, toMs, markCount));
+  return `Time is not to scale: the marks of the axis are ${step} apart, and crowd where quiet time is compressed.`;
+}
+
+/** Round times get a label first. On a stretched axis, finer ones fill the wide places. */
+function chooseTimes({ axis, width }: Sight, stage: Stage): { x: number; text: string }[] {
+  const chosen: { x: number; text: string }[] = [];
+  const offer = (ms: number): void => {
+    const [x, text] = [stage.toX(ms), `${Number((ms / 1000).toFixed(6))} s`];
+    const half = measureLabel(text) / 2;
+    const isFree = chosen.every((other) => Math.abs(other.x - x) > half + measureLabel(other.text) / 2 + 22);
+    if (isFree && x >= stage.left - 0.5 && x + half <= width) chosen.push({ x, text });
+  };
+  ticks(stage.fromMs, stage.toMs, (stage.right - stage.left) / 110).forEach(offer);
+  if (!axis.isStretched) return chosen;
+  for (let step = 10 ** Math.floor(Math.log10(stage.toMs - stage.fromMs)); step >= 1; step /= 10) {
+    for (let x = stage.left; x < stage.right; x += 20) offer(Math.round(stage.toTime(x) / step) * step);
+  }
+  return chosen;
+}

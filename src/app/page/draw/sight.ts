@@ -1,0 +1,74 @@
+import type { TimeRange, Timeline } from '../page-data.ts';
+import type { TimeAxis } from './time-axis.ts';
+
+/** One thing of a timeline, by the name of its list and its index there. */
+export interface PageSubject {
+  readonly list: 'operations' | 'messages' | 'events' | 'states' | 'faults' | 'alarms' | 'contradictions';
+  readonly index: number;
+}
+
+/** Everything that decides how a timeline is drawn. */
+export interface Sight {
+  readonly timeline: Timeline;
+  readonly axis: TimeAxis;
+  /** The visible part of the axis, as shares from 0 to 1. */
+  readonly shares: readonly [number, number];
+  readonly width: number;
+  /** Null: all keys. */
+  readonly keys: ReadonlySet<string> | null;
+  readonly hiddenClasses: ReadonlySet<number>;
+  readonly selected: PageSubject | null;
+}
+
+/** The visible time, and its place in pixels. The diagram and the plots share it. */
+export interface Stage extends TimeRange {
+  readonly left: number;
+  readonly right: number;
+  toX(ms: number): number;
+  toTime(x: number): number;
+  shows(fromMs: number, toMs: number | null): boolean;
+}
+
+export function buildFirstSight(timeline: Timeline, axis: TimeAxis, width: number): Sight {
+  const routine = timeline.messageClasses.flatMap(({ isRoutine }, i) => (isRoutine ? [i] : []));
+  const hiddenClasses = new Set(routine);
+  return { timeline, axis, shares: [0, 1], width, keys: null, hiddenClasses, selected: null };
+}
+
+export function buildStage({ timeline, axis, shares: [from, to], width }: Sight): Stage {
+  const longestName = Math.max(7, ...timeline.lanes.map(({ name }) => name.length));
+  const left = Math.min(longestName, width < 600 ? 7 : 14) * 7.3 + 14;
+  const right = width - 10;
+  const scale = (right - left) / (to - from);
+  const [fromMs, toMs] = [axis.toMs(from), axis.toMs(to)];
+  return {
+    left,
+    right,
+    fromMs,
+    toMs,
+    toX: (ms) => left + (axis.toShare(ms) - from) * scale,
+    toTime: (x) => axis.toMs(from + (x - left) / scale),
+    shows: (startMs, endMs) => startMs <= toMs + 1e-6 && (endMs ?? startMs) >= fromMs - 1e-6,
+  };
+}
+
+export function clampToStage({ left, right }: Stage, x: number): number {
+  return Math.max(left, Math.min(right, x));
+}
+
+export function printSubject({ list, index }: PageSubject): string {
+  return `${list}:${index}`;
+}
+
+export function parseSubject(text: string): PageSubject {
+  const [list, index] = text.split(':');
+  return { list: list as PageSubject['list'], index: Number(index) };
+}
+
+/** The operations that stand out while `subject` is selected. */
+export function findFollowed(timeline: Timeline, subject: PageSubject | null): readonly number[] {
+  if (subject?.list === 'operations') return [subject.index];
+  if (subject?.list === 'messages' || subject?.list === 'contradictions')
+    return timeline[subject.list][subject.index]!.operations;
+  return [];
+}

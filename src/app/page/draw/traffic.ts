@@ -1,0 +1,140 @@
+import type { PageMessage, Timeline } from '../page-data.ts';
+import type { Cast } from './cast.ts';
+import { findTurn, styleOperation } from './lane-flags.ts';
+import type { Pen, PixelPoint } from './pen.ts';
+import { clampToStage, type Stage } from './sight.ts';
+
+/** The parts of a diagram share this while they are drawn. */
+export interface Easel {
+  readonly timeline: Timeline;
+  readonly stage: Stage;
+  readonly cast: Cast;
+  /** The height of each lane's line; the last is that of the whole cluster. */
+  readonly laneYs: readonly number[];
+  readonly pen: Pen;
+  /** Draws the followed things, above the others. */
+  readonly frontPen: Pen;
+}
+
+export function drawMessageLines({ timeline, stage, cast, laneYs, pen, frontPen }: Easel): void {
+  for (const index of cast.messages.single) {
+    const message = timeline.messages[index]!;
+    const from: PixelPoint = [stage.toX(message.sentMs), laneYs[message.from]!];
+    const isRoutine = timeline.messageClasses[message.class]!.isRoutine;
+    const style = `message ${message.fate}${isRoutine ? ' routine' : ''}`;
+    const subject = { list: 'messages', index } as const;
+    const own = cast.followedMessages.has(index) ? frontPen : pen;
+    const toY = laneYs[message.to]!;
+    if (message.arrivedMs !== null) {
+      own.arrow(style, from, [stage.toX(message.arrivedMs), toY], subject);
+      continue;
+    }
+    // The line stops early, so that it cannot seem to reach a lane in between.
+    const end: PixelPoint = [from[0] + 9, from[1] + Math.sign(toY - from[1]) * 26];
+    own.line(style, from, end, subject);
+    own.mark(`${style} end`, chooseEndMark(message), end);
+  }
+}
+
+function chooseEndMark({ fate }: PageMessage): 'cross' | 'pause' | 'dot' {
+  if (fate === 'lost') return 'cross';
+  return fate === 'held' ? 'pause' : 'dot';
+}
+
+export function drawOperationLines({ timeline, stage, cast, laneYs, pen, frontPen }: Easel): void {
+  for (const index of cast.operations.single) {
+    const operation = timeline.operations[index]!;
+    const { lane, node, fromMs, toMs, kind, loss } = operation;
+    const isFollowed = cast.followedOperations.has(index);
+    const own = isFollowed ? frontPen : pen;
+    const style = styleOperation(operation);
+    const subject = { list: 'operations', index } as const;
+    const start: PixelPoint = [stage.toX(fromMs), laneYs[lane]!];
+    const end: PixelPoint = [stage.toX(toMs ?? fromMs), start[1]];
+    if (node !== null) {
+      const [arrives, leaves] = findTurn(operation, stage);
+      const y = laneYs[node]!;
+      if (isFollowed || cast.operations.crowd.length === 0) {
+        own.arrow(`request ${style}`, start, [arrives, y], subject);
+        if (toMs !== null) own.arrow(`request reply ${style}`, [leaves, y], end, subject);
+      }
+      if (loss !== null) own.mark('mark gone', 'bigCross', [arrives, y], subject);
+    }
+    own.line(`duration ${style}`, start, end, subject);
+    if (loss === null) own.mark(`mark ${style}`, kind === 'write' ? 'square' : 'dot', start, subject);
+    else own.mark('mark gone', 'bigCross', start, subject);
+  }
+}
+
+/** Rings the operations of each contradiction, and joins them. */
+export function drawContradictionLines({ timeline, stage, cast, laneYs, pen, frontPen }: Easel): void {
+  const drawn = new Set(cast.operations.single);
+  for (const [index, { operations }] of timeline.contradictions.entries()) {
+    const own = operations.every((i) => cast.followedOperations.has(i)) ? frontPen : pen;
+    const points = operations
+      .filter((i) => drawn.has(i))
+      .map((i): PixelPoint => {
+        const { fromMs, lane } = timeline.operations[i]!;
+        return [stage.toX(fromMs), laneYs[lane]!];
+      })
+      .toSorted((a, b) => a[0] - b[0]);
+    for (const [i, point] of points.entries()) {
+      own.mark('contradiction', 'ring', point);
+      if (i > 0) own.line('contradiction link', points[i - 1]!, point, { list: 'contradictions', index });
+    }
+  }
+}
+
+export function drawEventMarks({ timeline, stage, cast, laneYs, pen }: Easel): void {
+  for (const index of cast.events.single) {
+    const { lane, atMs, kind } = timeline.events[index]!;
+    const at: PixelPoint = [stage.toX(atMs), laneYs.at(lane ?? -1)!];
+    pen.mark(`mark event ${kind}`, kind === 'detail' ? 'tick' : 'diamond', at, { list: 'events', index });
+  }
+}
+
+const binWidth = 4;
+const barHeightMax = 18;
+
+/** Draws things that are too many as bars on their lanes. Troubled ones are at the foot of a bar. */
+export function drawCrowds(easel: Easel): void {
+  const { timeline, cast } = easel;
+  drawCrowd(easel, cast.operations.crowd, ['gone', 'unknown', 'write'], (i) => {
+    const { lane, fromMs, loss, outcome } = timeline.operations[i]!;
+    return [lane, fromMs, loss === null ? (outcome === 'ok' ? 2 : 1) : 0];
+  });
+  drawCrowd(easel, cast.messages.crowd, ['lost', 'held', 'delivered'], (i) => {
+    const { from, sentMs, fate } = timeline.messages[i]!;
+    return [from, sentMs, fate === 'lost' ? 0 : fate === 'held' || fate === 'delayed' ? 1 : 2];
+  });
+}
+
+function drawCrowd(
+  { stage, laneYs, pen }: Easel,
+  indexes: readonly number[],
+  styles: readonly string[],
+  locate: (i: number) => readonly [lane: number, ms: number, layer: number],
+): void {
+  if (indexes.length === 0) return;
+  // With many lanes the bars are wider, so that their number stays bounded.
+  const width = binWidth * Math.ceil(laneYs.length / 24);
+  const bins = Math.ceil((stage.right - stage.left) / width);
+  const counts = new Map<number, number[]>();
+  for (const i of indexes) {
+    const [lane, ms, layer] = locate(i);
+    const bin = Math.min(bins - 1, Math.floor((clampToStage(stage, stage.toX(ms)) - stage.left) / width));
+    let layers = counts.get(lane * bins + bin);
+    if (layers === undefined) counts.set(lane * bins + bin, (layers = [0, 0, 0]));
+    layers[layer]! += 1;
+  }
+  const most = Math.max(...[...counts.values()].map(([a, b, c]) => a! + b! + c!));
+  for (const [place, layers] of counts) {
+    let y = laneYs[Math.floor(place / bins)]!;
+    for (const [layer, amount] of layers.entries()) {
+      if (amount === 0) continue;
+      const height = Math.max(2, Math.round((amount / most) * barHeightMax));
+      y -= height;
+      pen.box(`crowd ${styles[layer]}`, [stage.left + (place % bins) * width, y], width - 1, height);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { tag, type Markup } from './markup.ts';
+import type { PageData, PageRun } from './page-data.ts';
+import { writeStory } from './story.ts';
+import { writeFacts } from './tables.ts';
+import { writeTimeline } from './timeline-section.ts';
+import { clipText } from './wording.ts';
+
+/** The longest strings that a page keeps. A value can have a megabyte, and occur in thousands of messages. */
+const lengthMax = { inTimeline: 500, elsewhere: 20_000 };
+
+/** Returns one HTML document that needs no other file. */
+export async function renderPage(data: PageData): Promise<string> {
+  const { title, version, runs } = cleanStrings(data, lengthMax.elsewhere) as PageData;
+  const [script, style] = await Promise.all([readBuilt('page.js'), readBuilt('page.css')]);
+  const policy = [
+    "default-src 'none'",
+    `script-src ${hashSource(script)}`,
+    `style-src ${hashSource(style)}`,
+    'img-src data:',
+    "base-uri 'none'",
+    "form-action 'none'",
+  ];
+  const head = tag(
+    'head',
+    {},
+    tag('meta', { charset: 'utf-8' }),
+    tag('meta', { 'http-equiv': 'Content-Security-Policy', content: policy.join('; ') }),
+    tag('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' }),
+    tag('title', {}, title),
+    // Without an icon, a browser asks the server for one.
+    tag('link', { rel: 'icon', href: 'data:,' }),
+    tag('style', {}, { markup: style }),
+  );
+  const body = tag(
+    'body',
+    {},
+    tag('header', {}, tag('span', {}, tag('b', {}, 'replab'), ` ${version}`)),
+    tag(
+      'main',
+      {},
+      runs.length > 1 && writeContents(title, runs),
+      runs.map((run, i) => writeRun(run, `run-${i + 1}`)),
+    ),
+    tag('script', { type: 'module' }, { markup: script }),
+  );
+  return `<!doctype html>\n${tag('html', { lang: 'en' }, head, body).markup}\n`;
+}
+
+/** A browser cannot run the source, so these files come from dist/ even if replab runs from its source. */
+function readBuilt(name: string): Promise<string> {
+  const folder = import.meta.url.endsWith('.ts') ? '../../../dist' : '.';
+  return readFile(new URL(`${folder}/${name}`, import.meta.url), 'utf8');
+}
+
+function hashSource(text: string): string {
+  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+}
+
+/** Shortens long strings, and makes characters visible that control a terminal or the direction of text. */
+function cleanStrings(value: unknown, limit: number): unknown {
+  if (typeof value === 'string') {
+    return clipText(value, limit).replaceAll(
+      /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}]/gu,
+      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    );
+  }
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => cleanStrings(item, limit));
+  const clean: Record<string, unknown> = {};
+  for (const [name, field] of Object.entries(value))
+    clean[name] = cleanStrings(field, name === 'timelines' ? lengthMax.inTimeline : limit);
+  return clean;
+}
+
+function writeVerdict({ verdict }: PageRun): Markup | false {
+  return verdict !== null && tag('span', { class: `badge ${verdict.tone}` }, verdict.text);
+}
+
+function writeContents(title: string, runs: readonly PageRun[]): Markup {
+  const items = runs.map((run, i) =>
+    tag('li', {}, tag('a', { href: `#run-${i + 1}` }, run.title), ' ', writeVerdict(run)),
+  );
+  return tag('nav', {}, tag('h1', {}, title), tag('ol', {}, items));
+}
+
+function writeRun(run: PageRun, id: string): Markup {
+  const { title, facts, again, timelines, story } = run;
+  const nameFigure = (i: number): string => `${id}-figure-${i + 1}`;
+  return tag(
+    'article',
+    { id },
+    tag('h1', {}, title, ' ', writeVerdict(run)),
+    writeFacts('facts', facts),
+    again.length > 0 &&
+      tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), tag('pre', {}, again.join('\n'))),
+    timelines.map((timeline, i) => writeTimeline(timeline, nameFigure(i), timelines.length > 1)),
+    story.length > 0 &&
+      tag(
+        'section',
+        { class: 'story' },
+        tag('h2', {}, 'The lab, step by step'),
+        writeStory(story, timelines.length > 0 ? nameFigure(0) : null),
+      ),
+  );
+}

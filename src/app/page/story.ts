@@ -1,0 +1,78 @@
+import { Marked } from 'marked';
+import { escapeMarkup, tag, type Markup, type MarkupChild } from './markup.ts';
+import type { StoryCommand, StoryPart } from './page-data.ts';
+import { writeFacts } from './tables.ts';
+import { printInstant } from './wording.ts';
+
+/** HTML in the text stays text, an image becomes its description, and only links to the web are links. */
+const markdown = new Marked({
+  // Without these tokenizers, marked escapes tags like all other text.
+  tokenizer: { html: () => undefined, tag: () => undefined },
+  renderer: {
+    image: ({ text }) => escapeMarkup(text),
+    checkbox: ({ checked }) => (checked ? '[x] ' : '[ ] '),
+    link({ href, tokens }) {
+      const text = { markup: this.parser.parseInline(tokens) };
+      return (/^https?:\/\//i.test(href) ? tag('a', { href, rel: 'noreferrer' }, text) : text).markup;
+    },
+  },
+});
+
+/** `figureId`: the figure to which the times of commands link; null if the run has none. */
+export function writeStory(story: readonly StoryPart[], figureId: string | null): MarkupChild {
+  return story.map((part) => {
+    switch (part.kind) {
+      case 'heading':
+        return tag('h3', {}, part.text);
+      case 'text':
+        return convertMarkdown(part.markdown);
+      case 'facts':
+        return writeFacts('totals', part.facts);
+      case 'commands':
+        return tag('div', { class: 'commands' }, ...part.commands.map((one) => writeCommand(one, figureId)));
+      case 'question':
+        return writeQuestion(part);
+    }
+  });
+}
+
+function convertMarkdown(text: string): Markup {
+  return { markup: markdown.parse(text, { async: false }) };
+}
+
+function writeQuestion(question: Extract<StoryPart, { kind: 'question' }>): Markup {
+  const answers = question.answers.map(({ markdown: text, isRight, isPredicted }) =>
+    tag(
+      'li',
+      { class: isRight ? 'right' : null },
+      convertMarkdown(text),
+      isPredicted && tag('span', { class: `badge ${isRight ? 'good' : 'warn'}` }, 'your prediction'),
+      isRight && tag('span', { class: 'badge good' }, '✓ this happened'),
+    ),
+  );
+  return tag('div', { class: 'question' }, convertMarkdown(question.markdown), tag('ol', {}, answers));
+}
+
+function writeCommand(command: StoryCommand, figureId: string | null): Markup {
+  const { text, comment, output, result, tone, during } = command;
+  const link =
+    during !== null &&
+    figureId !== null &&
+    tag(
+      'a',
+      { href: `#${figureId}`, 'data-during': `${during.fromMs} ${during.toMs}` },
+      printInstant(during.fromMs),
+    );
+  return tag(
+    'div',
+    { class: 'command' },
+    tag(
+      'div',
+      {},
+      tag('code', {}, text, comment !== null && tag('i', {}, `  # ${comment}`)),
+      tag('span', { class: `badge ${tone}` }, result),
+      link,
+    ),
+    output !== '' && tag('pre', {}, output),
+  );
+}

@@ -1,0 +1,48 @@
+import { deflateSync } from 'node:zlib';
+import { drawFigure } from './draw/figure.ts';
+import { buildFirstSight } from './draw/sight.ts';
+import { buildStretchedAxis } from './draw/time-axis.ts';
+import { writeLegend } from './legend.ts';
+import { tag, type Markup, type MarkupChild } from './markup.ts';
+import { packTimeline } from './packing.ts';
+import type { Timeline } from './page-data.ts';
+import { writeFacts, writeTables } from './tables.ts';
+
+const staticWidth = 1200;
+/** A run with more scenes is drawn as a whole for readers without scripts. */
+const staticScenesMax = 8;
+
+export function writeTimeline(timeline: Timeline, id: string, hasTitle: boolean): Markup {
+  const packed = deflateSync(JSON.stringify(packTimeline(timeline))).toString('base64');
+  return tag(
+    'section',
+    { class: 'timeline' },
+    hasTitle && tag('h2', {}, timeline.title),
+    writeFacts('totals', timeline.totals),
+    timeline.notes.map((note) => tag('p', { class: 'note' }, note)),
+    tag(
+      'div',
+      { class: 'viewer', id },
+      writeLegend(timeline),
+      tag('div', { class: 'still' }, drawStills(timeline)),
+    ),
+    writeTables(timeline, id),
+    tag('script', { type: 'text/plain' }, packed),
+  );
+}
+
+function drawStills(timeline: Timeline): MarkupChild {
+  const { scenes } = timeline;
+  const hasScenes = scenes.length > 1 && scenes.length <= staticScenesMax;
+  return (hasScenes ? scenes : [timeline]).map((range) => {
+    const sight = buildFirstSight(timeline, buildStretchedAxis(timeline, range), staticWidth);
+    const { sheets, caption } = drawFigure(sight);
+    return tag(
+      'figure',
+      {},
+      hasScenes && tag('h3', {}, range.title),
+      tag('figcaption', {}, caption),
+      tag('div', { class: 'scrolls' }, sheets),
+    );
+  });
+}

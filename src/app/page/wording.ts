@@ -1,0 +1,41 @@
+import { pluralOf } from '../../lib/text.ts';
+import type { PageMessage, PageOperation, Timeline } from './page-data.ts';
+
+const digits = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
+
+export function printAmount(amount: number): string {
+  return digits.format(amount);
+}
+
+/** For example `1,200 messages`. */
+export function printCount(amount: number, noun: string): string {
+  return `${printAmount(amount)} ${amount === 1 ? noun : pluralOf(noun)}`;
+}
+
+/** A time on the axis. */
+export function printInstant(ms: number): string {
+  return `${(ms / 1000).toFixed(3)} s`;
+}
+
+export function printElapsed(ms: number): string {
+  return ms < 1000 ? `${Number(ms.toPrecision(3))} ms` : `${(ms / 1000).toFixed(2)} s`;
+}
+
+export function clipText(text: string, lengthMax: number): string {
+  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1).toWellFormed()}…`;
+}
+
+export function nameLane({ lanes }: Timeline, lane: number | null): string {
+  return lane === null ? '' : (lanes[lane]?.name ?? '');
+}
+
+export function wordOutcome({ outcome, loss }: PageOperation): string {
+  const word = outcome === 'unknown' ? 'outcome unknown' : outcome;
+  return loss === null ? word : `${word}, then ${loss}`;
+}
+
+export function wordFate({ fate, sentMs, arrivedMs }: PageMessage): string {
+  if (arrivedMs !== null) return `${fate}, arrived after ${printElapsed(arrivedMs - sentMs)}`;
+  if (fate === 'held') return 'still held at the end';
+  return fate === 'lost' ? fate : 'no arrival is recorded';
+}
