@@ -13,6 +13,7 @@ import { load } from './load.ts';
 import { logKindCost } from './log-kinds.ts';
 import { repeat, timed, type Figure } from './measure.ts';
 import { offlineCatchUp, topologyCost } from './multi-leader.ts';
+import { pageCost } from './page.ts';
 import { reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { stores } from './stores.ts';
@@ -36,6 +37,7 @@ export const parts = {
   cut,
   delay,
   watch,
+  page: pageCost,
   checkers,
   quorums: quorumLevels,
   'anti-entropy': antiEntropyCost,

@@ -61,10 +61,12 @@ function hashSource(text: string): string {
 /** Shortens long strings, and makes characters visible that control a terminal or the direction of text. */
 function cleanStrings(value: unknown, limit: number): unknown {
   if (typeof value === 'string') {
-    return clipText(value, limit).replaceAll(
-      /(?![\n\t])[\p{Cc}\p{Cs}\p{Bidi_Control}]/gu,
-      (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-    );
+    return clipText(value, limit)
+      .toWellFormed()
+      .replaceAll(
+        /(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu,
+        (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      );
   }
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => cleanStrings(item, limit));

@@ -1,0 +1,189 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { PageData } from '../../../src/app/page/page-data.ts';
+import { renderPage } from '../../../src/app/page/render-page.ts';
+import {
+  findOverlaps,
+  hasBrowser,
+  launchBrowser,
+  openPage,
+  readLabels,
+  waitForDrawing,
+} from '../../support/browser.ts';
+import { makePage, sampleTimeline } from './sample-page.ts';
+
+describe.skipIf(!hasBrowser())('a page in a browser', () => {
+  let browser: Browser;
+  let folder: string;
+  beforeAll(async () => {
+    folder = mkdtempSync(join(tmpdir(), 'replab-page-'));
+    browser = await launchBrowser();
+  });
+  afterAll(async () => {
+    rmSync(folder, { recursive: true });
+    await browser.close();
+  });
+
+  /** Every test also fails if its page logs an error or makes a request. */
+  async function open(options: BrowserContextOptions = {}, data: PageData = makePage(sampleTimeline)) {
+    const file = join(folder, 'page.html');
+    writeFileSync(file, await renderPage(data));
+    const { page, problems } = await openPage(browser, file, options);
+    onTestFinished(async () => {
+      await page.close();
+      expect(problems).toEqual([]);
+    });
+    return page;
+  }
+
+  async function read(page: Page, selector: string): Promise<string> {
+    await waitForDrawing(page);
+    return (await page.locator(selector).allTextContents()).join('\n');
+  }
+
+  async function findCentre(page: Page, selector: string): Promise<[number, number]> {
+    const { x, y, width, height } = (await page.locator(selector).first().boundingBox())!;
+    return [x + width / 2, y + height / 2];
+  }
+
+  test.for([
+    ['with scripts', {}],
+    ['without scripts', { javaScriptEnabled: false }],
+    ['in a narrow window', { viewport: { width: 380, height: 700 } }],
+  ] as const)('has a label for every operation of a burst, %s', async ([, options]) => {
+    const page = await open(options);
+    expect(await readLabels(page, 'alice')).toEqual([
+      'get seat → at-5000 #1',
+      'put seat at-5000 lost',
+      'put seat at-5006 #1',
+      'put x at-1000',
+      'put y at-5018 refused',
+      'put y at-5024 unknown',
+      'put y at-9000',
+    ]);
+    expect(await findOverlaps(page)).toEqual([]);
+    expect(await page.locator('figcaption').first().textContent()).toContain('Time is not to scale');
+    expect(await page.locator('.lost-writes').innerText()).toContain('ok, then discarded by n1');
+    expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
+  });
+
+  test('keys zoom, move and follow', async () => {
+    const page = await open();
+    await page.locator('.surface').focus();
+    const press = async (selector: string, ...keys: string[]): Promise<string> => {
+      for (const key of keys) await page.keyboard.press(key);
+      return await read(page, selector);
+    };
+    const left = Array.from({ length: 10 }, () => 'ArrowLeft');
+    expect(await press('[data-lane=alice] .flag', '+', '+', ...left)).toBe('put x at-1000');
+    expect(await press('figcaption', '0')).toContain('7 operations');
+    expect(await press('.details', 'n', 'n', 'n')).toMatch(/position 2:2.*append 2:2 n2 → n3/);
+    expect(await read(page, '[data-lane=n2] .followed')).toBe('put seat at-5006');
+    expect(await page.locator('.front .message.delivered').count()).toBeGreaterThan(0);
+    expect(await press('.details', 'l')).toMatch(/discarded by n1.*held, arrived after 3.00 s.*: lost/);
+    expect(await press('.details', 'c')).toContain('The read is stale.');
+    expect(await press('.details', 'Escape')).toBe('');
+    expect(await press('figcaption', 's')).toContain('1 operation and');
+    expect(await press('figcaption', 't')).not.toContain('not to scale');
+  });
+
+  test('the pointer selects, shows values, zooms and moves; a plain wheel scrolls the page', async () => {
+    const page = await open({ viewport: { width: 1280, height: 800 } });
+    await page.mouse.click(...(await findCentre(page, '.diagram .message.delayed:not(.solid)')));
+    expect(await read(page, '.details')).toContain('delayed, arrived after 299 ms');
+    await page.locator('[data-lane=n1] .flag.gone').click();
+    expect(await read(page, '.details b')).toBe('put seat at-5000');
+    await page.getByRole('button', { name: 'Close' }).click();
+    await waitForDrawing(page);
+
+    const [x, y] = await findCentre(page, '.chart');
+    await page.mouse.move(x, y);
+    expect(await read(page, '.tip')).toContain('n3: 7 entries');
+    const readView = async (): Promise<(string | null)[]> => [
+      await read(page, '.ruler'),
+      await page.locator('.chart .series').getAttribute('d'),
+    ];
+    const whole = await readView();
+    await page.keyboard.down('Control');
+    await page.mouse.wheel(0, -100);
+    await page.keyboard.up('Control');
+    await expect.poll(async () => (await readView())[0], { timeout: 20_000 }).not.toBe(whole[0]);
+    const zoomed = await readView();
+    expect(zoomed[1]).not.toBe(whole[1]);
+    await page.mouse.down();
+    await page.mouse.move(x + 200, y);
+    await page.mouse.up();
+    const moved = await readView();
+    expect(moved[0]).not.toBe(zoomed[0]);
+    await page.mouse.wheel(0, 100);
+    await expect.poll(() => page.evaluate('scrollY'), { timeout: 20_000 }).toBeGreaterThan(0);
+    expect(await readView()).toEqual(moved);
+  });
+
+  test('filters, scenes and links change the view', async () => {
+    const page = await open();
+    expect(await read(page, 'figcaption')).toContain('7 operations and 6 messages');
+    await page.getByLabel('heartbeat').check();
+    expect(await read(page, 'figcaption')).toContain('7 operations and 7 messages');
+    await page.getByLabel('Filter by key').pressSequentially('seat');
+    expect(await read(page, 'figcaption')).toContain('3 operations and 3 messages');
+    await page.getByLabel('Filter by key').clear();
+    await page.getByRole('button', { name: 'before' }).click();
+    expect(await read(page, '[data-lane=alice] .flag')).toBe('put x at-1000');
+    await page.getByRole('link', { name: '#1 violates' }).click();
+    await waitForDrawing(page);
+    expect(await readLabels(page, 'alice', '.followed')).toEqual([
+      'get seat → at-5000 #1',
+      'put seat at-5006 #1',
+    ]);
+    await page.locator('.command a').click();
+    expect(await read(page, '[data-lane=alice] .flag')).toBe('put y at-9000');
+  });
+
+  test('follows the theme of the system until the switch is used, and prints on white', async () => {
+    const page = await open({ colorScheme: 'dark' });
+    const isWhite = async (): Promise<boolean> =>
+      (await page.evaluate('getComputedStyle(document.body).backgroundColor')) === 'rgb(255, 255, 255)';
+    expect(await isWhite()).toBe(false);
+    await page.getByRole('button', { name: 'Theme' }).click();
+    expect(await isWhite()).toBe(true);
+    await page.getByRole('button', { name: 'Theme' }).click();
+    expect(await isWhite()).toBe(false);
+    await page.emulateMedia({ media: 'print' });
+    expect(await isWhite()).toBe(true);
+  });
+
+  test('shows hostile strings as text', async () => {
+    const attack = `"'></script></title><img src=//a.invalid onerror=alert(1)><!--\u001b\u202e\ud800`;
+    const markdown = [
+      '<script>alert(1)</script>',
+      `a <code><img src=x> ${attack}`,
+      '[link](javascript:alert(1)) <javascript:alert(1)> ![<img src=x>](https://a.invalid/a.png)',
+      '```"><img src=x>\n<img src=x>\n```',
+      '**bold** [web](https://example.org/"onclick="alert(1))',
+    ].join('\n\n');
+    const free =
+      /^(title|text|name|value|loss|detail|claim|standing|unit|comment|output|result|version|\d+)$/;
+    const data = JSON.parse(JSON.stringify(makePage(sampleTimeline)), (name, value: unknown) =>
+      typeof value === 'string' && free.test(name) ? attack + '漢'.repeat(name === 'text' ? 1e6 : 1) : value,
+    ) as PageData;
+    const [run] = data.runs;
+    const page = await open(
+      {},
+      { ...data, runs: [{ ...run!, story: [...run!.story, { kind: 'text', markdown }] }] },
+    );
+    await page.locator('.flag').first().click();
+    expect(await read(page, '.details b')).toContain(String.raw`onerror=alert(1)><!--\u001b\u202e�漢`);
+    expect(
+      await page.locator('img, [onerror], [onclick], a:not([href^="#"], [href^="https://"])').count(),
+    ).toBe(0);
+    expect(await page.locator('script').count()).toBe(2);
+    expect(await read(page, '.story strong')).toBe('bold');
+    expect(await read(page, '.story')).toContain('<script>alert(1)</script>');
+    expect(await findOverlaps(page)).toEqual([]);
+    expect((await page.content()).length).toBeLessThan(1e6);
+  });
+});

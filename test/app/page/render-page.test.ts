@@ -1,0 +1,62 @@
+import { describe, expect, test } from 'vitest';
+import { drawFigure } from '../../../src/app/page/draw/figure.ts';
+import { buildFirstSight } from '../../../src/app/page/draw/sight.ts';
+import { buildEvenAxis, buildStretchedAxis } from '../../../src/app/page/draw/time-axis.ts';
+import { packTimeline, unpackTimeline, type PackedTimeline } from '../../../src/app/page/packing.ts';
+import type { Timeline } from '../../../src/app/page/page-data.ts';
+import { renderPage } from '../../../src/app/page/render-page.ts';
+import { makeLoad, makePage, sampleTimeline } from './sample-page.ts';
+
+const emptyTimeline: Timeline = { ...makeLoad(0), toMs: 0, lanes: [], plots: [] };
+
+test.for([sampleTimeline, emptyTimeline])('a packed timeline unpacks to the same data', (timeline) => {
+  expect(unpackTimeline(JSON.parse(JSON.stringify(packTimeline(timeline))) as PackedTimeline)).toEqual(
+    timeline,
+  );
+});
+
+test('a run in which nothing happened has a page', async () => {
+  const html = await renderPage(makePage(emptyTimeline));
+  expect(html).toContain('In view: 0 operations and 0 messages.');
+  expect(html.split('<script')[0]).not.toMatch(/NaN|Infinity/);
+});
+
+test('a page carries the licences of the code in it', async () => {
+  expect(await renderPage(makePage(sampleTimeline))).toMatch(/d3-zoom \S+ \(ISC\)\s+Copyright/);
+});
+
+describe('the stretched axis', () => {
+  test('gives a burst room, and keeps the order of all times', () => {
+    const axis = buildStretchedAxis(sampleTimeline, sampleTimeline);
+    expect(axis.toShare(5030) - axis.toShare(5000)).toBeGreaterThan(0.1);
+    for (let ms = 0; ms < 10_000; ms += 7) {
+      expect(axis.toShare(ms + 7)).toBeGreaterThan(axis.toShare(ms));
+      expect(axis.toMs(axis.toShare(ms))).toBeCloseTo(ms);
+    }
+  });
+
+  test('is even for a load', () => {
+    const load = makeLoad(10_000);
+    expect(buildStretchedAxis(load, load).isStretched).toBe(false);
+  });
+});
+
+describe('a view of 100,000 events', () => {
+  const load = makeLoad(100_000);
+  const whole = buildFirstSight(load, buildEvenAxis(load), 1200);
+
+  test('is no larger than one of 20,000, counts all, and still shows lost writes', () => {
+    const { sheets, caption } = drawFigure(whole);
+    const smaller = drawFigure({ ...whole, timeline: makeLoad(20_000) });
+    expect(sheets.markup.length).toBeLessThan(smaller.sheets.markup.length * 1.2);
+    expect(caption).toContain('20,000 operations and 80,000 messages. They are too many to draw one by one');
+    expect(sheets.markup).toContain('discarded by n1');
+  });
+
+  test('draws each one after a zoom', () => {
+    const { caption, targets } = drawFigure({ ...whole, shares: [0, 0.001] });
+    expect(caption).not.toContain('too many');
+    const drawn = targets.filter(({ subject }) => subject.list === 'messages');
+    expect(drawn).toHaveLength(load.messages.filter(({ sentMs }) => sentMs <= 60).length);
+  });
+});
