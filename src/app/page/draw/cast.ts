@@ -20,6 +20,7 @@ export interface Cast {
 /** These limits bound the size of a drawing, however long the run was. */
 const singleMax = { operations: 250, messages: 900, events: 300 };
 const notableMax = 60;
+const quietMax = 12;
 
 /** Applies the filters, and decides which things are drawn one by one. */
 export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, stage: Stage): Cast {
@@ -52,11 +53,15 @@ export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, s
     timeline.events,
     ({ atMs, key }) => stage.shows(atMs, null) && (keys === null || key === null || keys.has(key)),
   );
+  // Operations that a person typed beside a load must not vanish in it.
+  const byLane = Map.groupBy(operations, (i) => timeline.operations[i]!.lane);
+  const isOnQuietLane = (i: number): boolean => byLane.get(timeline.operations[i]!.lane)!.length <= quietMax;
   return {
     operations: divide(operations, singleMax.operations, [
       (i) => followedOperations.has(i),
       (i) => contradicting.has(i),
       (i) => timeline.operations[i]!.loss !== null,
+      isOnQuietLane,
     ]),
     messages: divide(messages, singleMax.messages, [(i) => followedMessages.has(i)]),
     events: divide(events, singleMax.events, [(i) => timeline.events[i]!.kind !== 'detail']),

@@ -40,7 +40,9 @@ export function drawDiagram(sight: Sight, stage: Stage, keptRows?: DiagramRows):
   const troubles = drawTroubles(timeline, stage);
   const rows = {
     troubles: Math.max(troubles.rows, keptRows?.troubles ?? 0),
-    lanes: keptRows?.lanes ?? flags.map((ofLane) => Math.max(1, ...ofLane.map(({ row }) => row + 1))),
+    lanes:
+      keptRows?.lanes ??
+      flags.map((ofLane) => Math.max(isCrowded ? 2 : 1, ...ofLane.map(({ row }) => row + 1))),
   };
   const { laneYs, height } = stackLanes(sight, rows);
 

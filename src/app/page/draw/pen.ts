@@ -13,6 +13,9 @@ export interface PointerTarget {
 const marks = {
   dot: 'm-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0',
   square: 'm-3.5-3.5h7v7h-7z',
+  smallDot: 'm-2 0a2 2 0 1 0 4 0a2 2 0 1 0-4 0',
+  smallSquare: 'm-2-2h4v4h-4z',
+  plus: 'm-4.5 0h9m-4.5-4.5v9',
   diamond: 'm0-5l5 5l-5 5l-5-5z',
   cross: 'm-3.5-3.5l7 7m0-7l-7 7',
   bigCross: 'm-5-5l10 10m0-10l-10 10',

@@ -10,6 +10,7 @@ type Points = Plot['series'][number]['points'];
 
 const [top, bottom] = [8, 84];
 const styleCount = 6;
+const dotShapes = ['smallDot', 'cross', 'smallSquare', 'plus'] as const;
 const namedMax = 12;
 const byTime = bisector((point: Points[number]) => point[0]);
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
@@ -34,10 +35,15 @@ export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
   });
   // With many series the columns are wider, so that the size of the drawing stays bounded.
   const column = Math.ceil(drawn.length / 6);
+  const dots = new Pen(stage);
   const paths = drawn.map((points, i) => {
     const runs = traceRuns(points, plot.shape, stage, toY).map((run) => thinOut(run, column));
+    // A value between two gaps has no line.
+    for (const run of runs)
+      if (plot.shape === 'lines' && run.length === 1)
+        dots.mark(`mark s${i % styleCount}`, dotShapes[i % dotShapes.length]!, run[0]!);
     const closed = runs.map((run): PixelPoint[] =>
-      isBars ? [[run[0]![0], bottom], ...run, [run.at(-1)![0], bottom]] : [...run, run.at(-1)!],
+      isBars ? [[run[0]![0], bottom], ...run, [run.at(-1)![0], bottom]] : run,
     );
     const d = closed.map((run) => `M${run.map(printPoint).join(' ')}`).join('');
     return tag('path', { class: styleSeries(plot, i), d });
@@ -53,6 +59,7 @@ export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
       pen.finish(),
       scale,
       paths.toReversed(),
+      dots.finish(),
     ),
   );
 }
@@ -64,7 +71,10 @@ function styleSeries({ shape }: Plot, i: number): string {
 function drawHeading(plot: Plot): Markup {
   const d = plot.shape === 'bars' ? 'M1 1h24v10H1z' : 'M0 6h26';
   const names = plot.series.slice(0, namedMax).map(({ name }, i) => {
-    const sample = tag('path', { class: styleSeries(plot, i), d });
+    const pen = new Pen({ left: 0, right: 26 });
+    if (plot.shape === 'lines')
+      pen.mark(`mark s${i % styleCount}`, dotShapes[i % dotShapes.length]!, [13, 6]);
+    const sample = [tag('path', { class: styleSeries(plot, i), d }), pen.finish()];
     return tag('span', {}, tag('svg', { viewBox: '0 0 26 12', 'aria-hidden': 'true' }, sample), name);
   });
   const others = plot.series.length - names.length;
