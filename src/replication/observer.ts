@@ -2,6 +2,7 @@ import type { ValueShape } from '../lib/shape.ts';
 import type { DiskId, NodeId } from './node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from './protocol.ts';
 import type { Configuration } from './layout.ts';
+import type { ModePage } from './mode-page.ts';
 
 /**
  * Judges the health of a cluster for the supervisor, once for each round of probes. Each mode has its own observer. The
@@ -143,6 +144,7 @@ export interface ModeFields {
   recount?(snapshot: object): readonly string[];
   /** The fields of an event in words; null if names and values are clear enough. */
   describeEvent?(event: SeenEvent): string | null;
+  readonly page: ModePage;
 }
 
 export interface ReplicaField {

@@ -73,7 +73,17 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...model,
     ],
   },
-  'app/report': { from: ['app/page', 'cluster/recording', 'cluster/engines', ...records, ...model] },
+  'app/report': {
+    from: [
+      'app/page',
+      'cluster/recording',
+      'cluster/load',
+      'cluster/engines',
+      'cluster/control',
+      ...records,
+      ...model,
+    ],
+  },
   'app/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
   'cluster/recording': { from: ['cluster/control', 'node/process', 'verify/history', ...model] },
   'cluster/supervisor': {

@@ -26,6 +26,8 @@ import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';
 import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
+import { logEndedLine, type RunningLine } from './log-line.ts';
+import { hiddenOutput, refuseEndless, refuseStdin } from './unattended.ts';
 
 /** Finds the command, parses its words, runs it and prints the result. Returns the exit code and never rejects. */
 export async function execute(argv: readonly string[], host: Host): Promise<number> {
@@ -46,6 +48,7 @@ class Line {
   private globals: Globals;
   /** Null until it is loaded. */
   private command: Command | null = null;
+  private running: RunningLine | null = null;
   private readonly host: Host;
 
   constructor(host: Host, argv: readonly string[]) {
@@ -109,6 +112,7 @@ class Line {
     checkSave(command, input, this.globals.save);
     const chance = createChance(seedOf(name, this.globals.seed));
     this.output = { ...this.output, chance };
+    this.running = { command, words, chance, isSeedGiven: globals.seed !== undefined, beganMs: Date.now() };
     const progress = this.host.progress(!this.output.quiet && !this.output.json);
     try {
       return await this.runInput(command, input, timeoutMs, chance, progress);
@@ -196,10 +200,10 @@ class Line {
   /** Saves the result before it is printed, so that a script which reads the output finds the file. */
   private saveDocument(document: ResultDocument, facts: Readonly<Record<string, unknown>> = {}): void {
     const { save } = this.globals;
-    if (save !== undefined) {
-      const named = [document['cluster'], facts['cluster']].find((one) => typeof one === 'string');
-      saveResult(this.root(), typeof named === 'string' ? named : clusterOf(this.globals), save, document);
-    }
+    const named = [document['cluster'], facts['cluster']].find((one) => typeof one === 'string');
+    if (named !== undefined && this.running !== null) logEndedLine(this.running, this.root(), named);
+    this.running = null;
+    if (save !== undefined) saveResult(this.root(), named ?? clusterOf(this.globals), save, document);
     this.host.onDocument?.(document);
   }
 
@@ -268,14 +272,6 @@ class Line {
   }
 }
 
-/** The host settings of a command line whose output becomes part of another result. */
-const hiddenOutput = {
-  stdin: refuseStdin,
-  colour: false,
-  suggests: false,
-  progress: () => ({ say() {}, announce() {}, end() {} }),
-} as const satisfies Partial<Host>;
-
 /** Imports the code of labs only when it is needed. */
 async function labResult({ context, asked }: LabRequest, output: Output): Promise<CommandResult> {
   const [{ runLabAction }, { labAid }] = await Promise.all([
@@ -283,13 +279,4 @@ async function labResult({ context, asked }: LabRequest, output: Output): Promis
     import('./lab-aid.ts'),
   ]);
   return await runLabAction(asked, context, labAid(context.signal, output));
-}
-
-function refuseEndless(command: Command, input: AnyInput, { unattended }: Host): void {
-  if (unattended !== true || command.endless?.(input) !== true) return;
-  throw usageError(command.name, 'This command does not end by itself, so run it in another terminal.');
-}
-
-async function refuseStdin(): Promise<Buffer> {
-  throw usageError(null, 'There is no standard input here: type the value itself.');
 }

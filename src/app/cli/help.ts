@@ -20,12 +20,15 @@ export interface HelpLayout {
 export function commandHelp(command: Command, page: HelpLayout): string {
   const { style, width, called } = page;
   const args = Object.values(command.args);
-  const options = Object.entries(command.options).map(([name, { placeholder, summary, fallback }]) => {
+  const options = Object.entries(command.options).map(([name, { short, placeholder, summary, fallback }]) => {
     const said =
       fallback === null || fallback === '0ms' || placeholder === null
         ? summary
         : `${summary} (default ${fallback})`;
-    return [`--${name}${placeholder === null ? '' : ` ${placeholder}`}`, said] as const;
+    return [
+      `${short === undefined ? '' : `-${short}, `}--${name}${placeholder === null ? '' : ` ${placeholder}`}`,
+      said,
+    ] as const;
   });
   const parts = [
     `${style.bold(typedAs('replab ', called))}${usageLine(command)}\n\n${foldAt(capital(`${command.summary}.`), 0, width)}`,

@@ -24,8 +24,8 @@ export function parseWords(command: Command, words: readonly string[]): ParsedCo
     const name = arg.several ? `${arg.placeholder}...` : arg.placeholder;
     parser.argument(arg.required ? `<${name}>` : `[${name}]`);
   }
-  for (const [name, { placeholder }] of Object.entries(command.options))
-    parser.addOption(flagOf(name, placeholder));
+  for (const [name, { placeholder, short }] of Object.entries(command.options))
+    parser.addOption(flagOf(name, placeholder, short));
   for (const [name, { placeholder, short }] of globalsOfCommand(command)) {
     parser.addOption(flagOf(name, placeholder, short));
   }

@@ -74,6 +74,8 @@ export interface Arg<T> {
 }
 
 export interface Option<T> {
+  /** One letter, for the form `-o`. */
+  readonly short?: string;
   /** Null: a flag without a value. */
   readonly placeholder: string | null;
   readonly summary: string;

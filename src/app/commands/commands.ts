@@ -30,6 +30,7 @@ export const commands = {
   url: { group: 'cluster', load: async () => (await import('./url.ts')).urlCommand },
   status: { group: 'look', load: async () => (await import('./status.ts')).statusCommand },
   watch: { group: 'look', load: async () => (await import('./watch.ts')).watchCommand },
+  report: { group: 'look', load: async () => (await import('./report.ts')).reportCommand },
   events: { group: 'look', load: async () => (await import('./events.ts')).eventsCommand },
   logs: { group: 'look', load: async () => (await import('./logs.ts')).logsCommand },
   log: { group: 'look', load: async () => (await import('./single-leader/log.ts')).logCommand },

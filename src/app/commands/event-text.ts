@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import { foldWords } from '../../lib/fold.ts';
-import { replicationModes } from '../../replication/modes.ts';
+import { eventInWords } from '../../model/event-words.ts';
 import type { Style } from './style.ts';
 
 /** `#12  +5.4s  n1  promoted  epoch=1@n1`. */
@@ -31,11 +31,6 @@ export function eventsLine(events: readonly ClusterEvent[], style: Style, column
   const text =
     indent + line.length <= columns ? line : foldWords(said, columns, indent).join('\n').trimStart();
   return `${style.dim(when)}${node}${text.replace(first.name, style.bold(first.name))}`;
-}
-
-/** The fields of an event in the words of its mode; null if no mode has words for it. */
-export function eventInWords(event: ClusterEvent): string | null {
-  return replicationModes.flatMap(({ fields }) => fields.describeEvent?.(event) ?? [])[0] ?? null;
 }
 
 /** True if both events can share a line: they have the same node and name. Their fields may differ. */

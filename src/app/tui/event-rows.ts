@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import { count } from '../../lib/text.ts';
-import { eventInWords } from '../commands/event-text.ts';
+import { describeEventFields } from '../../model/event-words.ts';
 import { safe } from './line.ts';
 import { passes } from './selection.ts';
 
@@ -101,11 +101,6 @@ const told: ReadonlySet<string> = new Set([
   'skipped',
 ]);
 
-/** The fields as in the event log, but the field `text` without its name. */
 function fieldsOf(event: ClusterEvent, ascii: boolean): string {
-  const parts = Object.entries(event.fields).flatMap(([name, value]) => {
-    if (value === null || value === '') return [];
-    return [name === 'text' ? String(value) : `${name}=${String(value)}`];
-  });
-  return safe(eventInWords(event) ?? parts.join(' '), ascii);
+  return safe(describeEventFields(event), ascii);
 }

@@ -2,6 +2,7 @@ import { objectShape, scalar } from '../../lib/shape.ts';
 import type { Cell, ModeFields, ShownReplica } from '../observer.ts';
 import { noRepairCounts } from '../repair-counts.ts';
 import type { LeaderlessReplicaReport } from './observer.ts';
+import { createGauge } from '../mode-page.ts';
 
 const hintTotals = ['held', 'delivered', 'expired'];
 const repairTotals = [...Object.keys(noRepairCounts), 'rounds'];
@@ -12,6 +13,12 @@ function fill<T>(names: readonly string[], value: T): Readonly<Record<string, T>
 
 /** The fields of snapshots for a cluster without a leader, and their form in tables. */
 export const leaderlessFields: ModeFields = {
+  page: {
+    gauges: [
+      createGauge('Hints that each node holds', 'hints', ['hints', 'held']),
+      createGauge('Repairs of each node since its start', 'repairs', ['repairs']),
+    ],
+  },
   cluster: {
     layout: objectShape({
       number: scalar('number'),

@@ -55,6 +55,7 @@ export const others: readonly CommandName[] = [
   ...(['expect', 'wait', 'check', 'sim', 'modes', 'errors', 'doctor', 'completion', 'version'] as const),
   ...(['lost', 'lab', 'expect-exit', 'shell', 'hints', 'pbs', 'conflicts', 'checkpoint'] as const),
   'engines',
+  'report',
 ];
 
 /** These change a cluster too, but need another mode or much time, so they have tests of their own. */

@@ -104,14 +104,20 @@ function completeOption(command: Command, given: readonly string[], last: string
 function completeValue(option: string, command: Command | null, last: string, known: Known): Completion {
   const name = option.replace(/^--?/, '');
   if (option === '-c' || name === 'cluster') return completeAs(clusterWords, last, known);
-  const own = command?.options[name];
+  const own = findOwnOption(option, command);
   return completeAs(own === undefined ? undefined : completesOf(own), last, known);
 }
 
 function awaitsValue(option: string, command: Command | null): boolean {
-  const own = command?.options[option.slice(2)];
-  if (own !== undefined && option.startsWith('--')) return own.placeholder !== null;
-  return wordsTaken(option) === 2;
+  const own = findOwnOption(option, command);
+  return own === undefined ? wordsTaken(option) === 2 : own.placeholder !== null;
+}
+
+function findOwnOption(word: string, command: Command | null): Option<unknown> | undefined {
+  const options = Object.entries(command?.options ?? {});
+  return options.find(
+    ([name, { short }]) => word === `--${name}` || (short !== undefined && word === `-${short}`),
+  )?.[1];
 }
 
 function completeOptionName(command: Command | null, given: readonly string[], last: string): Completion {

@@ -4,6 +4,7 @@ import { pluralOf, someOf } from '../../../lib/text.ts';
 import type { ModeFields } from '../../observer.ts';
 import { multiLeaderFields } from '../observer/fields.ts';
 import type { MeshSource } from './status.ts';
+import { createGauge } from '../../mode-page.ts';
 
 const text = scalar('string');
 const numbers: ValueShape = { kind: 'record', of: scalar('number') };
@@ -11,6 +12,13 @@ const numbers: ValueShape = { kind: 'record', of: scalar('number') };
 /** The fields of snapshots for database servers that all take writes, and their form in tables. */
 export function listMeshFields(unit: string): ModeFields {
   return {
+    page: {
+      ...multiLeaderFields.page,
+      gauges: [
+        createGauge('Lag of each node', pluralOf(unit), ['behind']),
+        createGauge('Conflicts found so far', 'conflicts', ['conflicts']),
+      ],
+    },
     cluster: { regions: multiLeaderFields.cluster['regions']!, origins: numbers, unit: text },
     replica: [
       ...multiLeaderFields.replica.filter(({ name }) => name === 'sendsTo' || name === 'have'),

@@ -5,6 +5,7 @@ import { multiLeaderOptions } from '../options.ts';
 import { policyIn } from '../settings.ts';
 import { noTraffic } from '../status.ts';
 import type { RegionReplicaReport } from './observer.ts';
+import { createGauge } from '../../mode-page.ts';
 
 const trafficNames = Object.keys(noTraffic);
 const trafficShape = objectShape(Object.fromEntries(trafficNames.map((name) => [name, scalar('number')])));
@@ -23,6 +24,13 @@ function countField(name: keyof RegionReplicaReport, means: string): ReplicaFiel
 
 /** The fields of snapshots for a cluster with several leaders, and their form in tables. */
 export const multiLeaderFields: ModeFields = {
+  page: {
+    gauges: [
+      createGauge('Lag of each node', 'changes', ['behind']),
+      createGauge('Conflicts found so far', 'conflicts', ['conflicts']),
+    ],
+    isLeading: ({ role }) => role === 'leader',
+  },
   cluster: {
     regions: objectShape({
       name: text,

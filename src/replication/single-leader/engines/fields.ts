@@ -1,11 +1,12 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
-import { count } from '../../../lib/text.ts';
+import { count, pluralOf } from '../../../lib/text.ts';
 import type { OptionSpec } from '../../mode.ts';
 import type { Cell, ClusterReport, ModeFields, ReplicaField, ShownReplica } from '../../observer.ts';
 import { singleLeaderFields } from '../observer/fields.ts';
 import { formatCopied } from '../observer/join-view.ts';
 import type { LogReplicaReport } from '../observer/replica-view.ts';
+import { createLeaderPage } from '../observer/page.ts';
 
 /** `3 transactions`, or `1.2 kB` where offsets count bytes. */
 export function formatDistance(distance: number, unit: string): string {
@@ -32,6 +33,7 @@ export function createServerFields(unit: string, options: readonly OptionSpec[])
   };
   return {
     ...singleLeaderFields,
+    page: createLeaderPage(pluralOf(unit)),
     replica: singleLeaderFields.replica.map((field) => (field.name === 'lag' ? withUnit(field) : field)),
     // With a logical log, no command can make a follower take over.
     recount: (snapshot) =>

@@ -7,6 +7,7 @@ import { formatCopied, memberStates } from './join-view.ts';
 import { unknownLag, type LogReplicaReport } from './replica-view.ts';
 import type { LagView } from './view.ts';
 import { briefSettings, describeLeaderEvent, recountFailovers } from './wording.ts';
+import { createLeaderPage } from './page.ts';
 
 const [text, number, flag] = [scalar('string'), scalar('number'), scalar('boolean')];
 const epoch = { number, node: text, disk: number, text };
@@ -19,6 +20,7 @@ export const singleLeaderFields: ModeFields = {
   briefOptions: briefSettings,
   describeEvent: describeLeaderEvent,
   recount: recountFailovers,
+  page: createLeaderPage('entries'),
   cluster: {
     failovers: objectShape({
       count: number,

@@ -1,0 +1,35 @@
+import { join } from 'node:path';
+import { logCommand } from '../../cluster/control/command-log.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
+import type { Chance } from '../../lib/chance.ts';
+import { clusterNamePattern } from '../../model/spec.ts';
+import type { Command } from '../commands/command.ts';
+
+export interface RunningLine {
+  readonly command: Command;
+  readonly words: readonly string[];
+  readonly chance: Chance;
+  readonly isSeedGiven: boolean;
+  readonly beganMs: number;
+}
+
+/** These change nothing, but a run without them would be another run. */
+const readers = ['get', 'wait'];
+
+/**
+ * Adds a command line that has ended to the log of its cluster, from which `report` makes the script that repeats a run.
+ * `attach` is left out, because its words contain passwords.
+ */
+export function logEndedLine(
+  { command, words, chance, isSeedGiven, beganMs }: RunningLine,
+  root: string,
+  cluster: string,
+): void {
+  const { name } = command;
+  const isLogged = (command.look !== undefined || readers.includes(name)) && command.ofOthers !== true;
+  if (!isLogged || name === 'attach' || !clusterNamePattern.test(cluster)) return;
+  const isRandom = chance.drawn.length > 0 || name === 'load';
+  const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
+  const line = [name, ...seed, ...words].map(quoteWord).join(' ');
+  logCommand(join(root, cluster), { line, beganMs, endedMs: Date.now() });
+}

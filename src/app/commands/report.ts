@@ -1,0 +1,60 @@
+import { resolve } from 'node:path';
+import { usageError } from '../../cluster/control/errors.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { describeBytes } from '../../lib/size.ts';
+import { defineCommand } from './command.ts';
+import { completing, duration, lasting, optional, text } from './params.ts';
+import { findRun, runSummary, runWords } from './runs.ts';
+
+export const reportCommand = defineCommand({
+  name: 'report',
+  summary: 'write a run as one HTML page: a diagram of its messages and operations, and plots over time',
+  notes: [
+    'A cluster records its events, its state, the messages between its nodes, and the operations of `put`, `get`, `load` and the like. `down` removes the recording, and `down --keep` keeps it. The operations of other clients, and SQL, are not recorded.',
+    'The page needs no network and no server. It contains the keys and values of the run, so think of that before you pass it on. `replab help pages` explains what it shows.',
+    '`replab lab run NAME --report FILE` writes the page of a lab, with its text and its numbers.',
+  ],
+  args: { run: completing(runWords, optional('RUN', `${runSummary}; the default is the cluster`)) },
+  options: {
+    output: { ...text('FILE', 'the file to write; the default is named after the run'), short: 'o' },
+    from: duration('leave out the time before this; times count from `up`', 0),
+    to: lasting('leave out the time after this'),
+  },
+  examples: [
+    { run: 'replab report', does: 'write c1.html, with all that has happened since `up`' },
+    { run: 'replab report l1 -o load.html', does: 'write only the time and the operations of load l1' },
+  ],
+  waitMs: () => 600_000,
+  async run(context, { args, options }) {
+    const found = findRun(context, args.run);
+    // Help and completion load this command too, and should not have to load the code that draws.
+    const { describeRecordedRun, listRunClusters, requireWritable, writePageFile } =
+      await import('./report-page.ts');
+    if (options.output !== null) requireWritable('report', options.output);
+    context.progress('reading the recording');
+    const clusters = listRunClusters(found);
+    const { fromMs, toMs } = clusters[0]!;
+    const range = { fromMs: options.from, toMs: options.to ?? Infinity };
+    if (Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, toMs)) {
+      const times = `${formatDuration(fromMs)} to ${formatDuration(toMs)}`;
+      throw usageError('report', `--from and --to leave no time. The run lasts from ${times}.`);
+    }
+    const { run, name } = await describeRecordedRun(context, clusters, range);
+    const file = options.output ?? `${name}.html`;
+    context.progress('drawing the page');
+    const bytes = await writePageFile('report', file, [run]);
+    const timelines = run.timelines.map(({ title, totals, notes, contradictions }) => ({
+      cluster: title,
+      totals: Object.fromEntries(
+        totals.map((one) => [one.name, /^\d+$/.test(one.value) ? Number(one.value) : one.value]),
+      ),
+      contradictions: contradictions.map(({ claim }) => claim),
+      notes,
+    }));
+    return {
+      kind: 'document',
+      json: { schema: 'replab.report/1', file: resolve(file), bytes, timelines },
+      text: () => `wrote ${file} (${describeBytes(bytes)}): open it in a browser`,
+    };
+  },
+});

@@ -1,0 +1,29 @@
+/**
+ * Chooses at most `most` items, in their order. Items with a lower rank come first. Within a rank, those that are
+ * nearest to one of `moments` come first, so that the diagram is complete around the moments of interest.
+ */
+export function chooseNearest<T>(
+  items: readonly T[],
+  most: number,
+  moments: readonly number[],
+  about: (item: T) => { readonly atMs: number; readonly rank: number },
+): readonly T[] {
+  if (items.length <= most) return items;
+  const sorted = Float64Array.from(moments).toSorted();
+  const measured = items.map((item, index) => {
+    const { atMs, rank } = about(item);
+    return { index, rank, distanceMs: measureDistance(sorted, atMs) };
+  });
+  const chosen = measured.toSorted((a, b) => a.rank - b.rank || a.distanceMs - b.distanceMs).slice(0, most);
+  return chosen.toSorted((a, b) => a.index - b.index).map(({ index }) => items[index]!);
+}
+
+function measureDistance(sorted: Float64Array, ms: number): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < ms) low = middle + 1;
+    else high = middle;
+  }
+  return Math.min((sorted[low] ?? Infinity) - ms, ms - (sorted[low - 1] ?? -Infinity));
+}

@@ -1,0 +1,67 @@
+import type { RecordedHistory, Recording } from '../../cluster/recording/recording.ts';
+import type { ModePage } from '../../replication/mode-page.ts';
+import type { CheckedClaim, CheckReport } from '../../verify/checkers/check-report.ts';
+import { deadline } from '../../verify/checkers/checker.ts';
+import { reasonNotApplicable } from '../../verify/checkers/judge.ts';
+import { partsOf } from '../../verify/checkers/parts.ts';
+import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness.ts';
+import { kinds } from '../../verify/checkers/subject.ts';
+import type { History } from '../../verify/history/operation.ts';
+
+/** Checks a history as `replab check` does. A string is the reason why it cannot be checked. */
+export type CheckRecorded = (history: RecordedHistory) => Promise<CheckReport | string>;
+
+/** The findings about one history. Operations are named by the line of their invocation. */
+export interface JudgedHistory {
+  readonly claims: readonly CheckedClaim[];
+  /** The acknowledged writes that are gone, each with the reason. */
+  readonly losses: ReadonlyMap<number, string>;
+  /** Null: stale reads have no meaning for this history, or there was no time to find them. */
+  readonly stale: ReadonlySet<number> | null;
+  readonly notes: readonly string[];
+}
+
+/** These claims take the last reads for the final state, unless the history says what that was. */
+const aboutTheEnd = new Set(['lost-writes', 'convergence']);
+const staleBudgetMs = 10_000;
+
+export async function judgeRecorded(
+  recorded: RecordedHistory,
+  { events }: Pick<Recording, 'events'>,
+  mode: ModePage,
+  check: CheckRecorded,
+): Promise<JudgedHistory> {
+  const { name, history, beganMs } = recorded;
+  const report = await check(recorded);
+  const isChecked = typeof report !== 'string';
+  const hasEnd = (history.logs ?? []).length > 0 || history.operations.some(({ final }) => final);
+  const claims = isChecked ? report.claims.filter((claim) => hasEnd || !aboutTheEnd.has(claim.name)) : [];
+  const losses = new Map(
+    claims.flatMap(({ lost }) => lost ?? []).map(({ line }) => [line, 'gone at the end of the load']),
+  );
+  const firstMs = beganMs + (history.operations.find(({ outcome }) => outcome === 'ok')?.endMs ?? 0);
+  const resets = events.filter((event) => event.name === 'reset').map(({ tMs }) => tMs);
+  const lifeFromMs = resets.findLast((tMs) => tMs <= firstMs) ?? -Infinity;
+  const lifeToMs = resets.find((tMs) => tMs > firstMs) ?? Infinity;
+  const findLoss = mode.findLosses?.(events.filter(({ tMs }) => tMs >= lifeFromMs && tMs < lifeToMs));
+  for (const { at, line, outcome } of history.operations) {
+    const loss = at === undefined || outcome !== 'ok' ? null : (findLoss?.(at) ?? null);
+    if (loss !== null) losses.set(line, loss);
+  }
+  return {
+    claims,
+    losses,
+    stale: isChecked ? findStaleReads(history) : null,
+    notes: isChecked ? [] : [`The history ${name} is not checked: ${report}`],
+  };
+}
+
+function findStaleReads(history: History): ReadonlySet<number> | null {
+  const kind = kinds.find((one) => one === history.header.model);
+  const outOfTime = deadline(() => performance.now(), staleBudgetMs);
+  const reads = partsOf(history, kind === undefined ? {} : { kind })
+    .parts.filter(({ subject }) => reasonNotApplicable(staleness, subject) === null)
+    .map(({ subject }) => judgeReads(subject, outOfTime));
+  if (reads.length === 0 || reads.includes(null)) return null;
+  return new Set(reads.flatMap((part) => part!.filter(isStaleForClient).map(({ read }) => read.line)));
+}

@@ -1,0 +1,97 @@
+import type { RecordedHistory } from '../../cluster/recording/recording.ts';
+import { compareText } from '../../lib/text.ts';
+import { labelOf } from '../../verify/checkers/words.ts';
+import type { Operation } from '../../verify/history/operation.ts';
+import { stepsOf } from '../../verify/history/steps.ts';
+import { isList } from '../../verify/history/value.ts';
+import type { PageOperation } from '../page/page-data.ts';
+import type { JudgedHistory } from './judge-histories.ts';
+
+/** An operation on the time axis of its recording, with the findings about it. */
+export interface TimedOperation extends Pick<PageOperation, 'fromMs' | 'toMs' | 'kind' | 'loss'> {
+  readonly operation: Operation;
+  /** The index of its history in the recording. */
+  readonly history: number;
+  readonly historyName: string;
+  readonly isStale: boolean;
+}
+
+export function timeOperations(
+  { name, history, beganMs }: RecordedHistory,
+  index: number,
+  { losses, stale }: JudgedHistory,
+): readonly TimedOperation[] {
+  return history.operations.map((operation) => {
+    const { startMs, endMs, line } = operation;
+    return {
+      operation,
+      history: index,
+      historyName: name,
+      fromMs: beganMs + (startMs ?? 0),
+      toMs: endMs === null ? null : beganMs + endMs,
+      kind: isRead(operation) ? 'read' : 'write',
+      loss: losses.get(line) ?? null,
+      isStale: stale?.has(line) ?? false,
+    };
+  });
+}
+
+/** A transaction that failed has no steps for its reads, so its steps may be empty. */
+function isRead(operation: Operation): boolean {
+  return stepsOf(operation).every(({ kind }) => kind === 'read');
+}
+
+const mostClientLanes = 16;
+const otherClients = 'other clients';
+
+/** Commands without `--as` share a lane, and so do the final reads of a load. */
+function nameClient({ session, process, final }: Operation): string {
+  if (final) return 'final reads';
+  return session === String(process) ? 'client' : session;
+}
+
+/** The names of the clients' lanes, and a function that gives the index of an operation's lane among them. */
+export function listClientLanes(operations: readonly TimedOperation[]): {
+  readonly names: readonly string[];
+  findLane(operation: Operation): number;
+} {
+  const all = [...new Set(operations.map(({ operation }) => nameClient(operation)))].toSorted(compareNames);
+  const names = all.length <= mostClientLanes ? all : [...all.slice(0, mostClientLanes - 1), otherClients];
+  const indexes = new Map(names.map((name, i) => [name, i]));
+  return { names, findLane: (operation) => indexes.get(nameClient(operation)) ?? names.length - 1 };
+}
+
+/** Names without a number come first, because people chose them. Then `u2` comes before `u10`. */
+function compareNames(a: string, b: string): number {
+  const [first, second] = [a, b].map((name) => Number(/\d+$/.exec(name)?.[0] ?? -1));
+  return first! - second! || compareText(a, b);
+}
+
+const outcomes = { ok: 'ok', fail: 'refused', info: 'unknown' } as const;
+const mostLetters = 200;
+
+export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane' | 'node'> {
+  const { operation, historyName, fromMs, toMs, kind, loss, isStale } = timed;
+  const { outcome, at, line } = operation;
+  const details = [
+    ...(at === undefined ? [] : [`at ${at} in the log`]),
+    ...(isStale ? ['stale: it misses a write that was acknowledged before it began'] : []),
+    `line ${line} of the history ${historyName}`,
+  ];
+  return {
+    fromMs,
+    toMs,
+    kind,
+    keys: listKeys(operation),
+    text: labelOf({ ...operation, node: null }).slice(0, mostLetters),
+    outcome: outcomes[outcome],
+    loss,
+    detail: details.join('; '),
+  };
+}
+
+function listKeys({ key, input }: Operation): readonly string[] {
+  if (key !== null) return [key];
+  const keys = (isList(input) ? input : []).flatMap((step) => (isList(step) ? [step[1]] : []));
+  return [...new Set(keys.filter((one) => typeof one === 'string'))];
+}

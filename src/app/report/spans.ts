@@ -1,0 +1,149 @@
+import type { Recording } from '../../cluster/recording/recording.ts';
+import { faultKinds } from '../../faults/faults.ts';
+import type { ClusterEvent } from '../../model/event.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { ModePage } from '../../replication/mode-page.ts';
+import type { LaneSpan, TimeRange } from '../page/page-data.ts';
+
+export type NamedRange = TimeRange & { readonly text: string };
+
+/** `shard`: the shard that the node leads; 0 for other kinds. */
+export type NodeSpan = NamedRange &
+  Pick<LaneSpan, 'kind'> & { readonly node: string; readonly shard: number };
+
+/** Ranges of time by name, which begin and end one by one. */
+class OpenRanges<T extends object> {
+  readonly #open = new Map<string, T & { readonly fromMs: number }>();
+  readonly #ended: (T & TimeRange)[] = [];
+
+  /** Does nothing if a range of this name is open. */
+  begin(name: string, fromMs: number, about: T): void {
+    if (!this.#open.has(name)) this.#open.set(name, { ...about, fromMs });
+  }
+
+  end(toMs: number, isMeant: (range: T, name: string) => boolean): void {
+    for (const [name, range] of this.#open) {
+      if (!isMeant(range, name)) continue;
+      this.#ended.push({ ...range, toMs });
+      this.#open.delete(name);
+    }
+  }
+
+  finish(endMs: number): readonly (T & TimeRange)[] {
+    this.end(endMs, () => true);
+    return this.#ended.toSorted((a, b) => a.fromMs - b.fromMs);
+  }
+}
+
+export function listFaultRanges({
+  events,
+  endMs,
+}: Pick<Recording, 'events' | 'endMs'>): readonly NamedRange[] {
+  const ranges = new OpenRanges<{ readonly text: string }>();
+  for (const { name, tMs, fields } of events) {
+    if (['reset', 'down', 'up'].includes(name)) ranges.end(tMs, () => true);
+    const ended = String(fields['ids'] ?? fields['replaced'] ?? '').split(' ');
+    ranges.end(tMs, (_, id) => ended.includes(id));
+    if (Object.hasOwn(faultKinds, name))
+      ranges.begin(String(fields['id']), tMs, { text: String(fields['text']) });
+  }
+  return ranges.finish(endMs);
+}
+
+/** The events that end the process of a node, and the words for its state afterwards. */
+const endings: Readonly<Record<string, string>> = {
+  killed: 'killed',
+  stopped: 'stopped',
+  exited: 'crashed',
+  'node-removed': 'removed',
+};
+
+/**
+ * The times in which nodes lead, are paused or are down. Events give the exact times. But a node that leads again after
+ * a restart has no event for that, so snapshots count for a node until its first event about leading or following.
+ */
+export function listNodeSpans(
+  { events, snapshots, endMs }: Pick<Recording, 'events' | 'snapshots' | 'endMs'>,
+  mode: ModePage,
+): readonly NodeSpan[] {
+  const tracker = new NodeTracker(mode);
+  for (const one of [...events, ...snapshots].toSorted((a, b) => a.tMs - b.tMs)) {
+    if ('schema' in one) tracker.takeSnapshot(one);
+    else tracker.takeEvent(one);
+  }
+  return tracker.spans.finish(endMs);
+}
+
+class NodeTracker {
+  readonly spans = new OpenRanges<Omit<NodeSpan, keyof TimeRange>>();
+  readonly #mode: ModePage;
+  /** The nodes that have started, with the shards for which an event has shown their role since then. */
+  readonly #running = new Map<string, { readonly pid: unknown; readonly told: Set<number> }>();
+
+  constructor(mode: ModePage) {
+    this.#mode = mode;
+  }
+
+  takeEvent({ name, node, tMs, fields }: ClusterEvent): void {
+    if (name === 'reset' || name === 'up') {
+      this.spans.end(tMs, ({ kind }) => kind !== 'down');
+      this.#running.clear();
+    }
+    if (node === null) return;
+    const shard = Number(fields['shard'] ?? 0);
+    const endOwn = (kind?: NodeSpan['kind']): void =>
+      this.spans.end(tMs, (one) => one.node === node && (kind ?? one.kind) === one.kind);
+    if (name === 'started') {
+      endOwn();
+      this.#running.set(node, { pid: fields['pid'], told: new Set() });
+    } else if (Object.hasOwn(endings, name)) {
+      endOwn();
+      this.#running.delete(node);
+      this.spans.begin(`${node} down`, tMs, { node, shard: 0, kind: 'down', text: endings[name]! });
+    } else if (name === 'paused') {
+      this.spans.begin(`${node} paused`, tMs, { node, shard: 0, kind: 'paused', text: 'paused' });
+    } else if (name === 'resumed') endOwn('paused');
+    else if (['promoted', 'following', 'stepped-down'].includes(name)) {
+      this.#running.get(node)?.told.add(shard);
+      this.#endLead(node, shard, tMs);
+      const ofShard = 'shard' in fields ? ` shard ${shard}` : '';
+      if (name === 'promoted')
+        this.#beginLead(node, shard, tMs, `leads${ofShard} in epoch ${fields['epoch']}`);
+    }
+  }
+
+  takeSnapshot({ nodes, tMs }: Snapshot): void {
+    for (const { id, pid, replicas } of nodes) {
+      const running = this.#running.get(id);
+      // The servers of an attached cluster have no process here, and so no events.
+      if (pid !== null && running?.pid !== pid) continue;
+      for (const replica of replicas) {
+        const { shard, role } = replica;
+        if (role === null || running?.told.has(shard) === true) continue;
+        if (this.#mode.isLeading?.({ ...replica }) !== true) this.#endLead(id, shard, tMs);
+        else this.#beginLead(id, shard, tMs, replicas.length > 1 ? `leads shard ${shard}` : 'leads');
+      }
+    }
+  }
+
+  #beginLead(node: string, shard: number, atMs: number, text: string): void {
+    this.spans.begin(`${node} leads ${shard}`, atMs, { node, shard, kind: 'leads', text });
+  }
+
+  #endLead(node: string, shard: number, atMs: number): void {
+    this.spans.end(atMs, (_, name) => name === `${node} leads ${shard}`);
+  }
+}
+
+/** The times in which several nodes lead the same shard. */
+export function listSplitBrains(spans: readonly NodeSpan[], shards: number): readonly NamedRange[] {
+  const leads = spans.filter(({ kind }) => kind === 'leads');
+  return [...Map.groupBy(leads, ({ shard }) => shard)].flatMap(([shard, own]) => {
+    const times = [...new Set(own.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].toSorted((a, b) => a - b);
+    return times.slice(0, -1).flatMap((fromMs, i) => {
+      const nodes = own.filter((one) => one.fromMs <= fromMs && fromMs < one.toMs).map(({ node }) => node);
+      const text = `${nodes.length} nodes lead${shards > 1 ? ` shard ${shard}` : ''}: ${nodes.join(', ')}`;
+      return nodes.length > 1 ? [{ fromMs, toMs: times[i + 1]!, text }] : [];
+    });
+  });
+}

@@ -1,0 +1,182 @@
+import { findModeOf } from '../../cluster/engines/engines.ts';
+import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
+import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { messageClasses } from '../../replication/message-class.ts';
+import type { ModePage } from '../../replication/mode-page.ts';
+import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
+import { chooseNearest } from './choose-drawn.ts';
+import { describeUndecided, listWitnessed } from './contradictions.ts';
+import { describePageEvent, listScenes } from './events.ts';
+import { listSettings, listTotals } from './facts.ts';
+import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
+import { describeTimed, listClientLanes, timeOperations, type TimedOperation } from './operations.ts';
+import { plotGauge, plotOperations } from './plots.ts';
+import { listFaultRanges, listNodeSpans, listSplitBrains } from './spans.ts';
+
+export interface TimelineRequest extends TimeRange {
+  readonly recording: Recording;
+  /** The id of the one load whose operations the timeline shows; null: all histories. */
+  readonly load: string | null;
+  /** The diagram has at most this many operations, as many messages, and as many events. */
+  readonly most: number;
+  readonly check: CheckRecorded;
+}
+
+/** These classes go on in an idle cluster. */
+const routineClasses: ReadonlySet<string> = new Set(['hello', 'heartbeat', 'have', 'probe', 'ack']);
+
+export async function buildTimeline(request: TimelineRequest): Promise<Timeline> {
+  const { recording, load, fromMs, toMs, check } = request;
+  const { spec, histories, snapshots } = recording;
+  const range = { fromMs, toMs };
+  const mode = findModeOf(spec)!.fields.page;
+  const judged = new Map<number, JudgedHistory>();
+  for (const [index, history] of histories.entries()) {
+    if (load === null || history.name === load)
+      judged.set(index, await judgeRecorded(history, recording, mode, check));
+  }
+  const operations = [...judged]
+    .flatMap(([index, findings]) => timeOperations(histories[index]!, index, findings))
+    .filter((one) => one.fromMs >= fromMs && one.fromMs <= toMs)
+    .toSorted((a, b) => a.fromMs - b.fromMs);
+  const messages = recording.readMessages(fromMs, toMs);
+  const diagram = drawDiagram(request, mode, { judged, operations, messages });
+  const notes = [...judged].flatMap(([index, one]) => [
+    ...one.notes,
+    ...describeUndecided(histories[index]!.name, one.claims),
+  ]);
+  return {
+    ...range,
+    ...diagram,
+    title: spec.name,
+    settings: listSettings(spec),
+    totals: listTotals(operations, [...judged.values()], messages),
+    notes: [...recording.gaps, ...notes, ...diagram.notes],
+    plots: [
+      ...mode.gauges.flatMap((gauge) => plotGauge(gauge, snapshots, range) ?? []),
+      ...plotOperations(
+        operations.filter(({ operation }) => !operation.final),
+        range,
+      ),
+    ],
+  };
+}
+
+interface Contents {
+  /** By the index of the history. */
+  readonly judged: ReadonlyMap<number, JudgedHistory>;
+  readonly operations: readonly TimedOperation[];
+  readonly messages: readonly RecordedMessage[];
+}
+
+function drawDiagram(request: TimelineRequest, mode: ModePage, contents: Contents) {
+  const { recording, fromMs, toMs } = request;
+  const { spec } = recording;
+  const events = recording.events.filter(({ tMs }) => tMs >= fromMs && tMs <= toMs);
+  const drawn = chooseDrawn(
+    request,
+    contents,
+    events.map((one) => ({ ...describePageEvent(one), node: one.node })),
+  );
+  const clients = listClientLanes(drawn.operations);
+  const nodes = listNodes(recording);
+  const nodeLanes = new Map(nodes.map((node, i) => [node, clients.names.length + i]));
+  const findNodeLane = (node: string | null): number | null => nodeLanes.get(node ?? '') ?? null;
+  const byId = new Map(
+    drawn.operations.map(({ history, operation }, i) => [`${history} ${operation.id}`, i]),
+  );
+  const byLine = new Map(
+    drawn.operations.map(({ history, operation }, i) => [`${history} ${operation.line}`, i]),
+  );
+  const classes = [...new Set(drawn.messages.map((one) => one.class))].toSorted(
+    (a, b) => messageClasses[a].number - messageClasses[b].number,
+  );
+  const spans = listNodeSpans(recording, mode);
+  return {
+    notes: drawn.notes,
+    lanes: [
+      ...clients.names.map((name) => ({ name, kind: 'client' as const })),
+      ...nodes.map((name) => ({ name, kind: 'node' as const })),
+    ],
+    scenes: listScenes(events, request),
+    states: clip(spans, request).map(({ node, shard: _, ...span }) => ({
+      ...span,
+      lane: findNodeLane(node)!,
+    })),
+    faults: clip(listFaultRanges(recording), request),
+    alarms: mode.hasOneLead === true ? clip(listSplitBrains(spans, spec.shards), request) : [],
+    events: drawn.events.map(({ node, ...event }) => ({ ...event, lane: findNodeLane(node) })),
+    operations: drawn.operations.map((one) => ({
+      ...describeTimed(one),
+      lane: clients.findLane(one.operation),
+      node: findNodeLane(one.operation.node),
+    })),
+    messageClasses: classes.map((name) => ({ name, isRoutine: routineClasses.has(name) })),
+    messages: drawn.messages.map((one) => ({
+      ...one,
+      from: findNodeLane(one.from)!,
+      to: findNodeLane(one.to)!,
+      class: classes.indexOf(one.class),
+      operations: one.operations.flatMap(
+        ({ history, operation }) => byId.get(`${history} ${operation}`) ?? [],
+      ),
+    })),
+    contradictions: [...contents.judged].flatMap(([history, { claims }]) =>
+      listWitnessed(claims)
+        .map(({ lines, ...rest }) => ({
+          ...rest,
+          operations: lines.flatMap((line) => byLine.get(`${history} ${line}`) ?? []),
+        }))
+        .filter(({ operations }) => operations.length > 0),
+    ),
+  };
+}
+
+/** Also the nodes that were added or removed on the way. */
+function listNodes({ spec, events }: Recording): readonly string[] {
+  const nodes = new Set([...spec.nodes, ...events.flatMap(({ node }) => node ?? [])]);
+  return [...nodes].toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1));
+}
+
+function clip<T extends TimeRange>(ranges: readonly T[], { fromMs, toMs }: TimeRange): readonly T[] {
+  return ranges
+    .filter((one) => one.toMs > fromMs && one.fromMs < toMs)
+    .map((one) => ({ ...one, fromMs: Math.max(one.fromMs, fromMs), toMs: Math.min(one.toMs, toMs) }));
+}
+
+type NodeEvent = Omit<PageEvent, 'lane'> & { readonly node: string | null };
+
+/** If there is too much, keeps the operations of findings, and all that is near to a finding, a fault or an election. */
+function chooseDrawn({ most, fromMs }: TimelineRequest, all: Contents, events: readonly NodeEvent[]) {
+  const witnesses = new Set(
+    [...all.judged].flatMap(([history, { claims }]) =>
+      listWitnessed(claims).flatMap(({ lines }) => lines.map((line) => `${history} ${line}`)),
+    ),
+  );
+  const isWitness = ({ history, operation }: TimedOperation): boolean =>
+    witnesses.has(`${history} ${operation.line}`);
+  const moments = [
+    fromMs,
+    ...events.filter(({ kind }) => kind !== 'detail').map(({ atMs }) => atMs),
+    ...all.operations
+      .filter((one) => one.historyName === manualHistory || isWitness(one))
+      .map((one) => one.fromMs),
+  ];
+  const drawn = {
+    operations: chooseNearest(all.operations, most, moments, (one) => ({
+      atMs: one.fromMs,
+      rank: isWitness(one) ? 0 : one.loss === null ? 2 : 1,
+    })),
+    messages: chooseNearest(all.messages, most, moments, ({ sentMs }) => ({ atMs: sentMs, rank: 0 })),
+    events: chooseNearest(events, most, moments, ({ atMs, kind }) => ({
+      atMs,
+      rank: kind === 'detail' ? 1 : 0,
+    })),
+  };
+  const shares = (['operations', 'messages', 'events'] as const).flatMap((name) => {
+    const total = { ...all, events }[name].length;
+    return total > most ? [`${most} of ${total} ${name}`] : [];
+  });
+  const note = `The diagram has ${shares.join(' and ')}: those that are nearest to a fault, an election or a finding. The totals and the plots count all. \`replab report\` with --from and --to draws a shorter time completely.`;
+  return { ...drawn, notes: shares.length === 0 ? [] : [note] };
+}

@@ -1,0 +1,52 @@
+import { appendFileSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** A command line that ran on a cluster. The times are those of the wall clock. */
+export interface LoggedCommand {
+  /** The line as it would be typed, without the word replab. */
+  readonly line: string;
+  readonly beganMs: number;
+  readonly endedMs: number;
+}
+
+/** A script with more commands is of no use to a reader. */
+const mostBytes = 64 * 1024;
+
+function findFile(dir: string): string {
+  return join(dir, 'commands.ndjson');
+}
+
+/** Never throws, and creates no directory: the command has ended, and may have removed the cluster. */
+export function logCommand(dir: string, command: LoggedCommand): void {
+  try {
+    const size = statSync(findFile(dir), { throwIfNoEntry: false })?.size ?? 0;
+    if (size < mostBytes) appendFileSync(findFile(dir), `${JSON.stringify(command)}\n`, { mode: 0o600 });
+  } catch {
+    // The disk may be full or read-only.
+  }
+}
+
+/** The commands in the order in which they began. `isComplete` is false if the file was full, or has damaged lines. */
+export function readCommandLog(dir: string): {
+  readonly commands: readonly LoggedCommand[];
+  readonly isComplete: boolean;
+} {
+  let bytes: Buffer;
+  try {
+    bytes = readFileSync(findFile(dir));
+  } catch {
+    return { commands: [], isComplete: false };
+  }
+  const lines = bytes.toString().trimEnd().split('\n');
+  const commands = lines.flatMap(parseCommand).toSorted((a, b) => a.beganMs - b.beganMs);
+  return { commands, isComplete: bytes.length < mostBytes && commands.length === lines.length };
+}
+
+function parseCommand(text: string): readonly LoggedCommand[] {
+  try {
+    const command = JSON.parse(text) as LoggedCommand;
+    return typeof command.line === 'string' && command.endedMs >= command.beganMs ? [command] : [];
+  } catch {
+    return [];
+  }
+}

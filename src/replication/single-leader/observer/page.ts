@@ -1,0 +1,71 @@
+import { createGauge, type ModePage } from '../../mode-page.ts';
+import type { SeenEvent } from '../../observer.ts';
+import {
+  compareEpochs,
+  containsAt,
+  formatEpoch,
+  formatPosition,
+  parsePosition,
+  type EpochStart,
+  type Position,
+} from '../../position.ts';
+import { parseShards } from '../../token.ts';
+
+/** `unit`: the plural of what the log counts, such as `entries`. */
+export function createLeaderPage(unit: string): ModePage {
+  return {
+    gauges: [
+      createGauge('Lag of each follower', unit, ['lag', 'entries']),
+      createGauge('Time for which each follower has been behind', 'ms', ['lag', 'appliedMs']),
+    ],
+    isLeading: ({ role }) => role === 'leader',
+    hasOneLead: true,
+    findLosses,
+  };
+}
+
+/** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
+function findLosses(events: readonly SeenEvent[]): (at: string) => string | null {
+  const byShard = Map.groupBy(events, ({ fields }) => String(fields['shard'] ?? 0));
+  const finders = new Map([...byShard].map(([shard, own]) => [shard, findLossesOfShard(own)]));
+  return (at) => {
+    const [shard = '', [position] = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
+    return position === undefined ? null : (finders.get(shard)?.(position) ?? null);
+  };
+}
+
+function findLossesOfShard(events: readonly SeenEvent[]): (position: Position) => string | null {
+  const newest = traceNewestLog(events);
+  const discards = Map.groupBy(
+    events.filter(({ name }) => name === 'discarded'),
+    ({ fields }) => fields['at'],
+  );
+  return (position) => {
+    if (newest === null || containsAt(newest.epochs, newest.first, position) !== 'forked') return null;
+    const nodes = new Set(discards.get(formatPosition(position))?.map(({ node }) => node));
+    return nodes.size > 0
+      ? `discarded by ${[...nodes].join(', ')}`
+      : `epoch ${formatEpoch(newest.first.epoch)} went on without it`;
+  };
+}
+
+/** The epochs in the log of the newest leader, up to its first entry. Null: an event of one of them is missing. */
+function traceNewestLog(
+  events: readonly SeenEvent[],
+): { readonly epochs: readonly EpochStart[]; readonly first: Position } | null {
+  const promotions = events
+    .flatMap(({ name, fields: { at, after } }) => {
+      const [first, before] = name === 'promoted' ? [at, after].map((one) => parsePosition(String(one))) : [];
+      return first && before ? [{ first, before }] : [];
+    })
+    .toSorted((a, b) => compareEpochs(b.first.epoch, a.first.epoch));
+  const epochs: EpochStart[] = [];
+  let wanted = promotions[0]?.first.epoch;
+  for (const { first, before } of promotions) {
+    if (compareEpochs(first.epoch, wanted!) !== 0) continue;
+    epochs.unshift({ epoch: first.epoch, firstIndex: first.index });
+    if (before.index === 0) return { epochs, first: promotions[0]!.first };
+    wanted = before.epoch;
+  }
+  return null;
+}
