@@ -31,19 +31,22 @@ export async function showLab(
     ]);
   const aid = labAid(signal, output);
   const { called } = aid;
-  const course = await openCourse(asked, context, aid);
+  const report = await (await import('../lab/lab-report.ts')).openLabReport(asked.report, context);
+  const course = await openCourse(asked, context, aid, report);
   const { lab } = course;
   const colour = wantsColour(stdout, env);
   const before = progress.readProgress(context.root)[labelOfLab(lab)] ?? progress.noProgress;
   const said: string[] = [];
+  let predictions: readonly (number | null)[] = [];
   try {
-    const onEnd = (came: LabProgress): void => {
+    const onEnd = (came: LabProgress, chosen: typeof predictions): void => {
+      predictions = chosen;
       progress.saveProgress(context.root, lab, came);
       said.push(leftText(lab.name, `${called} lab run ${wordFor(lab)}`, came, course.chapters.length));
     };
     await openLabScreen(course, before, false, { stdin, stdout, colour, called, signal, onOpen, onEnd });
   } finally {
-    const { dir, left } = await course.close();
+    const { dir, left } = await course.close(predictions);
     for (const one of course.failures) {
       if (one.verdict === 'interrupted') continue;
       said.push(`${lab.file}:${one.line}`);
@@ -51,6 +54,7 @@ export async function showLab(
     }
     if (dir !== null) said.push(`What happened is kept in ${dir}`);
     if (left !== null) said.push(left);
+    said.push(...[await report?.write()].filter((line) => typeof line === 'string'));
     if (!output.quiet) output.err(`${output.style.dim(said.join('\n'))}\n`);
   }
   return course.verdict === 'interrupted' ? exitCodes.ok : exitOf[course.verdict];

@@ -247,6 +247,8 @@ export interface LabAsked {
   readonly ci: boolean;
   readonly tap: boolean;
   readonly junit: string | null;
+  /** The file for the page of the run. */
+  readonly report: string | null;
 }
 
 export const labActions = ['list', 'show', 'run', 'step', 'new'] as const;

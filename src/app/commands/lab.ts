@@ -26,13 +26,26 @@ type Flag =
   | 'as-processes'
   | 'ci'
   | 'tap'
-  | 'junit';
+  | 'junit'
+  | 'report';
 
 /** The options that only some actions accept. */
 const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
   list: ['engine', 'coverage'],
   show: ['engine'],
-  run: ['engine', 'all', 'repeat', 'jobs', 'keep', 'without-fix', 'as-processes', 'ci', 'tap', 'junit'],
+  run: [
+    'engine',
+    'all',
+    'repeat',
+    'jobs',
+    'keep',
+    'without-fix',
+    'as-processes',
+    'ci',
+    'tap',
+    'junit',
+    'report',
+  ],
   step: ['engine', 'keep'],
   new: [],
 };
@@ -69,6 +82,7 @@ export const labCommand = defineCommand({
     ci: flag('run: print lines, even in a terminal'),
     tap: flag('run: print the result in the Test Anything Protocol'),
     junit: completing(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
+    report: completing(files, text('FILE', 'run: also write the run to this file, as an HTML page')),
   },
   examples: [
     { run: 'replab lab list', does: 'list the labs' },

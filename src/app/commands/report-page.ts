@@ -15,7 +15,7 @@ import { hasRecording } from '../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { PageRun, TimeRange, Timeline } from '../page/page-data.ts';
 import { renderPage } from '../page/write-page.ts';
-import { listFacts } from '../report/facts.ts';
+import { formatWallTime, listFacts } from '../report/facts.ts';
 import type { CheckRecorded } from '../report/judge-histories.ts';
 import { addLabPage, labPageFile, parseLabPage } from '../report/lab-page.ts';
 import { writeRepeatScript } from '../report/script.ts';
@@ -23,6 +23,7 @@ import { buildTimeline } from '../report/timeline.ts';
 import { checkInThread } from './check-thread.ts';
 import type { Context } from './command.ts';
 import { openRun, type FoundRun, type OpenRun } from './runs.ts';
+import { describeBytes } from '../../lib/size.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'>;
 
@@ -31,43 +32,48 @@ const mostDrawn = { lab: 6000, other: 100_000 };
 /** The time for each claim. */
 const budgetMs = 3000;
 
-/** The recording of a run, and those of the other clusters that a lab has started. */
-export function listRunClusters({ dir, load }: FoundRun): readonly OpenRun[] {
+/** The recordings of a run, the oldest first. Only a lab can have several, or none. */
+function listRunClusters({ dir, load }: FoundRun): readonly OpenRun[] {
   const others = join(dir, 'clusters');
-  const names = existsSync(others) ? readdirSync(others).toSorted() : [];
+  const names = existsSync(others) ? readdirSync(others) : [];
   return [dir, ...names.map((name) => join(others, name))]
     .filter((one) => hasRecording(one))
-    .map((one) => openRun({ dir: one, load }));
+    .map((one) => openRun({ dir: one, load }))
+    .toSorted((a, b) => a.recording.originMs - b.recording.originMs);
 }
 
-/** `name` is fit for a file. `clusters` must not be empty. */
+/** `name` is fit for a file. Throws `usage` if `range` is given and leaves no time. */
 export async function describeRecordedRun(
   context: Working,
-  clusters: readonly OpenRun[],
-  range: TimeRange,
+  found: FoundRun,
+  range: TimeRange | null = null,
 ): Promise<{ readonly run: PageRun; readonly name: string }> {
-  const { dir, load, recording, fromMs, toMs } = clusters[0]!;
-  const labFile = join(dir, labPageFile);
+  const all = listRunClusters(found);
+  const clusters = range === null ? all : narrowRuns(all, range);
+  const labFile = join(found.dir, labPageFile);
   const lab = existsSync(labFile) ? parseLabPage(readFileSync(labFile, 'utf8')) : null;
-  const isWholeLab = lab !== null && range.fromMs === 0 && range.toMs === Infinity;
-  const timelines = await buildTimelines(context, clusters, range, isWholeLab ? 'lab' : 'other');
-  const { spec, originMs, version } = recording;
-  if (lab !== null) return { run: addLabPage(lab, timelines, originMs), name: basename(resolve(dir)) };
+  const timelines = await buildTimelines(context, clusters, lab !== null && range === null ? 'lab' : 'other');
+  if (lab !== null) {
+    const origins = clusters.map(({ recording }) => recording.originMs);
+    return { run: addLabPage(lab, timelines, origins), name: basename(resolve(found.dir)) };
+  }
+  const { dir, load, recording, fromMs, toMs } = clusters[0] ?? openRun(found);
+  const { spec, originMs, version, events } = recording;
   const log = readCommandLog(dir);
-  const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + Math.min(toMs, range.toMs));
-  const plan = recording.histories.find((one) => one.name === load)?.history.header as
-    | { readonly load?: { readonly seed: number; readonly workload: string } }
-    | undefined;
+  const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + toMs);
+  const started = events.find(({ name, fields }) => name === 'load-started' && fields['id'] === load)?.fields;
+  const facts = listFacts({
+    began: formatWallTime(originMs + fromMs),
+    lasted: formatDuration(toMs - fromMs),
+    workload: started?.['workload']?.toString() ?? null,
+    seed: started?.['seed']?.toString() ?? null,
+    version,
+  });
+  const title = load === null ? `Cluster ${spec.name}` : `Load ${load} on ${spec.name}`;
   const run = {
-    title: load === null ? `Cluster ${spec.name}` : `Load ${load} on ${spec.name}`,
+    title,
     verdict: null,
-    facts: listFacts({
-      began: new Date(originMs + fromMs).toISOString().replace(/T(.*)\..*/, ' $1 UTC'),
-      lasted: formatDuration(toMs - fromMs),
-      workload: plan?.load?.workload ?? null,
-      seed: plan?.load?.seed ?? null,
-      version,
-    }),
+    facts,
     again: writeRepeatScript(commands, log.isComplete),
     timelines,
     story: [],
@@ -75,10 +81,22 @@ export async function describeRecordedRun(
   return { run, name: load === null ? spec.name : `${spec.name}-${load}` };
 }
 
-export async function buildTimelines(
+function narrowRuns(all: readonly OpenRun[], range: TimeRange): readonly OpenRun[] {
+  const narrowed = all
+    .map((one) => ({
+      ...one,
+      fromMs: Math.max(one.fromMs, range.fromMs),
+      toMs: Math.min(one.toMs, range.toMs),
+    }))
+    .filter(({ fromMs, toMs }) => fromMs < toMs);
+  if (narrowed.length > 0 || all.length === 0) return narrowed;
+  const times = `${formatDuration(all[0]!.fromMs)} to ${formatDuration(all[0]!.toMs)}`;
+  throw usageError('report', `--from and --to leave no time: the run lasts from ${times}.`);
+}
+
+async function buildTimelines(
   context: Working,
   clusters: readonly OpenRun[],
-  range: TimeRange,
   kind: keyof typeof mostDrawn,
 ): Promise<readonly Timeline[]> {
   const check: CheckRecorded = async ({ name, text }) => {
@@ -91,11 +109,7 @@ export async function buildTimelines(
     }
   };
   const timelines: Timeline[] = [];
-  for (const { recording, load, ...own } of clusters) {
-    const [fromMs, toMs] = [Math.max(own.fromMs, range.fromMs), Math.min(own.toMs, range.toMs)];
-    if (fromMs < toMs)
-      timelines.push(await buildTimeline({ recording, load, fromMs, toMs, check, most: mostDrawn[kind] }));
-  }
+  for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most: mostDrawn[kind] }));
   return timelines;
 }
 
@@ -124,4 +138,8 @@ export async function writePageFile(
     throw userFileError(command, file, error);
   }
   return Buffer.byteLength(page);
+}
+
+export function describeWritten(file: string, bytes: number): string {
+  return `wrote ${file} (${describeBytes(bytes)}): open it in a browser`;
 }

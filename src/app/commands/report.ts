@@ -1,7 +1,4 @@
 import { resolve } from 'node:path';
-import { usageError } from '../../cluster/control/errors.ts';
-import { formatDuration } from '../../lib/duration.ts';
-import { describeBytes } from '../../lib/size.ts';
 import { defineCommand } from './command.ts';
 import { completing, duration, lasting, optional, text } from './params.ts';
 import { findRun, runSummary, runWords } from './runs.ts';
@@ -28,18 +25,13 @@ export const reportCommand = defineCommand({
   async run(context, { args, options }) {
     const found = findRun(context, args.run);
     // Help and completion load this command too, and should not have to load the code that draws.
-    const { describeRecordedRun, listRunClusters, requireWritable, writePageFile } =
+    const { describeRecordedRun, describeWritten, requireWritable, writePageFile } =
       await import('./report-page.ts');
     if (options.output !== null) requireWritable('report', options.output);
     context.progress('reading the recording');
-    const clusters = listRunClusters(found);
-    const { fromMs, toMs } = clusters[0]!;
-    const range = { fromMs: options.from, toMs: options.to ?? Infinity };
-    if (Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, toMs)) {
-      const times = `${formatDuration(fromMs)} to ${formatDuration(toMs)}`;
-      throw usageError('report', `--from and --to leave no time. The run lasts from ${times}.`);
-    }
-    const { run, name } = await describeRecordedRun(context, clusters, range);
+    const isWhole = options.from === 0 && options.to === null;
+    const range = isWhole ? null : { fromMs: options.from, toMs: options.to ?? Infinity };
+    const { run, name } = await describeRecordedRun(context, found, range);
     const file = options.output ?? `${name}.html`;
     context.progress('drawing the page');
     const bytes = await writePageFile('report', file, [run]);
@@ -54,7 +46,7 @@ export const reportCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.report/1', file: resolve(file), bytes, timelines },
-      text: () => `wrote ${file} (${describeBytes(bytes)}): open it in a browser`,
+      text: () => describeWritten(file, bytes),
     };
   },
 });

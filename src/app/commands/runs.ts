@@ -12,6 +12,7 @@ import { clusterNamePattern } from '../../model/spec.ts';
 import type { Context } from './command.ts';
 import type { Candidate, Completes } from './completes.ts';
 import { historiesOf, historyFile, isLoadId } from './histories.ts';
+import { labPageFile } from '../report/lab-page.ts';
 
 export const runSummary =
   'the folder that a lab has kept, the name of a cluster, or the id of a load such as l1';
@@ -38,7 +39,7 @@ export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: strin
   }
   const ofCluster = clusterNamePattern.test(given) ? [clusterDir(rootOfCluster(root, given), given)] : [];
   const dir = [...ofCluster, join(labPlaces(root), given), given].find(
-    (one) => isFolder(one) && hasRecording(one),
+    (one) => isFolder(one) && (hasRecording(one) || existsSync(join(one, labPageFile))),
   );
   if (dir !== undefined) return { dir, load: null };
   const names = listRuns(root).map(({ word }) => word);

@@ -5,6 +5,7 @@ import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
 import { filledText, playChapter } from './play.ts';
 import { errorStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
+import type { LabEnding } from './transcript.ts';
 
 export interface CourseSettings extends RunSettings {
   readonly signal: AbortSignal;
@@ -76,15 +77,20 @@ export class Course {
     return worst(this.failures.map((step) => step.verdict));
   }
 
-  /** Ends the running command and takes the cluster down. Keeps the artifacts if a step did not pass. */
-  async close(): Promise<{ readonly dir: string | null; readonly left: string | null }> {
+  /** Ends the running command and takes the cluster down. Keeps the artifacts if a step did not pass. `predictions` are for the page of the run. */
+  async close(
+    predictions: LabEnding['predictions'] = [],
+  ): Promise<{ readonly dir: string | null; readonly left: string | null }> {
     const isPlaying = this.#isPlaying;
     this.#leaving.abort(new ReplabError('interrupted'));
     await this.#playing;
     const run = this.#run;
     this.#run = null;
     const isWorthKeeping = !isPlaying && !['passed', 'interrupted'].includes(this.verdict);
-    return run === null ? { dir: null, left: null } : await run.close(isWorthKeeping);
+    if (run === null) return { dir: null, left: null };
+    const isUnfinished = this.verdict === 'passed' && this.#next !== this.chapters.length;
+    const verdict = isUnfinished ? 'interrupted' : this.verdict;
+    return await run.close(isWorthKeeping, { verdict, failures: this.failures, measures: [], predictions });
   }
 
   async #playTo(index: number, add: (step: LabStep) => void): Promise<Omit<ChapterResult, 'verdict'>> {

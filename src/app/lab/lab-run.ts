@@ -17,9 +17,12 @@ import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { findFirstCluster, renameCluster } from './named-clusters.ts';
 import { noStep } from './other-steps.ts';
-import { fill } from './placeholders.ts';
-import { hideFolder, makeRunDir, type RunDir } from './run-dir.ts';
+import { blankOut, fill } from './placeholders.ts';
+import { makeRunDir, type RunDir } from './run-dir.ts';
 import { verdictOfExit, type LabVerdict } from './verdict.ts';
+import { LabTranscript, type LabEnding } from './transcript.ts';
+import { labPageFile } from '../report/lab-page.ts';
+import { eventOf, isThin, outputOf } from './step-output.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. */
 export type Invoke = (words: readonly string[], where: Elsewhere) => Promise<Invoked>;
@@ -31,6 +34,8 @@ export interface RunSettings {
   readonly seed: number;
   /** The command line that repeats the run. */
   readonly again: string;
+  /** With `--report`: gets the folder of a run that has ended, before it is removed. */
+  readonly onRecorded?: ((dir: string) => Promise<void>) | undefined;
 }
 
 /** The result of one command or question of a lab. */
@@ -63,6 +68,7 @@ export class LabRun {
   readonly lab: Lab;
   readonly place: RunDir;
   readonly #settings: RunSettings;
+  readonly #transcript: LabTranscript;
   readonly #faults = new FaultWatch();
   #saved: Beside = {};
   #last: object | null = null;
@@ -71,18 +77,19 @@ export class LabRun {
     const { root, seed, again } = settings;
     this.lab = lab;
     this.#settings = settings;
+    this.#transcript = new LabTranscript(lab);
     this.place = makeRunDir(root, lab, { lab: lab.name, file: lab.file, seed, again });
   }
 
   async command(line: CommandLine, mark: BlockMark): Promise<LabStep> {
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
     const began = performance.now();
-    const invoked = await this.#invoke(line.words);
+    const invoked = await this.#invoke(line.words, true);
     const ms = Math.round(performance.now() - began);
     this.#last = invoked.document;
     this.#faults.recordCommand(line, invoked.document);
     this.#keepSaved();
-    return {
+    return this.#transcript.addCommand({
       kind: 'command',
       line: line.line,
       text: line.text,
@@ -94,7 +101,7 @@ export class LabRun {
       ms,
       said: outputOf(invoked, this.place.dir),
       document: invoked.document,
-    };
+    });
   }
 
   /** Runs a line that the reader typed, on the same cluster. */
@@ -131,17 +138,21 @@ export class LabRun {
           ? answers[right[0]!]!.text
           : `The run makes ${right.length} of the ${answers.length} answers right; expected exactly one.`,
     };
+    this.#transcript.answers.set(step.line, right);
     return { right, step };
   }
 
   /** Fills the placeholders of a text with values from this run. */
   async fill(markdown: string, line: number): Promise<string> {
+    this.#transcript.texts.set(line, blankOut(markdown));
     if (!markdown.includes('{{')) return markdown;
     const snapshot = await this.snapshot();
     const beside = this.#results();
-    return await fill(markdown, (expression) =>
+    const filled = await fill(markdown, (expression) =>
       this.#evaluate(line, () => valueOf(expression, snapshot, beside)),
     );
+    this.#transcript.texts.set(line, filled);
+    return filled;
   }
 
   /** The value of an expression in the present state of the run. */
@@ -165,18 +176,29 @@ export class LabRun {
 
   /**
    * Takes the clusters down. `dir`: the folder with the artifacts, or null. `left`: why a cluster is still up, or
-   * null.
+   * null. Without `ending`, the page of the run has no text of the lab.
    */
-  async close(keep: boolean): Promise<{ readonly dir: string | null; readonly left: string | null }> {
-    if (keep) this.place.collect();
+  async close(
+    keep: boolean,
+    ending?: LabEnding,
+  ): Promise<{ readonly dir: string | null; readonly left: string | null }> {
+    const { seed, again } = this.#settings;
+    const onRecorded = ending && this.#settings.onRecorded;
+    if (keep || onRecorded) this.place.collect();
+    if (ending && (keep || onRecorded))
+      this.place.write(labPageFile, JSON.stringify(this.#transcript.describe(ending, seed, again)));
     const reasons: string[] = [];
     for (const cluster of this.place.clusters()) {
       const reason = await this.#takeDown(cluster);
       if (reason !== null) reasons.push(reason);
     }
     if (reasons.length > 0) return { dir: this.place.dir, left: reasons.join('\n') };
-    if (keep) this.place.keep();
-    else this.place.remove();
+    try {
+      await onRecorded?.(this.place.dir);
+    } finally {
+      if (keep) this.place.keep();
+      else this.place.remove();
+    }
     return { dir: keep ? this.place.dir : null, left: null };
   }
 
@@ -192,13 +214,15 @@ export class LabRun {
     return isDown ? null : down.err.trimEnd();
   }
 
-  #invoke(words: readonly string[]): Promise<Invoked> {
+  #invoke(words: readonly string[], isOfLab = false): Promise<Invoked> {
     const { invoke, seed } = this.#settings;
     const { cluster, root } = this.place;
     // The last `-c` counts, so a line can name another cluster in the state directory of this run.
     const located = locateFiles(words, dirname(this.lab.file));
     const own = renameCluster(located, findFirstCluster(this.lab), cluster);
     const named = ['-c', cluster, '--seed', String(seed), ...own];
+    if (isOfLab && own[0] === 'down' && !own.includes('--keep'))
+      this.place.collectFormer(named[named.lastIndexOf('-c') + 1]!);
     return invoke(named, { root, last: this.#last, bound: true });
   }
 
@@ -253,37 +277,6 @@ function splitFault(split: Exclude<Split, { type: 'words' }>): string {
   if (split.type === 'operator')
     return `\`${split.operator}\` does not work here. To use it in a value, quote it.`;
   return split.waitsFor === '\\' ? 'Nothing follows the backslash.' : 'A quote is not closed.';
-}
-
-/**
- * The output as a shell shows it, but without the run's folder, which is removed with the lab.
- * `expect-exit` prints the expected error with advice that does not help here, so only its cause is shown.
- */
-function outputOf({ out, err, document }: Invoked, place: string): string {
-  const { document: inner } = (document ?? {}) as { readonly document?: { readonly error?: Refusal } | null };
-  const refusal = inner?.error;
-  const texts = refusal === undefined ? [out, err] : [`replab: ${refusal.what}\n  why: ${refusal.why}`, out];
-  const said = texts
-    .map((text) => text.trimEnd())
-    .filter((text) => text !== '')
-    .join('\n');
-  return hideFolder(said, place);
-}
-
-interface Refusal {
-  readonly what: string;
-  readonly why: string;
-}
-
-/** True for a load that did fewer operations than its `--min`. */
-function isThin(document: object | null): boolean {
-  return document !== null && 'thin' in document && document.thin === true;
-}
-
-/** The event that a command caused; null if it changed nothing. `up` always changes something. */
-function eventOf(document: object | null): number | null {
-  const { event, changed, schema } = (document ?? {}) as Readonly<Record<string, unknown>>;
-  return typeof event === 'number' && (changed === true || schema === 'replab.up/1') ? event : null;
 }
 
 /** A lab names its handlers and rules by paths that begin in its own folder. */

@@ -25,6 +25,7 @@ import { newLab } from './skeleton.ts';
 import { stepLab } from './step-lab.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
 import { exitOf, worst } from './verdict.ts';
+import { openLabReport, type LabReport } from './lab-report.ts';
 
 /** Runs `replab lab` with its parsed arguments. Throws ReplabError. */
 export async function runLabAction(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
@@ -50,8 +51,9 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
       await requireLabEngines(checked.labs);
       // Fails before the labs run, and not after them, if the report cannot be written.
       if (asked.junit !== null) writeReport(asked.junit, '');
+      const report = await openLabReport(asked.report, context);
       await removeAbandonedRuns(context.root);
-      return runResult(checked, asked, context, aid);
+      return runResult(checked, report, asked, context, aid);
     }
     default:
       return unreachable(action);
@@ -94,10 +96,19 @@ function settingsOf(
 }
 
 /** Opens a lab for a reader, who goes through it chapter by chapter. Throws ReplabError. */
-export async function openCourse(asked: LabAsked, context: Context, aid: LabAid): Promise<Course> {
+export async function openCourse(
+  asked: LabAsked,
+  context: Context,
+  aid: LabAid,
+  report: LabReport | null = null,
+): Promise<Course> {
   const lab = await prepareOne(asked, context, aid);
   const again = againOf(lab, asked, context, aid);
-  return new Course(lab, (signal) => ({ ...settingsOf(asked, context, aid, signal), again }));
+  return new Course(lab, (signal) => ({
+    ...settingsOf(asked, context, aid, signal),
+    again,
+    onRecorded: report?.add,
+  }));
 }
 
 function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
@@ -112,7 +123,13 @@ function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): C
   return { kind: 'stream', items, exit: () => exit };
 }
 
-function runResult({ labs, faulty }: Opened, asked: LabAsked, context: Context, aid: LabAid): CommandResult {
+function runResult(
+  { labs, faulty }: Opened,
+  report: LabReport | null,
+  asked: LabAsked,
+  context: Context,
+  aid: LabAid,
+): CommandResult {
   let exit: ExitCode = exitCodes.ok;
   const items = pushed<StreamItem>(async (push) => {
     const printer = asked.tap ? tapPrinter(push) : textPrinter(push, asked.engines, aid.width);
@@ -131,11 +148,14 @@ function runResult({ labs, faulty }: Opened, asked: LabAsked, context: Context, 
       keep: asked.keep,
       ...settingsOf(asked, context, aid),
       againOf: (lab) => againOf(lab, asked, context, aid),
+      onRecorded: report?.add,
       onNews: (news) => printer.news(news),
     });
     const results = [...wrong, ...ran];
     if (asked.junit !== null) writeReport(asked.junit, junitOf(results));
     exit = exitOf[worst(results.map(({ verdict }) => verdict))];
+    const written = (await report?.write()) ?? null;
+    if (written !== null && !asked.tap) push({ json: null, text: () => written });
     printer.end(results);
   });
   return { kind: 'stream', items, exit: () => exit };

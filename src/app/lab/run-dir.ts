@@ -19,6 +19,8 @@ export interface RunDir {
   clusters(): readonly string[];
   /** Copies the recordings, logs and saved results of the clusters into the folder, while they are up. */
   collect(): void;
+  /** The same for a cluster that the lab is about to remove. Its files go to `clusters/NAME.1`, `clusters/NAME.2` and so on. */
+  collectFormer(cluster: string): void;
   write(name: string, text: string): void;
   /** Marks the run as over, so that other runs do not remove its folder. */
   keep(): void;
@@ -47,6 +49,7 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
   const clusters = (): readonly string[] => [
     ...new Set([cluster, ...listClusters(state).map((one) => one.name)]),
   ];
+  let formers = 0;
   return {
     dir,
     cluster,
@@ -54,13 +57,12 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
     root: state,
     write: (file, text) => write(dir, file, text),
     collect() {
-      for (const one of clusters()) {
-        const from = join(state, one);
-        const to = one === cluster ? dir : join(dir, 'clusters', one);
-        copyRecording(from, to);
-        copy(join(from, 'logs'), join(to, 'logs'));
-        copy(paths.saved(from), join(to, 'saved'));
-      }
+      for (const one of clusters())
+        copyCluster(join(state, one), one === cluster ? dir : join(dir, 'clusters', one));
+    },
+    collectFormer(one) {
+      formers += 1;
+      copyCluster(join(state, one), join(dir, 'clusters', `${one}.${formers}`));
     },
     keep: () => record(dir, null),
     remove: () => removeTree(dir),
@@ -88,6 +90,12 @@ function write(dir: string, name: string, text: string): void {
   } catch (error) {
     throw stateFileError(path, error);
   }
+}
+
+function copyCluster(from: string, to: string): void {
+  copyRecording(from, to);
+  copy(join(from, 'logs'), join(to, 'logs'));
+  copy(paths.saved(from), paths.saved(to));
 }
 
 function copy(from: string, to: string): void {

@@ -55,8 +55,8 @@ export interface StoryCommand {
   /** For example `ok`, `failed` or `not run`. */
   readonly result: string;
   readonly tone: Tone;
-  /** The time of the command in the first timeline; null if it did not run while that cluster was up. */
-  readonly during: TimeRange | null;
+  /** The time of the command in one of the run's timelines; null if it did not run while a cluster was up. */
+  readonly during: (TimeRange & { readonly timeline: number }) | null;
 }
 
 export interface TimeRange {

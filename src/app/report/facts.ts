@@ -57,3 +57,8 @@ export function listTotals(
     'lost messages': countFate('lost'),
   });
 }
+
+/** `2026-01-31 12:00:00 UTC`: a page may be read in any time zone. */
+export function formatWallTime(ms: number): string {
+  return new Date(ms).toISOString().replace(/T(.*)\..*/, ' $1 UTC');
+}

@@ -1,4 +1,4 @@
-import type { PageRun, StoryPart, TimeRange, Timeline } from '../page/page-data.ts';
+import type { PageRun, StoryCommand, StoryPart, TimeRange, Timeline } from '../page/page-data.ts';
 
 /** The file in the folder of a lab's run that has its `LabPage`. */
 export const labPageFile = 'lab-page.json';
@@ -20,25 +20,37 @@ export function parseLabPage(text: string): LabPage | null {
   }
 }
 
-/** Puts the lab on the time axis of its first cluster, which begins at `originMs`. */
-export function addLabPage(lab: LabPage, timelines: readonly Timeline[], originMs: number): PageRun {
-  const [first, ...others] = timelines;
-  const place = (range: TimeRange | null): TimeRange | null => {
-    if (range === null || first === undefined) return null;
-    const fromMs = Math.max(first.fromMs, range.fromMs - originMs);
-    const toMs = Math.min(first.toMs, range.toMs - originMs);
-    return fromMs <= toMs ? { fromMs, toMs } : null;
+/** Puts the lab on the time axes of its clusters. `origins` has the wall clock at the start of each axis. */
+export function addLabPage(
+  lab: LabPage,
+  timelines: readonly Timeline[],
+  origins: readonly number[],
+): PageRun {
+  const place = (range: TimeRange, timeline: number): (TimeRange & { readonly timeline: number })[] => {
+    const fromMs = Math.max(timelines[timeline]!.fromMs, range.fromMs - origins[timeline]!);
+    const toMs = Math.min(timelines[timeline]!.toMs, range.toMs - origins[timeline]!);
+    return fromMs < toMs ? [{ fromMs, toMs, timeline }] : [];
   };
+  const findTime = ({ during }: StoryCommand): StoryCommand['during'] =>
+    timelines.flatMap((_, i) => (during === null ? [] : place(during, i))).at(-1) ?? null;
   const story = lab.story.map((part): StoryPart =>
     part.kind === 'commands'
-      ? { ...part, commands: part.commands.map((one) => ({ ...one, during: place(one.during) })) }
+      ? { ...part, commands: part.commands.map((one) => ({ ...one, during: findTime(one) })) }
       : part,
   );
-  const scenes = lab.scenes.flatMap((scene) => {
-    const range = place(scene);
-    return range === null || range.toMs === range.fromMs ? [] : [{ ...range, title: scene.title }];
+  const withScenes = timelines.map((timeline, i) => {
+    const own = lab.scenes.flatMap(({ title, ...range }) =>
+      place(range, i).map(({ fromMs, toMs }) => ({ title, fromMs, toMs })),
+    );
+    const scenes = own.filter(({ fromMs, toMs }) =>
+      timeline.operations.some((one) => one.fromMs >= fromMs && one.fromMs <= toMs),
+    );
+    const title =
+      timelines.length === 1
+        ? 'The cluster'
+        : [`Cluster ${i + 1}`, ...scenes.slice(0, 1).map((one) => one.title)].join(': ');
+    return { ...timeline, title, scenes: scenes.length > 1 ? scenes : timeline.scenes };
   });
   const { title, verdict, facts, again } = lab;
-  const own = first === undefined ? [] : [scenes.length > 1 ? { ...first, scenes } : first];
-  return { title, verdict, facts, again, story, timelines: [...own, ...others] };
+  return { title, verdict, facts, again, story, timelines: withScenes };
 }

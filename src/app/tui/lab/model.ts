@@ -57,6 +57,8 @@ export class LabModel {
   #size: Size;
   #chapters: readonly ChapterState[];
   #answers: readonly (boolean | null)[];
+  /** The first answer that the reader has chosen on this screen, by chapter. */
+  readonly predictions: (number | null)[] = [];
   at: number;
   phase: Phase = 'predict';
   /** The number of lines that are scrolled past. */
@@ -168,5 +170,6 @@ export class LabModel {
     const answers = Array.from({ length: this.at + 1 }, (_, i) => this.#answers[i] ?? null);
     answers[this.at] = choice === null || seen.right === null ? null : choice === seen.right;
     this.#answers = answers;
+    this.predictions[this.at] = choice;
   }
 }

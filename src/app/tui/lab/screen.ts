@@ -11,7 +11,7 @@ import { LabModel, type LabKeyEffect } from './model.ts';
 
 export interface LabIo extends ScreenIo {
   /** Called with the reader's progress when the screen closes, also after an error. */
-  onEnd(progress: LabProgress): void;
+  onEnd(progress: LabProgress, predictions: readonly (number | null)[]): void;
 }
 
 /**
@@ -28,7 +28,7 @@ export async function openLabScreen(
   try {
     await new LabScreen(course, model, io).show();
   } finally {
-    io.onEnd(model.progress);
+    io.onEnd(model.progress, model.predictions);
   }
 }
 

@@ -1,0 +1,33 @@
+import type { Invoked } from '../commands/command.ts';
+import { hideFolder } from './run-dir.ts';
+
+/**
+ * The output as a shell shows it, but without the run's folder, which is removed with the lab.
+ * `expect-exit` prints the expected error with advice that does not help here, so only its cause is shown.
+ */
+export function outputOf({ out, err, document }: Invoked, place: string): string {
+  const { document: inner } = (document ?? {}) as { readonly document?: { readonly error?: Refusal } | null };
+  const refusal = inner?.error;
+  const texts = refusal === undefined ? [out, err] : [`replab: ${refusal.what}\n  why: ${refusal.why}`, out];
+  const said = texts
+    .map((text) => text.trimEnd())
+    .filter((text) => text !== '')
+    .join('\n');
+  return hideFolder(said, place);
+}
+
+interface Refusal {
+  readonly what: string;
+  readonly why: string;
+}
+
+/** True for a load that did fewer operations than its `--min`. */
+export function isThin(document: object | null): boolean {
+  return document !== null && 'thin' in document && document.thin === true;
+}
+
+/** The event that a command caused; null if it changed nothing. `up` always changes something. */
+export function eventOf(document: object | null): number | null {
+  const { event, changed, schema } = (document ?? {}) as Readonly<Record<string, unknown>>;
+  return typeof event === 'number' && (changed === true || schema === 'replab.up/1') ? event : null;
+}
