@@ -14,7 +14,7 @@ import { ReplabError, usageError, userFileError } from '../../cluster/control/er
 import { hasRecording } from '../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { PageRun, TimeRange, Timeline } from '../page/page-data.ts';
-import { renderPage } from '../page/write-page.ts';
+import { renderPage } from '../page/render-page.ts';
 import { formatWallTime, listFacts } from '../report/facts.ts';
 import type { CheckRecorded } from '../report/judge-histories.ts';
 import { addLabPage, labPageFile, parseLabPage } from '../report/lab-page.ts';

@@ -103,7 +103,7 @@ function writeRun(run: PageRun, id: string): Markup {
         'section',
         { class: 'story' },
         tag('h2', {}, 'The lab, step by step'),
-        writeStory(story, timelines.length > 0 ? nameFigure(0) : null),
+        writeStory(story, nameFigure),
       ),
   );
 }

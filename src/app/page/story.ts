@@ -18,8 +18,11 @@ const markdown = new Marked({
   },
 });
 
-/** `figureId`: the figure to which the times of commands link; null if the run has none. */
-export function writeStory(story: readonly StoryPart[], figureId: string | null): MarkupChild {
+/** `nameFigure` gives the id of a timeline's figure, to which the times of commands link. */
+export function writeStory(
+  story: readonly StoryPart[],
+  nameFigure: (timeline: number) => string,
+): MarkupChild {
   return story.map((part) => {
     switch (part.kind) {
       case 'heading':
@@ -29,7 +32,11 @@ export function writeStory(story: readonly StoryPart[], figureId: string | null)
       case 'facts':
         return writeFacts('totals', part.facts);
       case 'commands':
-        return tag('div', { class: 'commands' }, ...part.commands.map((one) => writeCommand(one, figureId)));
+        return tag(
+          'div',
+          { class: 'commands' },
+          ...part.commands.map((one) => writeCommand(one, nameFigure)),
+        );
       case 'question':
         return writeQuestion(part);
     }
@@ -53,14 +60,13 @@ function writeQuestion(question: Extract<StoryPart, { kind: 'question' }>): Mark
   return tag('div', { class: 'question' }, convertMarkdown(question.markdown), tag('ol', {}, answers));
 }
 
-function writeCommand(command: StoryCommand, figureId: string | null): Markup {
+function writeCommand(command: StoryCommand, nameFigure: (timeline: number) => string): Markup {
   const { text, comment, output, result, tone, during } = command;
   const link =
     during !== null &&
-    figureId !== null &&
     tag(
       'a',
-      { href: `#${figureId}`, 'data-during': `${during.fromMs} ${during.toMs}` },
+      { href: `#${nameFigure(during.timeline)}`, 'data-during': `${during.fromMs} ${during.toMs}` },
       printInstant(during.fromMs),
     );
   return tag(
