@@ -20,14 +20,34 @@ const kindByName = new Map(
   ),
 );
 
+/** A label in the diagram has little room. Other events get their name and all their fields. */
+const labels: Readonly<Record<string, (fields: ClusterEvent['fields']) => string>> = {
+  promoted: ({ epoch }) => `takes over as ${epoch}`,
+  'stepped-down': ({ why }) => (why === undefined ? 'steps down' : `steps down: ${why}`),
+  'failover-detected': () => 'timeout',
+  killed: () => 'killed',
+  stopped: () => 'stopped',
+  paused: () => 'paused',
+  discarded: ({ key, at }) => `discards ${key ?? at}`,
+  conflict: ({ key, resolution }) => `conflict on ${key}: ${resolution}`,
+  healed: () => 'heal',
+  expired: () => 'a fault ends',
+  'load-started': ({ id, workload }) => `load ${id} (${workload}) begins`,
+  'load-stopped': ({ id }) => `load ${id} ends`,
+};
+
 export function describePageEvent(event: ClusterEvent): Omit<PageEvent, 'lane'> {
   const { name, tMs, fields } = event;
   const { key, text } = fields;
+  const kind = kindByName.get(name) ?? 'detail';
+  const label = Object.hasOwn(labels, name)
+    ? labels[name]!(fields)
+    : `${name} ${describeEventFields(event)}`.trim();
   return {
     atMs: tMs,
-    kind: kindByName.get(name) ?? 'detail',
+    kind,
     name,
-    text: typeof text === 'string' ? text : describeEventFields(event),
+    text: typeof text === 'string' ? text : label,
     key: typeof key === 'string' ? key : null,
   };
 }

@@ -78,7 +78,7 @@ class NodeTracker {
   readonly spans = new OpenRanges<Omit<NodeSpan, keyof TimeRange>>();
   readonly #mode: ModePage;
   /** The nodes that have started, with the shards for which an event has shown their role since then. */
-  readonly #running = new Map<string, { readonly pid: unknown; readonly told: Set<number> }>();
+  readonly #running = new Map<string, { readonly sinceMs: number; readonly told: Set<number> }>();
 
   constructor(mode: ModePage) {
     this.#mode = mode;
@@ -95,7 +95,7 @@ class NodeTracker {
       this.spans.end(tMs, (one) => one.node === node && (kind ?? one.kind) === one.kind);
     if (name === 'started') {
       endOwn();
-      this.#running.set(node, { pid: fields['pid'], told: new Set() });
+      this.#running.set(node, { sinceMs: tMs, told: new Set() });
     } else if (Object.hasOwn(endings, name)) {
       endOwn();
       this.#running.delete(node);
@@ -113,10 +113,11 @@ class NodeTracker {
   }
 
   takeSnapshot({ nodes, tMs }: Snapshot): void {
-    for (const { id, pid, replicas } of nodes) {
+    for (const { id, pid, seenMs, replicas } of nodes) {
       const running = this.#running.get(id);
-      // The servers of an attached cluster have no process here, and so no events.
-      if (pid !== null && running?.pid !== pid) continue;
+      // A snapshot can show an answer from before a restart. Attached servers have no process here, and no such events.
+      const sinceMs = running?.sinceMs ?? (pid === null ? -Infinity : Infinity);
+      if (seenMs === null || tMs - seenMs <= sinceMs + 1) continue;
       for (const replica of replicas) {
         const { shard, role } = replica;
         if (role === null || running?.told.has(shard) === true) continue;

@@ -90,7 +90,9 @@ export function makePage(timeline: Timeline, more: Partial<PageData['runs'][numb
     facts: [{ name: 'seed', value: '7' }],
     again: ['replab lab run sample --seed 7'],
     timelines: [timeline],
-    story: [{ kind: 'commands', commands: [{ ...command, during: { fromMs: 8990, toMs: 9010 } }] }],
+    story: [
+      { kind: 'commands', commands: [{ ...command, during: { timeline: 0, fromMs: 8990, toMs: 9010 } }] },
+    ],
     ...more,
   };
   return { title: run.title, version: '1.2.3', runs: [run] };
