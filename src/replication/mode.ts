@@ -1,5 +1,6 @@
 import type { Accepted } from './accepted.ts';
 import type { NodeRegions } from './layout.ts';
+import type { MessageNotes } from './message-notes.ts';
 import type { NodeId } from './node-id.ts';
 import type { ModeFields, ObservedCluster, Observer } from './observer.ts';
 import type { Boot, ModeOptions, Replica, ReplicaStatus } from './protocol.ts';
@@ -81,6 +82,8 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   findOptionsMistake(options: ModeOptions, members: readonly NodeId[], regions?: NodeRegions): string | null;
   /** Sentences about options that are valid, but that do less than users expect with so many nodes. */
   listWarnings?(options: Readonly<Record<string, string | null>>, nodes: number): readonly string[];
+  /** Without it, recorded messages have no text and belong to no operation. */
+  readonly notes?: MessageNotes;
   create(boot: Boot): Replica<S>;
   /** The number of nodes that keep each key. */
   replicasOfKey(options: ModeOptions, members: readonly NodeId[]): number;
@@ -101,5 +104,5 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
 /** The part of a mode that supervisors and commands need. A real engine has only this part, because it runs the rest. */
 export type ModeFace<S extends ReplicaStatus = ReplicaStatus> = Omit<
   Mode<S>,
-  'create' | 'factsOf' | 'stoppedStatus'
+  'create' | 'notes' | 'factsOf' | 'stoppedStatus'
 >;

@@ -1,10 +1,13 @@
 import type { HitView } from '../../model/snapshot.ts';
 import type { FlowCount } from '../../faults/fault.ts';
+import type { LinkRecorder } from './link-recorder.ts';
 import { isPayload, type TrafficClass, type TrafficCount } from './traffic.ts';
 
 /** Counts the traffic that one fault has hit since it began. */
 export class Hit implements TrafficCount {
   readonly id: string;
+  /** Gets the frames that the fault loses. */
+  readonly recorder: LinkRecorder | undefined;
   readonly #byClass = new Map<TrafficClass, number>();
   readonly #connectionsSeen = new WeakSet<object>();
   readonly #counts: Map<string, number>;
@@ -13,8 +16,9 @@ export class Hit implements TrafficCount {
   #connections = 0;
 
   /** `counts`: the names of its special counts (see `count`), which begin at 0. */
-  constructor(id: string, counts: readonly string[] = []) {
+  constructor(id: string, counts: readonly string[] = [], recorder?: LinkRecorder) {
     this.id = id;
+    this.recorder = recorder;
     this.#counts = new Map(counts.map((what) => [what, 0]));
   }
 

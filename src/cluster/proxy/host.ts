@@ -2,6 +2,7 @@ import { Worker } from 'node:worker_threads';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { ClientPlace } from '../../model/place.ts';
+import type { RecordingPlace } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type {
   FaultsSet,
@@ -22,9 +23,13 @@ export interface Proxy {
   /**
    * Binds a listener for each link. Returns the ports on 127.0.0.1 by link name. When
    * clients have more than `mostClients` connections (default 10,000) on all links together, the quietest one is
-   * closed. The first call sets this limit.
+   * closed. The first call sets this limit, and says where the proxy records.
    */
-  open(links: readonly OpenLink[], mostClients?: number): Promise<Readonly<Record<string, number>>>;
+  open(
+    links: readonly OpenLink[],
+    mostClients?: number,
+    recording?: RecordingPlace,
+  ): Promise<Readonly<Record<string, number>>>;
   /**
    * Binds a listener for each of these places, which passes connections on to the links from there. Returns the ports.
    * A connection waits at most `waitMs` for a route. Then it gets an error if clients speak RESP (default), or a reset.
@@ -107,7 +112,7 @@ export async function startProxy({
 
   await ready.promise;
   return {
-    open: (links, mostClients = 10_000) => ask('open', { links, mostClients }),
+    open: (links, mostClients = 10_000, recording) => ask('open', { links, mostClients, recording }),
     openEntrances: (places, waitMs, speaksResp = true) =>
       ask('openEntrances', { places, waitMs, speaksResp }),
     openHubs: (node, services, wanted) => ask('openHubs', { node, services, wanted }),

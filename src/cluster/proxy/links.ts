@@ -7,6 +7,7 @@ import { Crowd, type Guest } from '../../lib/crowd.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { Hit } from './hit.ts';
 import { Hubs } from './hubs.ts';
+import { LinkRecorder } from './link-recorder.ts';
 import { TimerQueue } from './timer-queue.ts';
 import { Entrance } from './entrance.ts';
 import { createLink, delayMsOf, setJudgement, type Link } from './link.ts';
@@ -45,6 +46,7 @@ export function createLinks(): Links {
   const upstreams = new Map<NodeId, UpstreamPorts>();
   const upstreamOf = (node: NodeId): UpstreamPorts | null => upstreams.get(node) ?? null;
   let clients: Crowd<Guest> | null = null;
+  let recorder: LinkRecorder | undefined;
   let faults: readonly ActiveFault[] = [];
   let hits: ReadonlyMap<string, Hit> = new Map();
 
@@ -54,7 +56,8 @@ export function createLinks(): Links {
   const viewOf = (link: Link): LinkView => ({ ...link.view(), roundTripMs: roundTripMs(link, links) });
 
   return {
-    async open({ links: ids, mostClients }) {
+    async open({ links: ids, mostClients, recording }) {
+      recorder ??= recording && new LinkRecorder(recording);
       clients ??= new Crowd(mostClients);
       const shared = { timers, clients, upstreamOf };
       const again = ids.map(linkName).find((name) => links.has(name));
@@ -96,7 +99,10 @@ export function createLinks(): Links {
     setFaults(next) {
       const before = hits;
       faults = next;
-      hits = new Map(next.map(({ id, params }) => [id, before.get(id) ?? new Hit(id, countsOf(params))]));
+      recorder?.noteFaults(next);
+      hits = new Map(
+        next.map(({ id, params }) => [id, before.get(id) ?? new Hit(id, countsOf(params), recorder)]),
+      );
       const touched = [...links.values()].filter(judgeLink);
       const reach = Object.fromEntries(next.map(({ id }) => [id, reachOf(id, [...links.values()])]));
       return { ...applyFaults(touched), reach, hits: viewsOf(new Map([...before, ...hits])) };
@@ -115,6 +121,7 @@ export function createLinks(): Links {
 
     async close() {
       timers.close();
+      recorder?.close();
       await Promise.all([hubs, ...entrances.splice(0), ...links.values()].map((one) => one.close()));
       links.clear();
     },

@@ -1,6 +1,7 @@
 import type { ClientPlace, LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
+import type { RecordingPlace } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
@@ -62,7 +63,11 @@ export interface ProxyCounters {
 export interface ProxyMethods {
   /** Returns the ports by link name. `mostClients` limits the connections of clients, on all links together. */
   open: {
-    params: { readonly links: readonly OpenLink[]; readonly mostClients: number };
+    params: {
+      readonly links: readonly OpenLink[];
+      readonly mostClients: number;
+      readonly recording?: RecordingPlace | undefined;
+    };
     result: Readonly<Record<string, number>>;
   };
   openEntrances: {

@@ -1,4 +1,4 @@
-import type { FlowCount } from '../../faults/fault.ts';
+import type { Flow, FlowCount } from '../../faults/fault.ts';
 import { TrafficShaper, type TrafficShaperHost, type Sent } from '../../faults/traffic-shaper.ts';
 import type { FrameOutcome } from '../../faults/shape.ts';
 import { noCount, type LatestFrame } from './frame-scanner.ts';
@@ -9,6 +9,7 @@ import { Segment } from './segment.ts';
 /** The part of a pipe that its shaped stream uses. */
 export interface ShapedStreamHost {
   readonly connection: object;
+  readonly flow: Flow;
   /** False while the flow is held. */
   readonly passing: boolean;
   /** Bandwidth was granted: bytes may be due, and there may be room for more. */
@@ -233,6 +234,8 @@ export class ShapedStream implements TrafficShaperHost<Segment> {
       hit.count(what, 1);
     };
     note(lostBy, 'lost');
+    if (lostBy !== null && !sent.isContinuation)
+      shaping.hit(lostBy)?.recorder?.noteLost(this.#host.flow.from, segment.bytes);
     note(stalledBy, 'stalled');
     for (const { by, why } of strays) note(by, why === 'duplicate' ? 'duplicated' : 'reordered');
     segment.hitBy([...hits], this.#host.connection);

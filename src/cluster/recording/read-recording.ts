@@ -9,6 +9,7 @@ import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { findJournals, formatAxisTime, listNames, parseOrNull, readTextOrNull } from './files.ts';
 import { readRecordedEvents } from './read-events.ts';
 import { readRecordedHistories } from './read-histories.ts';
+import { openMessages } from './read-messages.ts';
 import { readRecordedSnapshots } from './read-snapshots.ts';
 import type { RecordedHistory, Recording } from './recording.ts';
 
@@ -36,7 +37,11 @@ export function readRecording(dir: string): Recording {
   const events = readRecordedEvents(dir, gaps);
   gaps.push(...describeUnrecorded(spec, events, snapshots.length));
   const endMs = Math.max(events.at(-1)?.tMs ?? 0, snapshots.at(-1)?.tMs ?? 0, ...histories.map(findEndMs));
-  return { spec, version, originMs, endMs, events, snapshots, histories, gaps, readMessages: () => [] };
+  const known = { spec, version, originMs, endMs, events, snapshots, histories, gaps };
+  return {
+    ...known,
+    ...(spec.engine === builtInEngine ? openMessages(journals, known, gaps) : { readMessages: () => [] }),
+  };
 }
 
 /**

@@ -63,8 +63,8 @@ export async function createCluster(
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
-  const opened = await proxy.open(listLinks(record.now.spec), mostClients);
   const recorder = new Recorder(dir, record, isRecorded);
+  const opened = await proxy.open(listLinks(record.now.spec), mostClients, recorder.placeOf('proxy'));
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
   const reaper = startClusterReaper(dir, record);
   const hits = new NodeHits();
@@ -83,7 +83,7 @@ export async function createCluster(
       nodes.find(({ id }) => id === order.node)?.shutDown(order, by),
     logFile: (node: NodeId) => paths.nodeLog(dir, node),
     init: (node: NodeId, disk: DiskId): NodeInit =>
-      nodeInit({ ...record.now, dir, roster, mostClients }, node, disk),
+      nodeInit({ ...record.now, dir, roster, mostClients, recorder }, node, disk),
   };
   const createNode = (id: NodeId): ManagedNode => new ManagedNode(id, world);
   const roster: Roster = new Roster({ record, proxy, ports: opened, services, createNode });
@@ -134,10 +134,11 @@ interface InitFacts extends Pick<ClusterRecord, 'spec' | 'token' | 'faults' | 'p
   readonly dir: string;
   readonly roster: Roster;
   readonly mostClients: number;
+  readonly recorder: Recorder;
 }
 
 function nodeInit(
-  { spec, token, faults, phase, dir, roster, mostClients }: InitFacts,
+  { spec, token, faults, phase, dir, roster, mostClients, recorder }: InitFacts,
   self: NodeId,
   disk: DiskId,
 ): NodeInit {
@@ -154,6 +155,7 @@ function nodeInit(
     options: spec.options,
     durability: spec.durability,
     mostClients,
+    recording: recorder.placeOf('node'),
     // When the whole cluster starts, one damaged store must not stop all the other nodes.
     auditFirst: phase === 'ready',
     conditions: conditionsOf(faults, self),

@@ -1,4 +1,5 @@
 import type { LinkView, Snapshot } from '../../model/snapshot.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { findDelta } from '../../lib/json-delta.ts';
@@ -9,7 +10,7 @@ import { buildWithCounters, takeSnapshot, type StatusDependencies } from './stat
 import { gistOf } from './watch.ts';
 
 const mebibyte = 1024 * 1024;
-/** The limits on disk. The nodes share theirs. */
+/** The limits on disk. The nodes share theirs; the proxy has its limit for each of two journals. */
 const mostBytes = { snapshots: 32 * mebibyte, nodes: 192 * mebibyte, proxy: 8 * mebibyte };
 /** After a round or an event the recorder waits this long, because the command behind it often takes a snapshot. */
 const settleMs = 10;
@@ -50,10 +51,12 @@ export class Recorder {
     }
   }
 
-  /** Undefined if the recording is off. */
+  /** Undefined if messages are not recorded. */
   placeOf(writer: 'node' | 'proxy'): RecordingPlace | undefined {
     const share = writer === 'node' ? mostBytes.nodes / this.#record.now.nodes.length : mostBytes.proxy;
-    return this.isOn ? { ...this.#place, mostBytes: share } : undefined;
+    return this.isOn && this.#record.now.spec.engine === builtInEngine
+      ? { ...this.#place, mostBytes: share }
+      : undefined;
   }
 
   /** Looks for changes after each round and each event. It causes no probes. */

@@ -17,17 +17,24 @@ import {
 export type FrameFaultKind = 'frame-header' | 'frame-crc' | 'frame-class' | 'frame-part' | 'frame-body';
 
 export type Decoded =
-  | { readonly type: 'message'; readonly message: Message; readonly shard: number; readonly bytes: number }
+  | {
+      readonly type: 'message';
+      readonly message: Message;
+      readonly shard: number;
+      readonly bytes: number;
+      readonly sentUs?: number;
+    }
   | { readonly type: 'fault'; readonly kind: FrameFaultKind; readonly detail: string };
 
 /**
  * Encodes a message as frames, to be sent in order on one lane. For the first shard the body is the message. For
- * another it is `{"shard":1,"message":…}`, so that the checksum covers the shard too. Throws a RangeError above
- * `maxMessageBytes`.
+ * another it is `{"shard":1,"message":…}`, so that the checksum covers the shard too. A node that records begins
+ * the body with `"sent":…`, which identifies the message. Throws a RangeError above `maxMessageBytes`.
  */
-export function encodeFrames(message: Message, shard = 0): readonly Buffer[] {
+export function encodeFrames(message: Message, shard = 0, sentUs: number | null = null): readonly Buffer[] {
   const json = messageText(message);
-  const text = shard === 0 ? json : `{"shard":${shard},"message":${json}}`;
+  const fields = (sentUs === null ? '' : `"sent":${sentUs},`) + (shard === 0 ? '' : `"shard":${shard},`);
+  const text = fields === '' ? json : `{${fields}"message":${json}}`;
   const bodyBytes = Buffer.byteLength(text);
   const { number } = messageClasses[message.class];
   if (bodyBytes <= maxBodyBytes) {
@@ -156,15 +163,22 @@ function parseBody(body: Buffer, messageClass: MessageClass): Decoded {
   } catch {
     return fault('frame-body', `a ${messageClass} that is not JSON`);
   }
-  const { shard, message } = unwrapShard(value);
+  const { shard = 0, sent, message } = unwrap(value);
   if (!isMessage(message, messageClass)) return fault('frame-body', `no ${messageClass} within`);
   if (!Number.isSafeInteger(shard)) return fault('frame-body', `a ${messageClass} of no shard`);
-  return { type: 'message', message, shard: shard as number, bytes: body.length + frameHeaderBytes };
+  const bytes = body.length + frameHeaderBytes;
+  return typeof sent === 'number'
+    ? { type: 'message', message, shard: shard as number, bytes, sentUs: sent }
+    : { type: 'message', message, shard: shard as number, bytes };
 }
 
-function unwrapShard(value: unknown): { readonly shard: unknown; readonly message: unknown } {
-  if (typeof value !== 'object' || value === null || !('shard' in value)) return { shard: 0, message: value };
-  return { shard: value.shard, message: 'message' in value ? value.message : null };
+function unwrap(value: unknown): {
+  readonly shard?: unknown;
+  readonly sent?: unknown;
+  readonly message?: unknown;
+} {
+  const isWrapped = typeof value === 'object' && value !== null && ('shard' in value || 'sent' in value);
+  return isWrapped ? value : { message: value };
 }
 
 function isMessage(value: unknown, messageClass: MessageClass): value is Message {

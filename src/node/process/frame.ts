@@ -35,6 +35,12 @@ export function readFrameHeader(bytes: Buffer, offset: number): FrameHeader | nu
   };
 }
 
+/** The time of sending at the beginning of the body; null if the sender does not record. */
+export function readSentUs(frame: Buffer): number | null {
+  const match = /^\{"sent":(\d+),/.exec(frame.toString('latin1', frameHeaderBytes, frameHeaderBytes + 32));
+  return match === null ? null : Number(match[1]);
+}
+
 /** Returns what is wrong with a header, or null. */
 export function frameFault(header: FrameHeader): string | null {
   const bodyBytes = header.frameBytes - frameHeaderBytes;

@@ -8,6 +8,7 @@ import type { Counters } from './counters.ts';
 import { encodeFrames } from './frame-codec.ts';
 import type { Hello } from './hello.ts';
 import { MessageQueue, type Queued } from './message-queue.ts';
+import type { MessageRecorder } from './recording/message-recorder.ts';
 
 /**
  * The largest number of bytes in a queue, for each shard. All lanes to a peer together stay under 1.5 MiB, even if
@@ -33,6 +34,7 @@ export interface LaneSenderOptions {
   readonly clock: NodeClock;
   readonly rng: Rng;
   readonly counters: Counters;
+  readonly recorder?: MessageRecorder | undefined;
   /** Creates a new hello for each dial. */
   hello(): Hello;
   /** Called when the queue overflows; not again before it has been empty. */
@@ -41,6 +43,8 @@ export interface LaneSenderOptions {
 
 interface Outgoing extends Queued {
   readonly frames: readonly Buffer[];
+  /** Null if the node does not record. */
+  readonly sentUs: number | null;
 }
 
 /**
@@ -53,6 +57,9 @@ export class LaneSender {
   readonly #queue = new MessageQueue<Outgoing>();
   /** The remaining frames of a message whose first frames were written to the current connection. */
   #remaining: Buffer[] = [];
+  /** The first and the last message that were written to the current connection. */
+  #firstUs: number | null = null;
+  #lastUs: number | null = null;
   #socket: Socket | null = null;
   #connected = false;
   #connectedAt = 0;
@@ -75,18 +82,21 @@ export class LaneSender {
 
   send(message: Message, shard: number): void {
     if (this.#closed) return;
+    const { to, lane, recorder } = this.#options;
+    const sentUs = recorder?.noteSent(to, lane, message, shard) ?? null;
     let frames;
     try {
-      frames = encodeFrames(message, shard);
+      frames = encodeFrames(message, shard, sentUs);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       this.#options.counters.count('message-too-large');
-      return;
+      return this.#noteUnsent('dropped', sentUs);
     }
     const bytes = frames.reduce((sum, frame) => sum + frame.length, 0);
-    if (!this.#makeRoom(bytes)) return;
+    if (!this.#makeRoom(bytes)) return this.#noteUnsent('dropped', sentUs);
     // The queue needs only the class. The whole message would take as much memory again as its frames.
-    this.#queue.push({ message: { class: message.class }, shard, frames, bytes });
+    const replaced = this.#queue.push({ message: { class: message.class }, shard, frames, bytes, sentUs });
+    if (replaced !== undefined) this.#noteUnsent('replaced', replaced.sentUs);
     this.#scheduleFlush();
   }
 
@@ -106,9 +116,15 @@ export class LaneSender {
     while (this.queuedBytes > 0 && this.queuedBytes + bytes > queueLimitBytes[lane] * shards) {
       this.#reportOverflow();
       counters.count('queue-full');
-      if (lane !== 'ctl' || this.#queue.shift() === undefined) return false;
+      const oldest = lane === 'ctl' ? this.#queue.shift() : undefined;
+      if (oldest === undefined) return false;
+      this.#noteUnsent('dropped', oldest.sentUs);
     }
     return true;
+  }
+
+  #noteUnsent(why: 'dropped' | 'replaced', sentUs: number | null): void {
+    if (sentUs !== null) this.#options.recorder?.noteUnsent(why, sentUs);
   }
 
   #reportOverflow(): void {
@@ -183,6 +199,8 @@ export class LaneSender {
         const item = this.#queue.shift();
         if (item === undefined) break;
         this.#remaining = [...item.frames];
+        this.#firstUs ??= item.sentUs;
+        this.#lastUs = item.sentUs;
       }
       const frame = this.#remaining.shift()!;
       batch.push(frame);
@@ -198,6 +216,10 @@ export class LaneSender {
     this.#connected = false;
     if (this.#remaining.length > 0) this.#options.counters.count('cut-message');
     this.#remaining = [];
+    const { to, lane, recorder } = this.#options;
+    // If this node has closed the connection itself, its messages may still arrive.
+    if (this.#firstUs !== null && !this.#closed) recorder?.noteBroken(to, lane, this.#firstUs, this.#lastUs!);
+    this.#firstUs = null;
     const cap = Math.min(backoffMs.most, backoffMs.least * 2 ** this.#failures);
     this.#failures = Math.min(this.#failures + 1, 16);
     this.#notBefore = now + this.#options.rng.between(Math.max(backoffMs.least, cap / 2), cap);

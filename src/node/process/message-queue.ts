@@ -27,11 +27,13 @@ export class MessageQueue<T extends Queued> {
     return this.#bytes;
   }
 
-  push(item: T): void {
-    if (messageClasses[item.message.class].keep === 'latest')
-      this.#removePrevious(item.message.class, item.shard);
+  /** Returns the item that the new one replaces. */
+  push(item: T): T | undefined {
+    const isLatest = messageClasses[item.message.class].keep === 'latest';
+    const replaced = isLatest ? this.#removePrevious(item.message.class, item.shard) : undefined;
     this.#items.push(item);
     this.#bytes += item.bytes;
+    return replaced;
   }
 
   peek(): T | undefined {
@@ -51,16 +53,17 @@ export class MessageQueue<T extends Queued> {
     return item;
   }
 
-  #removePrevious(messageClass: Message['class'], shard: number): void {
+  #removePrevious(messageClass: Message['class'], shard: number): T | undefined {
     for (let i = this.#items.length - 1; i >= this.#head; i -= 1) {
       const item = this.#items[i]!;
       if (item.shard !== shard) continue;
       if (item.message.class === messageClass) {
         this.#items.splice(i, 1);
         this.#bytes -= item.bytes;
-        return;
+        return item;
       }
-      if (messageClasses[item.message.class].keep === 'each') return;
+      if (messageClasses[item.message.class].keep === 'each') break;
     }
+    return undefined;
   }
 }

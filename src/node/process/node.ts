@@ -9,6 +9,7 @@ import { Counters } from './counters.ts';
 import type { MemberAddresses, NodeInit, NodeReport } from './ipc.ts';
 import type { Machine } from './machine.ts';
 import { readMemoryBytes } from './memory.ts';
+import { MessageRecorder } from './recording/message-recorder.ts';
 import { ReplicaHost } from './replica-host.ts';
 import type { ServedNode } from './resp-commands/command.ts';
 import { Throttle } from './throttle.ts';
@@ -32,6 +33,7 @@ export class RunningNode {
   readonly #init: NodeInit;
   readonly #parts: NodeParts;
   readonly #counters = new Counters();
+  readonly #recorder: MessageRecorder | undefined;
   readonly #transport: Transport;
   readonly #clients: ClientPort;
   readonly #throttle: Throttle;
@@ -50,8 +52,10 @@ export class RunningNode {
     // Each boot has its own seed, which is the same when a run is repeated.
     const rng = createRng(`${init.cluster}/${init.self}/${init.disk}/${this.#boot}`);
     const nextRequestId = (): RequestId => (this.#requestIds += 1);
+    this.#recorder = init.recording && new MessageRecorder(init.recording, init.self, mode.notes);
     this.#transport = new Transport({
       ...init,
+      recorder: this.#recorder,
       shards: stores.length,
       boot: this.#boot,
       clock,
@@ -110,6 +114,7 @@ export class RunningNode {
   }
 
   report(): NodeReport {
+    this.#recorder?.noteAlive();
     return {
       disk: this.#init.disk,
       boot: this.#boot,
@@ -160,6 +165,7 @@ export class RunningNode {
     this.#throttle.stop();
     for (const host of this.#hosts) host.stop();
     this.#transport.close();
+    this.#recorder?.close();
     this.#clients.stop();
   }
 

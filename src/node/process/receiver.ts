@@ -6,10 +6,12 @@ import type { Counters, DropReason } from './counters.ts';
 import { FrameDecoder, type Decoded } from './frame-codec.ts';
 import { checkHello, compareIncarnations, type Hello, type HelloExpectation } from './hello.ts';
 import type { Inbox } from './inbox.ts';
+import type { MessageRecorder } from './recording/message-recorder.ts';
 
 export interface ReceiverOptions extends HelloExpectation {
   readonly inbox: Inbox;
   readonly counters: Counters;
+  readonly recorder?: MessageRecorder | undefined;
   /** A message for that shard has arrived in the inbox. */
   onMessage(shard: number): void;
 }
@@ -107,7 +109,7 @@ export class Receiver {
     this.#identified.set(key, accepted);
   }
 
-  #deliver(accepted: Accepted, hello: Hello, { message, shard, bytes }: DecodedMessage): void {
+  #deliver(accepted: Accepted, hello: Hello, { message, shard, bytes, sentUs }: DecodedMessage): void {
     const { inbox, counters, onMessage } = this.#options;
     const { from, lane, disk, boot } = hello;
     const { socket } = accepted;
@@ -120,6 +122,7 @@ export class Receiver {
       this.#drop(accepted, 'hello-stale');
       return;
     }
+    if (sentUs !== undefined) this.#options.recorder?.noteArrived(from, message.class, sentUs);
     const received = { message, shard, bytes, disk, boot };
     if (!inbox.push(from, lane, received, () => socket.resume())) socket.pause();
     onMessage(shard);

@@ -8,6 +8,7 @@ import { transportProtocol } from './hello.ts';
 import { Inbox } from './inbox.ts';
 import { LaneSender } from './lane-sender.ts';
 import { Receiver } from './receiver.ts';
+import type { MessageRecorder } from './recording/message-recorder.ts';
 import type { Source } from './source.ts';
 
 export interface TransportOptions {
@@ -23,6 +24,7 @@ export interface TransportOptions {
   readonly clock: NodeClock;
   readonly rng: Rng;
   readonly counters: Counters;
+  readonly recorder?: MessageRecorder | undefined;
   /** A message for that shard has arrived. */
   onMessage(shard: number): void;
   onOverflow(to: NodeId, lane: Lane): void;
@@ -107,6 +109,7 @@ export class Transport {
       clock,
       rng: rng.fork(`${to} ${lane}`),
       counters,
+      recorder: this.#options.recorder,
       hello: () => {
         this.#dials += 1;
         return {

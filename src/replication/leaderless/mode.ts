@@ -1,4 +1,5 @@
 import type { Mode } from '../mode.ts';
+import { leaderlessNotes } from './message-notes.ts';
 import { leaderlessFields } from './fields.ts';
 import { LeaderlessObserver } from './observer.ts';
 import { LeaderlessReplica } from './replica.ts';
@@ -36,6 +37,7 @@ export const leaderless: Mode<LeaderlessStatus> = {
   findOptionsMistake,
   replicasOfKey: (options, members) => leaderlessSettings(options, members).n,
   hasSiblings: ({ versions }) => versions !== 'lww',
+  notes: leaderlessNotes,
   create: (boot) => new LeaderlessReplica(boot),
   factsOf: (status) => ({
     role: status === null ? 'slave' : 'master',

@@ -1,4 +1,5 @@
 import type { Mode } from '../mode.ts';
+import { multiLeaderNotes } from './message-notes.ts';
 import { factsOf } from '../single-leader/facts.ts';
 import { rowOfPolicy } from './data/policies.ts';
 import { multiLeaderFields } from './observer/fields.ts';
@@ -36,6 +37,7 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   findOptionsMistake: findSettingsMistake,
   replicasOfKey: (_, members) => members.length,
   hasSiblings: (options) => rowOfPolicy(policyIn(options)).showsAll === true,
+  notes: multiLeaderNotes,
   create: (boot) => new MultiLeaderReplica(boot),
   factsOf,
   stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason }),

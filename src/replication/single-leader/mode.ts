@@ -1,4 +1,5 @@
 import type { Mode } from '../mode.ts';
+import { singleLeaderNotes } from './message-notes.ts';
 import { factsOf } from './facts.ts';
 import { singleLeaderFields } from './observer/fields.ts';
 import { listLogWarnings } from './log-options.ts';
@@ -66,6 +67,7 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   hasSiblings: () => false,
   observe: (cluster) => new SingleLeaderObserver(cluster),
   chooseReference: (answered) => newestLeader(answered)?.id ?? null,
+  notes: singleLeaderNotes,
   create: (boot) => new SingleLeaderReplica(boot),
   factsOf,
   // A replica that has ended follows no leader.

@@ -1,0 +1,72 @@
+import type { ClusterEvent } from '../../model/event.ts';
+import type { FaultsRecord } from '../../node/process/recording/records.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { BlindTime } from './blind-times.ts';
+import { findBoundary, LinkTimes } from './link-times.ts';
+import type { MatchedMessage } from './match-messages.ts';
+import type { MessageFate } from './recording.ts';
+
+export interface FateEvidence {
+  readonly events: readonly ClusterEvent[];
+  readonly faults: readonly FaultsRecord[];
+  readonly blind: ReadonlyMap<NodeId, readonly BlindTime[]>;
+  /** When each node began to run with a disk. */
+  readonly beginningsUs: ReadonlyMap<NodeId, readonly number[]>;
+  readonly endUs: number;
+}
+
+/** After the end of a connection, the receiver may still read bytes that its kernel has. It gets this long for that. */
+const drainUs = 100_000;
+const alwaysBlind: readonly BlindTime[] = [{ fromUs: 0, toUs: Infinity, isFailure: true }];
+
+/** Decides the fates of messages. It calls a message lost only if the records prove that. */
+export class Fates {
+  readonly #evidence: FateEvidence;
+  readonly #links = new Map<NodeId, Map<NodeId, LinkTimes>>();
+  readonly #discardsUs = new Map<NodeId, readonly number[]>();
+
+  constructor(evidence: FateEvidence) {
+    this.#evidence = evidence;
+  }
+
+  judge(message: MatchedMessage, arrivedUs: number | null): MessageFate {
+    const { from, to, sentUs } = message;
+    const link = this.#linkOf(from, to);
+    if (arrivedUs !== null) return link.judgeArrival(message.class, sentUs, arrivedUs);
+    if (message.end === 'dropped') return 'lost';
+    const { blind, endUs } = this.#evidence;
+    const goneUs = Math.min(message.brokenUs ?? Infinity, this.#findDiscardUs(from, sentUs));
+    if (goneUs === Infinity) return link.isStopped(sentUs, endUs) ? 'held' : 'unknown';
+    if (link.isStopped(sentUs, goneUs)) return 'lost';
+    const mayHaveArrived = (blind.get(to) ?? alwaysBlind).some(
+      ({ fromUs, toUs }) => toUs > sentUs && fromUs < goneUs + drainUs && !link.isStopped(sentUs, toUs),
+    );
+    return mayHaveArrived ? 'unknown' : 'lost';
+  }
+
+  #linkOf(from: NodeId, to: NodeId): LinkTimes {
+    let links = this.#links.get(from);
+    if (links === undefined) this.#links.set(from, (links = new Map<NodeId, LinkTimes>()));
+    let link = links.get(to);
+    if (link === undefined) links.set(to, (link = new LinkTimes(this.#evidence.faults, from, to)));
+    return link;
+  }
+
+  /** The first time after `sentUs` at which the proxy had dropped all that the node had sent. */
+  #findDiscardUs(node: NodeId, sentUs: number): number {
+    let times = this.#discardsUs.get(node);
+    if (times === undefined) this.#discardsUs.set(node, (times = listDiscardsUs(node, this.#evidence)));
+    return times[findBoundary(times, (us) => us < sentUs)] ?? Infinity;
+  }
+}
+
+function listDiscardsUs(id: NodeId, { events, beginningsUs }: FateEvidence): readonly number[] {
+  const times = events.flatMap(({ name, node, tMs, fields }): readonly number[] => {
+    const atUs = tMs * 1000;
+    // The event of a reset comes before the nodes halt. The frames are gone when the node begins again.
+    if (name === 'reset') return [beginningsUs.get(id)?.find((us) => us > atUs) ?? Infinity];
+    const isGone = name === 'node-removed' || (name === 'killed' && fields['process'] !== true);
+    return name === 'up' || (isGone && node === id) ? [atUs] : [];
+  });
+  return times.filter((us) => us < Infinity).toSorted((a, b) => a - b);
+}

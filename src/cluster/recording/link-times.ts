@@ -1,0 +1,80 @@
+import { judgeFlow, type Judgement } from '../../faults/faults.ts';
+import { isFor } from '../../faults/shape.ts';
+import type { FaultsRecord } from '../../node/process/recording/records.ts';
+import type { MessageClass } from '../../replication/message-class.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+
+/** The index of the first item that is not `isBefore`, in a list in which those come first. */
+export function findBoundary<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+interface Period {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly judgement: Judgement;
+}
+
+/** The faults on one link over time, as the proxy has applied them. */
+export class LinkTimes {
+  /** Only the periods with a fault. */
+  readonly #periods: Period[] = [];
+
+  constructor(changes: readonly FaultsRecord[], from: NodeId, to: NodeId) {
+    for (const [i, [fromUs, faults]] of changes.entries()) {
+      const judgement = judgeFlow(faults, { from, to, direction: 'forward' });
+      const toUs = changes[i + 1]?.[0] ?? Infinity;
+      const last = this.#periods.at(-1);
+      if (judgement.state !== 'pass' && last?.toUs === fromUs && last.judgement.state !== 'pass')
+        this.#periods[this.#periods.length - 1] = { ...last, toUs };
+      else if (judgement.state !== 'pass' || judgement.shape.length > 0)
+        this.#periods.push({ fromUs, toUs, judgement });
+    }
+  }
+
+  judgeArrival(
+    messageClass: MessageClass,
+    sentUs: number,
+    arrivedUs: number,
+  ): 'delivered' | 'delayed' | 'held' {
+    let fate: 'delivered' | 'delayed' = 'delivered';
+    for (let i = this.#firstAfter(sentUs); (this.#periods[i]?.fromUs ?? Infinity) <= arrivedUs; i += 1) {
+      const { toUs, judgement } = this.#periods[i]!;
+      // A message that arrives during a cut had passed the proxy before it.
+      if (judgement.state !== 'pass' && toUs <= arrivedUs) return 'held';
+      if (judgement.state === 'pass' && isSlow(judgement, messageClass)) fate = 'delayed';
+    }
+    return fate;
+  }
+
+  /** True if a fault stopped the link for all of this time. */
+  isStopped(fromUs: number, toUs: number): boolean {
+    const period = this.#periods[this.#firstAfter(fromUs)];
+    return (
+      period !== undefined &&
+      period.judgement.state !== 'pass' &&
+      period.fromUs <= fromUs &&
+      period.toUs >= toUs
+    );
+  }
+
+  #firstAfter(us: number): number {
+    return findBoundary(this.#periods, ({ toUs }) => toUs <= us);
+  }
+}
+
+function isSlow({ shape }: Judgement, messageClass: MessageClass): boolean {
+  return shape.some(
+    (part) =>
+      isFor(part, messageClass) &&
+      (part.delayMs + part.jitterMs + part.reorder > 0 ||
+        part.bytesPerSecond !== null ||
+        part.latency !== undefined),
+  );
+}

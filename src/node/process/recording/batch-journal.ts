@@ -1,0 +1,92 @@
+import { crc32 } from 'node:zlib';
+import { TokenBucket } from '../../../lib/token-bucket.ts';
+import { readMachineMs } from './axis.ts';
+import { Journal, type RecordingPlace } from './journal.ts';
+
+/** A record waits at most this long for its write. */
+const waitMs = 50;
+/** Urgent records are written at once, but not more often than this. So a loaded node makes few system calls. */
+const urgentWritesPerS = 50;
+const urgentWritesInRow = 50;
+
+/** The first line of a writer is a `begin`, and the last one is an `end` unless the process was killed. */
+export type BatchKind = 'begin' | 'more' | 'end';
+
+/** A line of the journal. It has all records of its writer between the two times. */
+export interface Batch<R> {
+  readonly kind: BatchKind;
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Parses the records, which takes most of the time. */
+  read(): readonly R[];
+}
+
+/** Collects records, and writes them in batches with a checksum. Times are microseconds on the axis. */
+export class BatchJournal<R> {
+  readonly #journal: Journal;
+  readonly #zeroMs: number;
+  readonly #urgentWrites: TokenBucket;
+  #records: R[] = [];
+  #fromUs: number;
+  #timer: NodeJS.Timeout | null = null;
+  #isWriteQueued = false;
+  #isClosed = false;
+
+  constructor(place: RecordingPlace, name: string) {
+    this.#journal = new Journal(place, name);
+    this.#zeroMs = place.zeroMs;
+    this.#fromUs = this.nowUs();
+    this.#urgentWrites = new TokenBucket(urgentWritesPerS, urgentWritesInRow, this.#fromUs / 1000);
+    this.#write('begin');
+  }
+
+  nowUs(): number {
+    return Math.round((readMachineMs() - this.#zeroMs) * 1000);
+  }
+
+  /** An urgent record is written before the event loop goes on, unless there have been too many. */
+  add(record: R, nowUs: number, isUrgent: boolean): void {
+    this.#records.push(record);
+    if (this.#isWriteQueued) return;
+    if (!isUrgent || !this.#urgentWrites.take(nowUs / 1000)) return this.writeSoon();
+    this.#isWriteQueued = true;
+    queueMicrotask(() => this.#write('more'));
+  }
+
+  /** Writes a batch even without records, which shows that there were none. */
+  writeSoon(): void {
+    this.#timer ??= setTimeout(() => this.#write('more'), waitMs).unref();
+  }
+
+  close(): void {
+    this.#write('end');
+    this.#isClosed = true;
+    this.#journal.close();
+  }
+
+  #write(kind: BatchKind): void {
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    const [records, fromUs] = [this.#records, this.#fromUs];
+    this.#timer = null;
+    this.#isWriteQueued = false;
+    this.#records = [];
+    this.#fromUs = this.nowUs();
+    if (this.#isClosed) return;
+    this.#journal.append(() => {
+      const rest = `"${kind}",${fromUs},${this.#fromUs},${JSON.stringify(records)}]`;
+      return `[${crc32(rest)},${rest}`;
+    });
+  }
+}
+
+/** Null if the line is damaged. */
+export function parseBatch<R>(line: Buffer): Batch<R> | null {
+  const head = /^\[(\d+),"(begin|more|end)",(\d+),(\d+),/.exec(line.toString('latin1', 0, 64));
+  if (head === null || crc32(line.subarray(head[1]!.length + 2)) !== Number(head[1])) return null;
+  return {
+    kind: head[2] as BatchKind,
+    fromUs: Number(head[3]),
+    toUs: Number(head[4]),
+    read: () => JSON.parse(line.toString('utf8', head[0].length, line.length - 1)) as R[],
+  };
+}

@@ -1,0 +1,61 @@
+import type { Lane, MessageClass } from '../../../replication/message-class.ts';
+import type { MessageNotes } from '../../../replication/message-notes.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { Message } from '../../../replication/protocol.ts';
+import { BatchJournal } from './batch-journal.ts';
+import type { RecordingPlace } from './journal.ts';
+import type { NodeJournalRecord } from './records.ts';
+
+/** Records the messages that one node sends and receives. */
+export class MessageRecorder {
+  readonly #journal: BatchJournal<NodeJournalRecord>;
+  readonly #self: NodeId;
+  readonly #notes: MessageNotes | undefined;
+  #lastSentUs = 0;
+
+  constructor(place: RecordingPlace, self: NodeId, notes: MessageNotes | undefined) {
+    this.#journal = new BatchJournal(place, self);
+    this.#self = self;
+    this.#notes = notes;
+  }
+
+  /** Returns the time of sending, which no other message of this node has. */
+  noteSent(to: NodeId, lane: Lane, message: Message, shard: number): number {
+    const sentUs = (this.#lastSentUs = Math.max(this.#lastSentUs + 1, this.#journal.nowUs()));
+    const note = this.#notes?.take(message, this.#self) ?? [];
+    this.#journal.add(
+      ['sent', sentUs, to, message.class, lane, shard, note],
+      sentUs,
+      isUrgent(message.class),
+    );
+    return sentUs;
+  }
+
+  noteArrived(from: NodeId, messageClass: MessageClass, sentUs: number): void {
+    const nowUs = this.#journal.nowUs();
+    this.#journal.add(['got', sentUs, from, messageClass, nowUs], nowUs, isUrgent(messageClass));
+  }
+
+  noteUnsent(why: 'dropped' | 'replaced', sentUs: number): void {
+    this.#journal.add([why, sentUs], sentUs, false);
+  }
+
+  noteBroken(to: NodeId, lane: Lane, firstUs: number, lastUs: number): void {
+    const nowUs = this.#journal.nowUs();
+    this.#journal.add(['broken', nowUs, to, lane, firstUs, lastUs], nowUs, false);
+  }
+
+  /** Without this, a reader could not tell a node that gets no messages from one that no longer records. */
+  noteAlive(): void {
+    this.#journal.writeSoon();
+  }
+
+  close(): void {
+    this.#journal.close();
+  }
+}
+
+/** Other messages may belong to an operation, and a script may kill the node right after that. */
+function isUrgent(messageClass: MessageClass): boolean {
+  return messageClass !== 'heartbeat' && messageClass !== 'have';
+}

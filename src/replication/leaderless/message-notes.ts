@@ -1,0 +1,95 @@
+import { count } from '../../lib/text.ts';
+import { diskOfActor } from '../actor.ts';
+import type { MessageClass } from '../message-class.ts';
+import {
+  describeKeyWrite,
+  fewWrites,
+  shortenForNote,
+  type MessageMeaning,
+  type MessageNote,
+  type MessageNotes,
+} from '../message-notes.ts';
+import { nodeOfDisk, type NodeId } from '../node-id.ts';
+import { formatPosition } from '../position.ts';
+import type { Message } from '../protocol.ts';
+import { positionOfDot } from '../version-vector.ts';
+import type { LeaderlessMessage } from './message.ts';
+import type { KeyVersions, Sibling } from './siblings.ts';
+
+type VersionNote = readonly [key: string, value: string | null, actor: number, counter: number];
+/** `words` is a key for `fetch` and `forward`, and else a text for people. */
+type Note = readonly [id?: string, words?: string, versions?: readonly VersionNote[]];
+
+export const leaderlessNotes: MessageNotes = { take: takeNote, explain: explainNote };
+
+function takeNote(given: Message, from: NodeId): Note {
+  const message = given as LeaderlessMessage;
+  switch (message.class) {
+    case 'store':
+      return message.for === 'read-repair'
+        ? [message.id, 'read repair', noteRows([[message.key, message.versions]])]
+        : [message.id, '', noteOwnWrite(message.key, message.versions, from)];
+    case 'hint':
+      return [message.id, `for ${message.home}`, noteOwnWrite(message.key, message.versions, from)];
+    case 'handoff':
+      return [message.id, '', noteRows(message.rows)];
+    case 'stored':
+      return [message.id];
+    case 'fetch':
+      return [message.id, shortenForNote(message.key)];
+    case 'fetched':
+      return [message.id, describeValues(message.versions.siblings)];
+    case 'forward': {
+      const { op } = message.request;
+      return [message.id, shortenForNote('key' in op ? op.key : ('keys' in op && op.keys[0]) || '')];
+    }
+    case 'forwarded':
+      return [message.id, message.outcome.type];
+    case 'repair':
+      return [message.id, `compares ${message.question.about}`];
+    case 'repaired':
+      return [message.id, '', message.answer?.about === 'keys' ? noteRows(message.answer.rows) : []];
+    default:
+      return [];
+  }
+}
+
+function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
+  const [id, words = '', versions = []] = note as Note;
+  if (id === undefined) return { text: '' };
+  if (messageClass === 'fetch' || messageClass === 'forward')
+    return { text: words, id, serves: { key: words, isForward: messageClass === 'forward' } };
+  if (versions.length === 0) return { text: words, id };
+  const writes = versions.map(([key, value, actor, counter]) => {
+    return { at: formatPosition(positionOfDot({ actor, counter })), key, value };
+  });
+  const what =
+    writes.length === 1
+      ? describeKeyWrite(writes[0]!.key, writes[0]!.value)
+      : count(writes.length, 'version');
+  return { text: words === '' ? what : `${what} (${words})`, id, writes };
+}
+
+/** The message has all versions of the key, but its reason is the last version that the sender has made. */
+function noteOwnWrite(key: string, { siblings }: KeyVersions, from: NodeId): readonly VersionNote[] {
+  let own: Sibling | null = null;
+  for (const one of siblings) {
+    if (nodeOfDisk(diskOfActor(one.actor)) !== from) continue;
+    if (own === null || one.actor !== own.actor || one.counter > own.counter) own = one;
+  }
+  return own === null ? [] : [noteVersion(key, own)];
+}
+
+function noteRows(rows: readonly (readonly [string, KeyVersions])[]): readonly VersionNote[] {
+  return rows.flatMap(([key, { siblings }]) => siblings.map((one) => noteVersion(key, one)));
+}
+
+function noteVersion(key: string, { value, actor, counter }: Sibling): VersionNote {
+  return [shortenForNote(key), shortenForNote(value), actor, counter];
+}
+
+function describeValues(siblings: readonly Sibling[]): string {
+  if (siblings.length > fewWrites) return `${siblings.length} versions`;
+  if (siblings.length === 0) return 'no value';
+  return siblings.map(({ value }) => shortenForNote(value) ?? 'deleted').join(', ');
+}

@@ -1,0 +1,91 @@
+import { count } from '../../lib/text.ts';
+import type { MessageClass } from '../message-class.ts';
+import {
+  describeCarried,
+  fewWrites,
+  shortenForNote,
+  type CarriedWrite,
+  type MessageMeaning,
+  type MessageNote,
+  type MessageNotes,
+  type WriteMark,
+} from '../message-notes.ts';
+import type { NodeId } from '../node-id.ts';
+import { formatPosition } from '../position.ts';
+import type { Message } from '../protocol.ts';
+import { logSequence, singleLeaderNotes } from '../single-leader/message-notes.ts';
+import { positionOfDot } from '../version-vector.ts';
+import { changeIn, type Change } from './data/change.ts';
+import { isForLeader } from './message.ts';
+
+/** `index` is the place in the log of a region, and 0 for a change between leaders. */
+type ChangeNote = readonly [
+  actor: number,
+  counter: number,
+  index: number,
+  key?: string,
+  value?: string | null,
+];
+
+/** Clients know a write by its origin and counter, so the entries within a region are noted in that way too. */
+export const multiLeaderNotes: MessageNotes = { take: takeNote, explain: explainNote };
+
+function takeNote(message: Message, from: NodeId): MessageNote {
+  const { entries } = message;
+  if (entries !== undefined) {
+    const changes = entries.flatMap((entry) => {
+      const change = changeIn(entry);
+      return change === null ? [] : [noteChange(change, entry.at.index, entries.length)];
+    });
+    return [entries.length, changes];
+  }
+  if (!isForLeader(message)) return singleLeaderNotes.take(message, from);
+  switch (message.class) {
+    case 'changes':
+      return [
+        message.changes.length,
+        message.changes.map((one) => noteChange(one, 0, message.changes.length)),
+      ];
+    case 'have':
+      return message.have;
+    case 'state':
+      return [`part ${message.part + 1} of ${message.parts}`];
+    case 'prepare':
+      return [shortenForNote(message.keys[0] ?? ''), message.id];
+    case 'prepared':
+      return [message.agrees ? 'agrees' : 'sees a conflict', message.id];
+    default:
+      return [];
+  }
+}
+
+function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
+  if (messageClass === 'append' || messageClass === 'changes') {
+    const [size, changes] = note as readonly [number, readonly ChangeNote[]];
+    const writes = changes.map(explainChange);
+    const several = count(size, messageClass === 'append' ? 'entry' : 'change');
+    return { text: size === 1 && writes.length === 1 ? describeCarried(writes) : several, writes };
+  }
+  if (messageClass === 'have') {
+    const confirms = note as readonly WriteMark[];
+    const places = confirms.map(([actor, counter]) => formatPosition(positionOfDot({ actor, counter })));
+    return { text: `has ${places.join(', ') || 'no changes'}`, confirms };
+  }
+  if (messageClass !== 'prepare' && messageClass !== 'prepared')
+    return singleLeaderNotes.explain(messageClass, note);
+  const [text, id] = note as readonly [string, string];
+  return messageClass === 'prepare' ? { text, id, serves: { key: text, isForward: false } } : { text, id };
+}
+
+function noteChange({ key, version }: Change, index: number, among: number): ChangeNote {
+  const { actor, counter, value, type } = version;
+  if (among > fewWrites) return [actor, counter, index];
+  // The value of a counter or a collection has an inner form that no client has written.
+  if (type !== undefined) return [actor, counter, index, shortenForNote(key)];
+  return [actor, counter, index, shortenForNote(key), shortenForNote(value)];
+}
+
+function explainChange([actor, counter, index, key, value]: ChangeNote): CarriedWrite {
+  const mark: WriteMark = index === 0 ? [actor, counter] : [logSequence, index];
+  return { at: formatPosition(positionOfDot({ actor, counter })), mark, key, value };
+}
