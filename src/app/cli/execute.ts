@@ -171,7 +171,7 @@ class Line {
         );
       return await shell(result, this.inheritedGlobals(), this.output);
     }
-    if (result.kind === 'screen') {
+    if (result.kind === 'screen' || result.kind === 'replay') {
       const { show } = this.host;
       const isShown = show !== null && !this.output.json && (await show(result, this.output, signal));
       return isShown ? exitCodes.ok : await this.print(result.stream(), signal);

@@ -1,4 +1,4 @@
-import type { Context, LabRequest, ScreenResult, ShellResult } from '../commands/command.ts';
+import type { Context, LabRequest, ReplayResult, ScreenResult, ShellResult } from '../commands/command.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output } from './output.ts';
 import type { ParsedCommand } from './parse.ts';
@@ -27,7 +27,9 @@ export interface Host {
    * Shows a screen until the user leaves it. False or null: there is no terminal for it, so the result is printed as
    * lines.
    */
-  readonly show: ((screen: ScreenResult, output: Output, signal: AbortSignal) => Promise<boolean>) | null;
+  readonly show:
+    | ((screen: ScreenResult | ReplayResult, output: Output, signal: AbortSignal) => Promise<boolean>)
+    | null;
   /** Shows a lab on a screen and returns the exit code; null if the lab has to be printed as lines. */
   readonly showLab?: (result: LabRequest, output: Output, signal: AbortSignal) => Promise<number | null>;
   /** Runs lines from a terminal or standard input; null inside another shell or command. */

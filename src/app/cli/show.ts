@@ -1,4 +1,4 @@
-import type { ScreenResult } from '../commands/command.ts';
+import type { ReplayResult, ScreenResult } from '../commands/command.ts';
 import { withCommand } from './called-as.ts';
 import { wantsColour, type Output } from './output.ts';
 
@@ -10,32 +10,37 @@ export interface ShowOptions {
 }
 
 /** Loads the code of screens and shows one. False if the result has to be printed as lines. */
-export async function show(result: ScreenResult, { output, signal, onOpen }: ShowOptions): Promise<boolean> {
+export async function show(
+  result: ScreenResult | ReplayResult,
+  { output, signal, onOpen }: ShowOptions,
+): Promise<boolean> {
   const { stdin, stdout, env } = process;
   const { plain, once } = result.options;
   if (plain || (!once && !canShow(env))) return false;
   const colour = wantsColour(stdout, env);
   const called = output.calledAs?.() ?? 'replab';
   if (once) {
-    const { frameOnce } = await import('../tui/once.ts');
+    const { frameOnce, replayOnce } = await import('../tui/once.ts');
     const size = {
       columns: sizeOr(stdout.columns, env['COLUMNS'], 80),
       rows: sizeOr(stdout.rows, env['LINES'], 24),
     };
-    output.out(`${await frameOnce(result, size, { colour, called })}\n`);
+    const io = { colour, called };
+    output.out(
+      `${result.kind === 'replay' ? replayOnce(result, size, io) : await frameOnce(result, size, io)}\n`,
+    );
     return true;
   }
   // React reads this when it is loaded, and is several times slower without it.
   env['NODE_ENV'] = 'production';
+  const io = { stdin, stdout, colour, called, signal, onOpen };
+  if (result.kind === 'replay') {
+    const { showReplay } = await import('../tui/replay/screen.ts');
+    await showReplay(result, io);
+    return true;
+  }
   const { showScreen } = await import('../tui/screen.ts');
-  const why = await showScreen(result, {
-    stdin,
-    stdout,
-    colour,
-    called,
-    signal,
-    onOpen,
-  });
+  const why = await showScreen(result, io);
   if (!output.quiet) output.err(`${output.style.dim(withCommand(why, called))}\n`);
   return true;
 }

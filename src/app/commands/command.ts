@@ -3,6 +3,7 @@ import type { ExitCode } from '../../cluster/control/exit-codes.ts';
 import type { Chance } from '../../lib/chance.ts';
 import type { Completes } from './completes.ts';
 import type { InputLimit } from './input.ts';
+import type { ReplayedRun } from './replayed-run.ts';
 import type { Style } from './style.ts';
 
 /**
@@ -212,6 +213,18 @@ export interface ScreenResult {
   stream(): StreamResult;
 }
 
+/** A recorded run: a screen that plays it if there is a terminal, else the stream. */
+export interface ReplayResult {
+  readonly kind: 'replay';
+  readonly run: ReplayedRun;
+  /** The time of the first frame. */
+  readonly startMs: number;
+  /** False: the replay begins paused. */
+  readonly plays: boolean;
+  readonly options: Omit<ScreenOptions, 'named'>;
+  stream(): StreamResult;
+}
+
 /** A request to run command lines, one after another, from a terminal or from standard input. */
 export interface ShellResult {
   readonly kind: 'shell';
@@ -254,7 +267,13 @@ export interface LabAsked {
 export const labActions = ['list', 'show', 'run', 'step', 'new'] as const;
 export type LabAction = (typeof labActions)[number];
 
-export type CommandResult = DocumentResult | StreamResult | ScreenResult | ShellResult | LabRequest;
+export type CommandResult =
+  | DocumentResult
+  | StreamResult
+  | ScreenResult
+  | ReplayResult
+  | ShellResult
+  | LabRequest;
 
 /** Ties the types of `run`'s input to the declared arguments and options. */
 export function defineCommand<const A extends Args, const O extends Options>(

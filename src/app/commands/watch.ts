@@ -1,17 +1,31 @@
 import { type ClusterConnection, openCluster } from '../../cluster/client/cluster-connection.ts';
-import type { ClusterEvent } from '../../model/event.ts';
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { type StreamItem, type StreamResult, defineCommand } from './command.ts';
+import { usageError } from '../../cluster/control/errors.ts';
+import { parseDuration } from '../../lib/duration.ts';
+import { type Option, type StreamItem, type StreamResult, defineCommand } from './command.ts';
 import { opening } from './opening.ts';
-import { eventLine } from './event-text.ts';
-import { duration, flag, oneOf } from './params.ts';
+import { completing, duration, flag, oneOf, text, UsageError } from './params.ts';
+import { runSummary, runWords } from './runs.ts';
 import { pushed } from './streams.ts';
-import { eachShard } from '../../model/shard-view.ts';
-import type { Style } from './style.ts';
+import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
+import { openReplay } from './watch-replay.ts';
 
 /** The views, in the order of their keys. */
 export const viewNames = ['overview', 'links', 'keys', 'events', 'map'] as const;
 export type ViewName = (typeof viewNames)[number];
+
+const atOption: Option<number | null> = {
+  placeholder: 'TIME',
+  summary: 'with --replay: begin at this time of the run, such as 3.5s',
+  fallback: null,
+  parse(given) {
+    if (given === undefined) return null;
+    // The screen and `events` show times with a plus.
+    const ms = parseDuration(given.replace(/^\+/, ''));
+    if (ms === null) throw new UsageError('a time of the run, such as 3.5s or 2m');
+    // A time with two decimals is probably copied from there, so it includes all that is shown with this time.
+    return /\.\d\ds$/.test(given) ? ms + 4.99 : ms;
+  },
+};
 
 export const watchCommand = defineCommand({
   name: 'watch',
@@ -19,6 +33,8 @@ export const watchCommand = defineCommand({
   notes: [
     'On the screen, `?` lists the keys, and `q` leaves the screen while the cluster goes on. A key that changes something also shows the command that does the same.',
     'If there is no terminal, or with `--plain`, the command prints lines: each event, and the state of the cluster when it changes. With `--json` it prints a snapshot per line when something changes.',
+    '`--replay` plays a recorded run in the same views, and changes no cluster. Space pauses, `b` reverses, `-` and `+` set the speed, and `n` goes to the next event. Long times in which nothing happens are skipped. The contents of nodes are not recorded, so the view `keys` lists the operations of clients.',
+    'A replay prints its lines or snapshots without waiting. With `--once` it shows the time of `--at`, or else the end.',
   ],
   args: {},
   options: {
@@ -27,15 +43,22 @@ export const watchCommand = defineCommand({
     once: flag('show the current state once, and end'),
     plain: flag('print lines instead of a screen'),
     ascii: flag('use only ASCII characters'),
+    replay: completing(runWords, text('RUN', `play a recorded run: ${runSummary}`)),
+    at: atOption,
   },
   examples: [
     { run: 'replab watch', does: 'open the screen; `q` leaves it' },
     { run: 'replab watch --once --view links', does: 'print the links once' },
     { run: 'replab watch --json', does: 'print a snapshot per line when something changes' },
+    { run: 'replab watch --replay c1', does: 'play what has happened in the cluster c1' },
+    { run: 'replab watch --replay c1 --once --view events', does: 'print the last frame of that replay' },
   ],
   endless: ({ options }) => !options.once,
   unwindMs: 1000,
-  async run(context, { options: { every, ...options } }) {
+  async run(context, { options: { every, replay, at, ...options } }) {
+    if (replay !== null) return openReplay(context, replay, at, { everyMs: every, ...options });
+    if (at !== null)
+      throw usageError('watch', '--at names a time of a recorded run, so it needs --replay RUN.');
     const cluster = await openCluster(opening(context));
     return {
       kind: 'screen',
@@ -49,80 +72,25 @@ export const watchCommand = defineCommand({
 
 function onceStream(cluster: ClusterConnection): StreamResult {
   const items = pushed<StreamItem>(async (push) => {
-    push(itemOf(await cluster.freshSnapshot().finally(() => cluster.close())));
+    push(snapshotItem(await cluster.freshSnapshot().finally(() => cluster.close())));
   });
   return { kind: 'stream', items };
 }
 
-type Seen = { readonly event: ClusterEvent } | { readonly snapshot: Snapshot };
-
 function stream(cluster: ClusterConnection, everyMs: number): StreamResult {
-  const seen = pushed<Seen>((push) => follow(cluster, everyMs, push).finally(() => cluster.close()));
-  return { kind: 'stream', items: lines(seen) };
+  const seen = pushed<Watched>((push) => follow(cluster, everyMs, push).finally(() => cluster.close()));
+  return { kind: 'stream', items: watchLines(seen) };
 }
 
 /** Pushes new events and snapshots until the cluster ends. */
 async function follow(
   cluster: ClusterConnection,
   everyMs: number,
-  push: (seen: Seen) => void,
+  push: (seen: Watched) => void,
 ): Promise<void> {
   const { events: after } = await cluster.recentSnapshot();
   await Promise.all([
     cluster.request('events', { after, follow: true }, { onItem: (event) => push({ event }) }),
     cluster.request('watch', { everyMs }, { onItem: (snapshot) => push({ snapshot }) }),
   ]);
-}
-
-/** JSON output has only snapshots. Text has the events, and the state of the cluster when it changes. */
-async function* lines(all: AsyncIterable<Seen>): AsyncGenerator<StreamItem> {
-  let before = '';
-  for await (const seen of all) {
-    if ('event' in seen) {
-      yield { json: null, text: (style, columns) => eventLine(seen.event, style, columns) };
-      continue;
-    }
-    const state = stateFields(seen.snapshot);
-    yield state === before ? { json: seen.snapshot, text: () => null } : itemOf(seen.snapshot);
-    before = state;
-  }
-}
-
-function itemOf(snapshot: Snapshot): StreamItem {
-  return { json: snapshot, text: (style) => stateLine(snapshot, style) };
-}
-
-/**
- * `n1=leader n2=follower n3=follower,behind  contents=behind  faults=f1`: the part of the state that gets a new line
- * when it changes. It contains only that a node is behind, and not how far, because the distance changes all the time.
- * With several shards, a node has a role in each: `leader/follower`.
- */
-export function stateFields(snapshot: Snapshot): string {
-  const { nodes, faults, divergence, phase, health } = snapshot;
-  const shards = eachShard(snapshot);
-  return [
-    ...nodes.map(({ id }, i) => `${id}=${shards.map((shard) => stateWord(shard.nodes[i]!)).join('/')}`),
-    ...Object.entries(health.facts).map(([name, value]) => `${name}=${value}`),
-    `contents=${divergence.state}`,
-    `faults=${faults.map(({ id }) => id).join(',') || '-'}`,
-    ...(phase === 'ready' ? [] : [`phase=${phase}`]),
-  ].join(' ');
-}
-
-/** The state in the form of an event line without a number and a node. The verdict follows in words. */
-export function stateLine(snapshot: Snapshot, style: Style): string {
-  const since = `+${(snapshot.tMs / 1000).toFixed(2)}s`.padStart(9);
-  const { level, summary } = snapshot.health;
-  const head = `${style.dim(`${'-'.padEnd(5)} ${since}`)}  -    ${style.bold('state')}`;
-  return `${head}  ${stateFields(snapshot)}  ${style[level](`verdict=${JSON.stringify(summary)}`)}`;
-}
-
-function stateWord({ state, role, behind, stopped, troubles }: NodeView): string {
-  if (state !== 'running') return state;
-  return [
-    role ?? 'silent',
-    ...(stopped === null ? [] : ['halted']),
-    ...(troubles ?? []),
-    ...((behind ?? 0) > 0 ? ['behind'] : []),
-  ].join(',');
 }

@@ -4,7 +4,7 @@ import { viewNames } from '../commands/watch.ts';
 import { count } from '../../lib/text.ts';
 import { headline } from './headline.ts';
 import { writesPerSecond } from './history.ts';
-import { keysFor, lastKeys, type Key } from './keys.ts';
+import type { Key } from './keys.ts';
 import {
   clipLine,
   clipStart,
@@ -17,6 +17,8 @@ import {
   type Span,
 } from './line.ts';
 import { cellOf, lateWord, roleOf } from './node-words.ts';
+import { findKeys } from './replay/keys.ts';
+import { describeSkip, drawTransport } from './replay/transport-lines.ts';
 import type { Scene, Size } from './scene.ts';
 import { visibleNodes, windowAround } from './selection.ts';
 import { body, type View } from './view.ts';
@@ -42,9 +44,12 @@ export function isSmall({ columns, rows }: Size): boolean {
 /** Makes the whole screen. The result never has more lines or columns than the screen. */
 export function frameOf(scene: Scene, size: Size): ScreenFrame {
   const { columns, rows } = size;
-  const { small } = scene;
+  const { small, replay } = scene;
   const top = small ? [headline(scene)] : [headline(scene), about(scene, columns)];
-  const bottom = small ? [smallFoot(scene, columns)] : [...saidLines(scene, columns), footer(scene, columns)];
+  const bottom = [
+    ...(replay === undefined ? [] : drawTransport(scene, replay, columns)),
+    ...(small ? [smallFoot(scene, columns)] : [...saidLines(scene, columns), footer(scene, columns)]),
+  ];
   const room: Size = { columns, rows: rows - top.length - bottom.length - (small ? 0 : 1) };
   const { lines, scrollMax, note, buckets } = room.rows > 0 ? viewOf(scene)(scene, room) : body([]);
   const tabs = small ? [] : [tabLine(scene, columns, note)];
@@ -94,7 +99,8 @@ function about(scene: Scene, columns: number): Line {
     ...(snapshot.divergence.state === 'behind' ? [] : [`contents ${snapshot.divergence.state}`]),
     snapshot.mode,
   ];
-  const left: Line = [' ', ['bold', snapshot.cluster], ['dim', `  ${facts.join(` ${glyphs.dot} `)}`]];
+  const name = scene.replay === undefined ? snapshot.cluster : `REPLAY of ${snapshot.cluster}`;
+  const left: Line = [' ', ['bold', name], ['dim', `  ${facts.join(` ${glyphs.dot} `)}`]];
   return justify(left, [['dim', `event ${snapshot.events} `]], columns, glyphs.more);
 }
 
@@ -153,6 +159,8 @@ function saidLines(scene: Scene, columns: number): readonly Line[] {
   const { state, glyphs } = scene;
   const said = saidLine(scene, columns);
   if (state.input.kind !== 'keys' && state.input.kind !== 'help') return [said];
+  // Advice would be about a cluster of the past.
+  if (scene.replay !== undefined) return [state.said === null ? describeSkip(scene.replay) : said];
   const advice = adviceOf(scene);
   const whole: Line = [...said, ...advice];
   if (widthOfLine(whole) <= columns) return [whole];
@@ -178,9 +186,14 @@ function adviceOf({ snapshot, health, state, called }: Scene): Line {
 /**
  * Shows as many keys as fit, in the order of their table. The keys for help and for leaving are always at the right.
  */
-function footer({ state, glyphs, snapshot }: Scene, columns: number): Line {
-  const label = (key: Key): readonly Span[] => [['bold', key.keys.map(keyLabel)[0]!], ` ${key.footer}  `];
-  const right = lastKeys.flatMap(label);
+function footer(scene: Scene, columns: number): Line {
+  const { state, glyphs } = scene;
+  const { main, last } = findKeys(scene);
+  const label = (key: Key): readonly Span[] => [
+    ['bold', key.label ?? keyLabel(key.keys[0]!)],
+    ` ${key.footer}  `,
+  ];
+  const right = last.flatMap(label);
   const hints: Readonly<Partial<Record<typeof state.input.kind, string>>> = {
     ask: 'y yes   n no',
     help: 'Up Down PgUp PgDn scroll   Home: beginning   End: end   Esc goes back',
@@ -190,7 +203,7 @@ function footer({ state, glyphs, snapshot }: Scene, columns: number): Line {
   const hint = hints[state.input.kind];
   if (hint !== undefined) return [['dim', ` ${hint}`]];
   const left: Span[] = [' '];
-  for (const key of keysFor(snapshot.mode)) {
+  for (const key of main) {
     if (key.footer === undefined) continue;
     const more = label(key);
     if (widthOfLine([...left, ...more, ...right]) > columns - 2) break;

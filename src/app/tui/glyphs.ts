@@ -18,6 +18,11 @@ export interface Glyphs {
   readonly event: string;
   readonly dot: string;
   readonly arrow: string;
+  readonly forwards: string;
+  readonly backwards: string;
+  /** The part of a replay before its position, and the position. */
+  readonly played: string;
+  readonly position: string;
   /** The bars of a sparkline, the lowest first. The lowest one stands only for 0. */
   readonly bars: readonly string[];
 }
@@ -41,6 +46,10 @@ export const unicodeGlyphs: Glyphs = {
   event: '●',
   dot: '·',
   arrow: '→',
+  forwards: '►',
+  backwards: '◄',
+  played: '━',
+  position: '█',
   bars: ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'],
 };
 
@@ -63,5 +72,9 @@ export const asciiGlyphs: Glyphs = {
   event: 'o',
   dot: '.',
   arrow: '>',
+  forwards: '>',
+  backwards: '<',
+  played: '=',
+  position: '#',
   bars: ['_', '.', ':', '-', '=', '+', '*', '#'],
 };

@@ -10,6 +10,8 @@ export interface ScreenHistory {
   readonly bucket: number;
   /** The largest lag in each bucket, in entries, oldest first. The last value belongs to `bucket`. Null: not known. */
   readonly lag: ReadonlyMap<NodeId, readonly (number | null)[]>;
+  /** The lag in the newest snapshot. It lasts until the next one, unlike the peak of its bucket. */
+  readonly newestLag: ReadonlyMap<NodeId, number | null>;
   /** The last answer of each node. */
   readonly seen: ReadonlyMap<NodeId, SeenNodeView>;
   /** The total number of writes at different times, newest last. */
@@ -26,6 +28,8 @@ export interface SeenNodeView {
   readonly tMs: number;
 }
 
+/** The number of events that a screen has; older ones are dropped. */
+export const mostEvents = 2000;
 export const bucketMs = 500;
 const mostBuckets = 240;
 const rateMs = 2000;
@@ -33,6 +37,7 @@ const rateMs = 2000;
 export const noHistory: ScreenHistory = {
   bucket: -1,
   lag: new Map(),
+  newestLag: new Map(),
   seen: new Map(),
   writes: [],
 };
@@ -46,6 +51,7 @@ export function remember(history: ScreenHistory, snapshot: Snapshot): ScreenHist
     lag: new Map(
       nodes.map((node) => [node.id, withLag(before.lag.get(node.id), node, bucket > history.bucket)]),
     ),
+    newestLag: new Map(nodes.map(({ id, behind }) => [id, behind])),
     seen: new Map([...before.seen, ...nodes.flatMap((node) => seenOf(node, tMs))]),
     writes: withWrite(before.writes, snapshot),
   };
@@ -58,8 +64,8 @@ export function advance(history: ScreenHistory, tMs: number): ScreenHistory {
   if (steps === 0) return { ...history, bucket };
   const lag = new Map(
     [...history.lag].map(([id, lags]) => {
-      const again = Array.from({ length: steps }, () => lags.at(-1) ?? null);
-      return [id, [...lags, ...again].slice(-mostBuckets)] as const;
+      const again = Array.from({ length: steps }, () => history.newestLag.get(id) ?? null);
+      return [id, lags.concat(again).slice(-mostBuckets)] as const;
     }),
   );
   return { ...history, bucket, lag };
@@ -90,7 +96,8 @@ function withLag(
   const newest = isFirst ? null : (lags.at(-1) ?? null);
   // Keeps the largest lag of the bucket, so that no peak is lost between two frames.
   const most = behind === null || newest === null ? (behind ?? newest) : Math.max(newest, behind);
-  return [...lags.slice(0, -1), most];
+  if (lags.length === 0) return [most];
+  return lags.at(-1) === most ? lags : lags.with(-1, most);
 }
 
 function seenOf(node: NodeView, tMs: number): readonly (readonly [NodeId, SeenNodeView])[] {

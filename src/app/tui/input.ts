@@ -1,12 +1,13 @@
-import { hasOneWriter } from '../../cluster/client/modes.ts';
-import { keyBindings, lastKeys, type Key } from './keys.ts';
+import type { Key } from './keys.ts';
+import { findKeys } from './replay/keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
 
-const byName: ReadonlyMap<string, Key> = new Map(
-  [...keyBindings, ...lastKeys].flatMap((key) => key.keys.map((name) => [name, key])),
-);
+function findKey(scene: Scene, name: string): Key | undefined {
+  const { main, last } = findKeys(scene);
+  return [...main, ...last].find(({ keys }) => keys.includes(name));
+}
 
 /**
  * Returns the state after a key press. `name`: the typed character, or the name of a special key. While the user types
@@ -28,7 +29,7 @@ function withSelection(scene: Scene, state: ViewState): ViewState {
 function pressedAnywhere(scene: Scene, name: string): Pressed {
   const { state } = scene;
   const { input } = state;
-  if (name === 'ctrl-c' || name === 'ctrl-z' || name === 'ctrl-l') return byName.get(name)!.press(scene);
+  if (name === 'ctrl-c' || name === 'ctrl-z' || name === 'ctrl-l') return findKey(scene, name)!.press(scene);
   switch (input.kind) {
     case 'help':
       return scrolledHelp(state, name);
@@ -50,11 +51,8 @@ function pressedAnywhere(scene: Scene, name: string): Pressed {
         done: () => submitted(scene, input.text),
         cancel: () => ({ state: { ...state, input: { kind: 'keys' } } }),
       });
-    case 'keys': {
-      const key = byName.get(name);
-      const isKnown = key !== undefined && (!key.isForWriter || hasOneWriter(scene.snapshot.mode));
-      return isKnown ? key.press(scene) : { state };
-    }
+    case 'keys':
+      return findKey(scene, name)?.press(scene) ?? { state };
   }
 }
 
@@ -92,7 +90,7 @@ function submitted(scene: Scene, text: string): Pressed {
     return { state: { ...after, said: { level: 'bad', command: text, text: 'a quote is not closed' } } };
   const line = withoutHabits(words);
   if (line.length === 0) return { state: after };
-  if (line.length === 1 && line[0] === 'help') return byName.get('?')!.press({ ...scene, state: after });
+  if (line.length === 1 && line[0] === 'help') return findKey(scene, '?')!.press({ ...scene, state: after });
   return { state: after, effect: { kind: 'run', words: line } };
 }
 

@@ -13,12 +13,15 @@ export interface Key {
   readonly does: string;
   /** The word in the footer. If the footer is too narrow, the last rows are left out. */
   readonly footer?: string;
+  /** The keys in the footer, if the row stands there for its opposite too. */
+  readonly label?: string;
   /** The key works only in modes where one node takes the writes. */
   readonly isForWriter?: true;
   press(scene: Scene): Pressed;
 }
 
 export const keyGroups = {
+  time: 'The replay',
   node: 'The selected node',
   network: 'The network',
   look: 'Views',

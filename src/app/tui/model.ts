@@ -9,7 +9,7 @@ import { connectivityOf } from '../../faults/connectivity.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';
 import { asciiGlyphs, unicodeGlyphs } from './glyphs.ts';
-import { advance, isMoving, noHistory, remember } from './history.ts';
+import { advance, isMoving, mostEvents, noHistory, remember } from './history.ts';
 import { paste, press } from './input.ts';
 import { paintLine, type Painter } from './line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
@@ -36,9 +36,6 @@ export interface RunningCommand {
   readonly command: string;
   readonly words: readonly string[];
 }
-
-/** The number of events that are kept; older ones are dropped. */
-const mostEvents = 2000;
 
 /**
  * The data of the screen: the state of the cluster, and the choices of the user. The local time is always an argument.
@@ -109,6 +106,11 @@ export class ScreenModel {
     if (reads) this.#state = { ...this.#state, scroll: Math.max(1, scroll + rows() - before) };
   }
 
+  /** Shows the state of another time of a recorded run. */
+  replace(seen: SeenCluster): void {
+    this.#seen = seen;
+  }
+
   compared(diff: DiffView): void {
     this.#seen = { ...this.#seen, diff };
   }
@@ -127,6 +129,8 @@ export class ScreenModel {
 
   /** True if the screen changes although no new data arrive. */
   get isMoving(): boolean {
+    // The time of a replay moves only with its transport.
+    if (this.#seen.replay !== undefined) return false;
     return this.#held === null && isMoving(this.#seen.history, this.#seen.nowMs, this.#buckets);
   }
 

@@ -1,10 +1,11 @@
-import type { ScreenResult } from '../commands/command.ts';
+import type { ReplayResult, ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/watch.ts';
 import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
 import { painterOf } from './painter.ts';
+import { Player } from './replay/player.ts';
 import type { Size } from './scene.ts';
 
 /** One frame of a view as text, cut to `size`, and without the lines for keys. */
@@ -30,9 +31,24 @@ export async function frameOnce(
     model.add(events);
     if (options.view === 'keys')
       model.compared({ kind: 'read', diff: await diffFirstShard(cluster, snapshot) });
-    // The last two lines are for messages and keys.
-    return model.frame().slice(0, -2).join('\n').trimEnd();
+    return joinFrame(model);
   } finally {
     cluster.close();
   }
+}
+
+/** The same for a time of a recorded run. */
+export function replayOnce(
+  replay: ReplayResult,
+  size: Size,
+  { colour, called }: Pick<ScreenIo, 'colour' | 'called'>,
+): string {
+  const { model } = new Player(replay, { called, painter: painterOf(colour), size });
+  // A small screen has only one line below the position.
+  return model.scene().small ? model.frame().slice(0, -1).join('\n') : joinFrame(model);
+}
+
+function joinFrame(model: ScreenModel): string {
+  // The last two lines are for messages and keys.
+  return model.frame().slice(0, -2).join('\n').trimEnd();
 }

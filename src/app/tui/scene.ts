@@ -2,8 +2,11 @@ import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { HealthView, Snapshot } from '../../model/snapshot.ts';
 import type { Connectivity } from '../../faults/connectivity.ts';
+import type { ReplayedRun } from '../commands/replayed-run.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
+import type { TimelineMark } from './replay/timeline.ts';
+import type { TransportState } from './replay/transport.ts';
 import type { ViewState } from './view-state.ts';
 
 export interface Size {
@@ -34,6 +37,14 @@ export interface SeenCluster {
   readonly nowMs: number;
   /** For how long the supervisor has not answered; null while it does. */
   readonly silentMs: number | null;
+  /** Absent if the cluster is live. */
+  readonly replay?: ReplayView;
+}
+
+export interface ReplayView {
+  readonly run: ReplayedRun;
+  readonly marks: readonly TimelineMark[];
+  readonly transport: TransportState;
 }
 
 /** The input of a frame. The same scene always gives the same frame. */

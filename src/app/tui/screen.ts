@@ -96,6 +96,7 @@ class Screen {
     this.#lookCloser();
     switch (effect?.kind) {
       case undefined:
+      case 'move':
         return;
       case 'run':
         return void this.#run(effect.words);

@@ -1,5 +1,6 @@
 import type { ViewName } from '../commands/watch.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { TransportMove } from './replay/transport.ts';
 
 /** The choices of the user, and the last message. */
 export interface ViewState {
@@ -35,6 +36,7 @@ export interface Said {
 /** An action of a key that changes more than the state of the screen. */
 export type KeyEffect =
   | { readonly kind: 'run'; readonly words: readonly string[] }
+  | { readonly kind: 'move'; readonly move: TransportMove }
   | { readonly kind: 'leave' }
   | { readonly kind: 'interrupt' }
   | { readonly kind: 'suspend' }

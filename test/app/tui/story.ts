@@ -126,7 +126,7 @@ export function halved(count: number, index: number, tMs: number): Snapshot {
   });
 }
 
-const happened: readonly ClusterEvent[] = [
+export const happened: readonly ClusterEvent[] = [
   { seq: 1, tMs: 100, node: null, name: 'up', fields: { nodes: 3, mode: 'single-leader', kept: false } },
   { seq: 2, tMs: 300, node: 'n1', name: 'promoted', fields: { epoch: '1@n1', at: '1@n1/1' } },
   { seq: 3, tMs: 320, node: 'n2', name: 'following', fields: { leader: 'n1', epoch: '1@n1' } },

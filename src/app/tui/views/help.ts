@@ -3,15 +3,18 @@ import { fold } from '../../../lib/fold.ts';
 import { hasOneWriter } from '../../../cluster/client/modes.ts';
 import { screenColumnsOf } from '../../commands/replica-columns.ts';
 import type { Glyphs } from '../glyphs.ts';
-import { keyGroups, keysFor, lastKeys } from '../keys.ts';
-import type { Line } from '../line.ts';
+import { keyGroups } from '../keys.ts';
+import { safe, type Line } from '../line.ts';
+import { findKeys } from '../replay/keys.ts';
+import type { Scene } from '../scene.ts';
 import { scrolled, type View } from '../view.ts';
 
 /** The description of every key and column. The keys come from the table that also handles them. */
 export const helpView: View = (scene, { columns, rows }) => {
-  const { mode } = scene.snapshot;
-  const all = [...keysFor(mode), ...lastKeys];
-  const lines = Object.entries(keyGroups).flatMap(([group, title]): Line[] => [
+  const { main, last } = findKeys(scene);
+  const all = [...main, ...last];
+  const groups = Object.entries(keyGroups).filter(([group]) => all.some((key) => key.group === group));
+  const lines = groups.flatMap(([group, title]): Line[] => [
     [['bold', title]],
     ...all
       .filter((key) => key.group === group)
@@ -21,8 +24,34 @@ export const helpView: View = (scene, { columns, rows }) => {
   const titles = columnWords(scene.snapshot, scene.glyphs).flatMap(([title, means]) =>
     explained(title, means, columns),
   );
-  return scrolled([...lines, [['bold', 'The columns']], ...titles], rows, scene.state.scroll);
+  const page: readonly Line[] = [
+    ...listGaps(scene, columns),
+    ...lines,
+    ...explainMarks(scene, columns),
+    [['bold', 'The columns']],
+    ...titles,
+  ];
+  return scrolled(page, rows, scene.state.scroll);
 };
+
+function listGaps({ replay, ascii }: Scene, columns: number): readonly Line[] {
+  if (replay === undefined || replay.run.gaps.length === 0) return [];
+  const lines = replay.run.gaps.flatMap((gap) => fold(safe(gap, ascii), Math.max(columns, 30), 2));
+  return [[['bold', 'The recording is not complete']], ...lines.map((line): Line => [['caution', line]]), []];
+}
+
+function explainMarks({ replay, glyphs }: Scene, columns: number): readonly Line[] {
+  if (replay === undefined) return [];
+  return [
+    [['bold', 'The marks beside the position']],
+    ...explained(glyphs.cut, 'a fault begins, or a node dies or freezes', columns),
+    ...explained(glyphs.replica, 'a fault ends, or a frozen node continues', columns),
+    ...(hasOneWriter(replay.run.snapshots[0]!.mode)
+      ? explained(glyphs.writer, 'a node is promoted', columns)
+      : []),
+    [],
+  ];
+}
 
 const linkMeans =
   'the link to the node that takes the writes: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';

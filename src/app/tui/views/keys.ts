@@ -4,6 +4,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { countDifferences, describeReference } from '../../commands/diff-text.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
+import { listOperations } from '../replay/operations.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
 import { tableLines, type Column } from '../table.ts';
@@ -68,7 +69,8 @@ const differencesView: View = (scene, { columns, rows }) => {
 
 /** If there are conflicts, they follow the differences, and both scroll together. */
 export const keysView: View = (scene, size) => {
-  const { diff, state, glyphs } = scene;
+  const { diff, state, glyphs, replay } = scene;
+  if (replay !== undefined) return listOperations(scene, replay, size);
   const conflicts = (diff.kind === 'read' ? (diff.diff.conflicts ?? []) : []).filter(({ key }) =>
     passes(state.filter, key),
   );
