@@ -103,10 +103,16 @@ function writeHappenings(timeline: Timeline, id: string): MarkupChild {
   const spans = (['faults', 'alarms', 'states'] as const).flatMap((list) =>
     timeline[list].map((span, index) => ({ lane: null, ...span, subject: { list, index } })),
   );
-  const events = timeline.events.flatMap(({ atMs, kind, lane, text }, index) =>
+  const events = timeline.events.flatMap(({ atMs, kind, lane, name, text }, index) =>
     kind === 'detail'
       ? []
-      : { fromMs: atMs, toMs: null, lane, text, subject: { list: 'events' as const, index } },
+      : {
+          fromMs: atMs,
+          toMs: null,
+          lane,
+          text: text.startsWith(name) ? text : `${name} ${text}`,
+          subject: { list: 'events' as const, index },
+        },
   );
   const all = [...spans, ...events].toSorted((a, b) => a.fromMs - b.fromMs);
   const rows = all

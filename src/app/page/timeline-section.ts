@@ -34,7 +34,11 @@ export function writeTimeline(timeline: Timeline, id: string, hasTitle: boolean)
 function drawStills(timeline: Timeline): MarkupChild {
   const { scenes } = timeline;
   const hasScenes = scenes.length > 1 && scenes.length <= staticScenesMax;
-  return (hasScenes ? scenes : [timeline]).map((range) => {
+  const showAll = timeline.operations.every(({ fromMs }) =>
+    scenes.some((scene) => scene.fromMs <= fromMs && fromMs <= scene.toMs),
+  );
+  const whole = { ...timeline, title: 'Whole run' };
+  return (hasScenes ? [...scenes, ...(showAll ? [] : [whole])] : [whole]).map((range) => {
     const sight = buildFirstSight(timeline, buildStretchedAxis(timeline, range), staticWidth);
     const { sheets, caption } = drawFigure(sight);
     return tag(

@@ -123,6 +123,20 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(await readView()).toEqual(moved);
   });
 
+  test('two fingers zoom, also while the figure is drawn again', async () => {
+    const page = await open({ hasTouch: true });
+    const [x, y] = await findCentre(page, '.diagram');
+    const session = await page.context().newCDPSession(page);
+    let before = '';
+    for (const spread of [40, 80, 160]) {
+      const touchPoints = [-1, 1].map((id) => ({ id: id + 1, x: x + id * spread, y }));
+      const type = before === '' ? 'touchStart' : 'touchMove';
+      await session.send('Input.dispatchTouchEvent', { type, touchPoints });
+      await expect.poll(() => read(page, '.ruler'), { timeout: 20_000 }).not.toBe(before);
+      before = await read(page, '.ruler');
+    }
+  });
+
   test('filters, scenes and links change the view', async () => {
     const page = await open();
     expect(await read(page, 'figcaption')).toContain('7 operations and 6 messages');

@@ -23,8 +23,9 @@ export function describeSubject(timeline: Timeline, { list, index }: PageSubject
     case 'events': {
       const { name, text, lane, atMs } = timeline.events[index]!;
       return [
+        name,
+        `${lane === null ? '' : `on ${nameLane(timeline, lane)} `}at ${printInstant(atMs)}`,
         text,
-        `${name} ${lane === null ? '' : `on ${nameLane(timeline, lane)} `}at ${printInstant(atMs)}`,
       ];
     }
     case 'contradictions': {

@@ -48,13 +48,18 @@ export function connectPointer(viewer: Viewer): void {
 
 /** A label wins over a line, and a line over a band. */
 function findSubject({ surface, targets }: Viewer, { clientX, clientY }: MouseEvent): PageSubject | null {
-  const element = document.elementFromPoint(clientX, clientY)?.closest<SVGElement>('[data-subject]');
+  const element = findUnderPointer(clientX, clientY, '[data-subject]');
   const named = element ? parseSubject(element.dataset['subject']!) : null;
   if (element?.matches('.flag')) return named;
   const { left, top } = surface.querySelector('.diagram')!.getBoundingClientRect();
   const measure = (target: PointerTarget): number => measureDistance(target, clientX - left, clientY - top);
   const nearest = least(targets, measure);
   return nearest && measure(nearest) <= reach ? nearest.subject : named;
+}
+
+function findUnderPointer(x: number, y: number, selector: string): HTMLElement | null {
+  const found = document.elementsFromPoint(x, y).map((element) => element.closest<HTMLElement>(selector));
+  return found.find((element) => element !== null) ?? null;
 }
 
 function measureDistance({ from, to }: PointerTarget, x: number, y: number): number {
@@ -67,8 +72,8 @@ function measureDistance({ from, to }: PointerTarget, x: number, y: number): num
 }
 
 /** Returns the time, and over a plot also its values then. */
-function readPlot({ surface, timeline }: Viewer, { target }: MouseEvent, ms: number): string[] {
-  const index = [...surface.querySelectorAll('.plot')].findIndex((plot) => plot.contains(target as Node));
+function readPlot({ surface, timeline }: Viewer, { clientX, clientY }: MouseEvent, ms: number): string[] {
+  const index = [...surface.querySelectorAll('.plot')].indexOf(findUnderPointer(clientX, clientY, '.plot')!);
   const plot = timeline.plots[index];
   if (plot === undefined) return [printInstant(ms)];
   const values = plot.series.map(({ name, points }) => ({ name, value: findPlotValue(points, ms) }));

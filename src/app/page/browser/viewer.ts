@@ -38,10 +38,7 @@ export class Viewer {
     ]);
     this.surface = this.figure.querySelector('.surface')!;
     this.#zoom
-      .filter((event: MouseEvent) =>
-        // A plain wheel scrolls the page.
-        event.type === 'wheel' ? event.ctrlKey || event.metaKey : !event.button,
-      )
+      .filter(isZoomGesture)
       .wheelDelta(({ deltaY, deltaMode }: WheelEvent) =>
         Math.max(-0.5, Math.min(0.5, -deltaY * (deltaMode === 0 ? 0.02 : 0.2))),
       )
@@ -56,7 +53,7 @@ export class Viewer {
   start(): void {
     this.root.querySelector('.still')!.replaceWith(this.figure);
     select(this.surface).call(this.#zoom).on('dblclick.zoom', null);
-    this.showScene(-1);
+    this.showScene(chooseFirstScene(this.timeline));
     this.#draw();
     new ResizeObserver(() => {
       const width = this.root.clientWidth;
@@ -166,4 +163,16 @@ export class Viewer {
     this.targets = targets;
     this.onDrawn();
   }
+}
+
+/** A short run fits into one view. A longer one opens with its first scene that has operations. */
+function chooseFirstScene({ scenes, operations }: Timeline): number {
+  if (operations.length <= 24 || scenes.length < 2) return -1;
+  return scenes.findIndex(({ toMs }) => operations[0]!.fromMs < toMs);
+}
+
+/** A plain wheel and a single finger scroll the page. */
+function isZoomGesture(event: MouseEvent | TouchEvent): boolean {
+  if ('touches' in event) return event.touches.length > 1;
+  return event.type === 'wheel' ? event.ctrlKey || event.metaKey : event.button === 0;
 }

@@ -30,13 +30,15 @@ function findBands(timeline: Timeline, list: 'faults' | 'alarms' | 'states', sta
     .toSorted((a, b) => a.left - b.left);
 }
 
-/** Tints the times of faults and alarms behind a diagram or a plot. */
+/** Tints the times of faults and alarms behind a diagram or a plot, and divides the scenes. */
 export function tintTroubles(timeline: Timeline, stage: Stage, top: number, bottom: number): Markup[] {
   const pen = new Pen(stage);
   for (const list of ['faults', 'alarms'] as const) {
     for (const { left, width } of findBands(timeline, list, stage))
       pen.box(`tint ${list}`, [left, top], width, bottom - top);
   }
+  for (const { fromMs } of timeline.scenes.slice(1, bandsMax))
+    pen.line('divider', [stage.toX(fromMs), top], [stage.toX(fromMs), bottom]);
   return pen.finish();
 }
 

@@ -13,24 +13,22 @@ export interface Cast {
   readonly events: CastPart;
   readonly followedOperations: ReadonlySet<number>;
   readonly followedMessages: ReadonlySet<number>;
-  /** For an operation in a contradiction, the index of the first such contradiction. */
-  readonly contradicting: ReadonlyMap<number, number>;
+  /** The contradictions of each operation that is in one. */
+  readonly contradicting: ReadonlyMap<number, readonly number[]>;
 }
 
 /** These limits bound the size of a drawing, however long the run was. */
 const singleMax = { operations: 250, messages: 900, events: 300 };
 const notableMax = 60;
-const quietMax = 12;
 
 /** Applies the filters, and decides which things are drawn one by one. */
 export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, stage: Stage): Cast {
   const followedOperations = new Set(findFollowed(timeline, selected));
   const followedMessages = new Set<number>();
-  const contradicting = new Map(
-    timeline.contradictions
-      .flatMap(({ operations }, i) => operations.map((operation) => [operation, i] as const))
-      .toReversed(),
-  );
+  const contradicting = new Map<number, number[]>();
+  for (const [i, { operations }] of timeline.contradictions.entries()) {
+    for (const one of operations) contradicting.set(one, [...(contradicting.get(one) ?? []), i]);
+  }
   const hasKey = (operation: PageOperation): boolean => operation.keys.some((key) => keys?.has(key));
 
   const operations = findIndexes(
@@ -55,7 +53,9 @@ export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, s
   );
   // Operations that a person typed beside a load must not vanish in it.
   const byLane = Map.groupBy(operations, (i) => timeline.operations[i]!.lane);
-  const isOnQuietLane = (i: number): boolean => byLane.get(timeline.operations[i]!.lane)!.length <= quietMax;
+  const quietMax = Math.max(...[...byLane.values()].map(({ length }) => length)) / 5;
+  const isOnQuietLane = (i: number): boolean =>
+    byLane.get(timeline.operations[i]!.lane)!.length <= Math.min(quietMax, notableMax);
   return {
     operations: divide(operations, singleMax.operations, [
       (i) => followedOperations.has(i),

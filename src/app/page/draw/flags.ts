@@ -8,7 +8,7 @@ export interface LaneFlag {
   /** A second part, which is never struck through. */
   readonly remark: string;
   readonly style: string;
-  /** If room is short, a higher rank gets it first. Rank 0 only fills rows that exist anyway. */
+  /** If room is short, a higher rank gets it first. Rank 1 stands above the higher ones, and rank 0 only fills rows that exist anyway. */
   readonly rank: number;
   readonly subject: PageSubject;
 }
@@ -38,7 +38,7 @@ export function fitLabel(text: string, width: number): string {
 export function placeFlags(flags: readonly LaneFlag[], stage: Stage, rowsMax: number): PlacedFlag[] {
   // From right to left, a burst becomes a staircase that reads downwards, and whose poles cross no label.
   const byTime = flags.toSorted((a, b) => b.x - a.x);
-  const [needed, extra] = [byTime.filter(({ rank }) => rank > 0), byTime.filter(({ rank }) => rank === 0)];
+  const needed = [...byTime.filter(({ rank }) => rank > 1), ...byTime.filter(({ rank }) => rank === 1)];
   let rows: PlacedFlag[][] = [];
   const place = (flag: LaneFlag, limit: number): boolean => {
     const width = measureLabel(flag.text + flag.remark) + 8;
@@ -57,7 +57,7 @@ export function placeFlags(flags: readonly LaneFlag[], stage: Stage, rowsMax: nu
     for (const flag of needed.toSorted((a, b) => b.rank - a.rank)) place(flag, rowsMax);
   }
   const rowsUsed = Math.min(rowsMax, Math.max(1, rows.length));
-  for (const flag of extra) place(flag, rowsUsed);
+  for (const flag of byTime) if (flag.rank === 0) place(flag, rowsUsed);
   return rows.flat();
 }
 

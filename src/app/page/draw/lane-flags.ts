@@ -18,7 +18,8 @@ export function findTurn({ fromMs, toMs }: PageOperation, stage: Stage): readonl
 }
 
 /** Returns the flags of each lane. One more list at the end has those of the whole cluster. */
-export function collectFlags({ timeline, selected }: Sight, stage: Stage, cast: Cast): LaneFlag[][] {
+export function collectFlags(sight: Sight, stage: Stage, cast: Cast): LaneFlag[][] {
+  const { timeline } = sight;
   const flags = Array.from({ length: timeline.lanes.length + 1 }, (): LaneFlag[] => []);
   const room = stage.right - stage.left - 8;
   const add = (lane: number, flag: LaneFlag): void => {
@@ -44,7 +45,12 @@ export function collectFlags({ timeline, selected }: Sight, stage: Stage, cast: 
     const remarks = [
       outcome === 'ok' ? '' : ` ${outcome}`,
       loss === null ? '' : ` ${isAtNode ? 'lost' : loss}`,
-      contradiction === undefined ? '' : ` #${contradiction + 1}`,
+      contradiction === undefined
+        ? ''
+        : ` #${contradiction
+            .slice(0, 3)
+            .map((i) => i + 1)
+            .join(',')}`,
     ];
     add(operation.lane, {
       ...flag,
@@ -55,17 +61,32 @@ export function collectFlags({ timeline, selected }: Sight, stage: Stage, cast: 
     if (isAtNode) add(node, { ...flag, x: findTurn(operation, stage)[0], remark: loss ? ` ${loss}` : '' });
   }
 
-  for (const index of cast.events.single) {
-    const { lane, atMs, kind, name, text } = timeline.events[index]!;
-    const isSelected = selected?.list === 'events' && selected.index === index;
-    add(lane ?? timeline.lanes.length, {
-      x: stage.toX(atMs),
-      text: kind === 'detail' ? name : text,
-      remark: '',
-      style: `event ${kind}${isSelected ? ' followed' : ''}`,
-      rank: isSelected ? 9 : { detail: 0, command: 1, loss: 4, election: 6, crash: 6 }[kind],
-      subject: { list: 'events', index },
-    });
-  }
+  for (const [lane, flag] of listEventFlags(sight, stage, cast)) add(lane, flag);
   return flags;
+}
+
+/** An event shows only its name, so that the values of the operations stand out. The pointer shows the rest. */
+function listEventFlags({ timeline, selected }: Sight, stage: Stage, cast: Cast): [number, LaneFlag][] {
+  const hasRoomForDetails = cast.events.single.length <= (stage.right - stage.left) / 60;
+  const isChosen = (index: number): boolean => selected?.list === 'events' && selected.index === index;
+  // Like events at nearly the same place share one label.
+  const groups = Map.groupBy(cast.events.single, (index) => {
+    const { lane, atMs, name } = timeline.events[index]!;
+    return isChosen(index) ? '' : `${lane} ${name} ${Math.floor(stage.toX(atMs) / 30)}`;
+  });
+  return [...groups.values()].flatMap((group): [number, LaneFlag][] => {
+    const index = group[0]!;
+    const { lane, atMs, kind, name } = timeline.events[index]!;
+    const isSelected = isChosen(index);
+    if (kind === 'detail' && !isSelected && !hasRoomForDetails) return [];
+    const flag: LaneFlag = {
+      x: stage.toX(atMs),
+      text: name,
+      remark: group.length > 1 ? ` ×${group.length}` : '',
+      style: `event ${kind}${isSelected ? ' followed' : ''}`,
+      rank: isSelected ? 9 : { detail: 0, command: 0, loss: 1, election: 1, crash: 4 }[kind],
+      subject: { list: 'events', index },
+    };
+    return [[lane ?? timeline.lanes.length, flag]];
+  });
 }

@@ -21,6 +21,9 @@ export function findPlotValue(points: Points, ms: number): number | null {
 }
 
 export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
+  const known = plot.series.flatMap(({ points }) => max(points, ([, value]) => value) ?? []);
+  if (max(known) === 0)
+    return tag('div', { class: 'plot' }, tag('p', {}, tag('b', {}, plot.title), tag('span', {}, 'always 0')));
   const visible = plot.series.map(({ points }) =>
     points.slice(Math.max(0, byTime.right(points, stage.fromMs) - 1), byTime.left(points, stage.toMs) + 1),
   );

@@ -1,9 +1,9 @@
 import { tickStep, ticks } from 'd3-array';
 import { tag, type Markup, type MarkupChild } from '../markup.ts';
 import { printElapsed } from '../wording.ts';
-import { measureLabel } from './flags.ts';
+import { fitLabel, measureLabel } from './flags.ts';
 import { Pen } from './pen.ts';
-import type { Sight, Stage } from './sight.ts';
+import { clampToStage, type Sight, type Stage } from './sight.ts';
 
 const markCount = 120;
 
@@ -15,6 +15,23 @@ export function drawSheet(
 ): Markup {
   const viewBox = `0 0 ${width} ${height}`;
   return tag('svg', { class: style, viewBox, role: 'img', 'aria-label': title }, children);
+}
+
+/** Names the scenes above the axis, if several are in view. */
+export function drawSceneTitles(sight: Sight, stage: Stage): Markup | null {
+  const { axis, timeline } = sight;
+  const scenes = timeline.scenes.filter(
+    ({ fromMs, toMs }) => toMs > axis.toMs(0) + 1 && fromMs < axis.toMs(1) - 1,
+  );
+  if (scenes.length < 2) return null;
+  const pen = new Pen(stage);
+  const titles = scenes.map(({ title, fromMs, toMs }) => {
+    const [left, right] = [clampToStage(stage, stage.toX(fromMs)), clampToStage(stage, stage.toX(toMs))];
+    if (right - left < 4) return null;
+    pen.box('scene', [left + 1, 1], right - left - 2, 18);
+    return tag('text', { x: left + 6, y: 14 }, fitLabel(title, right - left - 10));
+  });
+  return drawSheet({ style: 'scenes', title: 'Scenes', height: 21 }, sight, pen.finish(), titles);
 }
 
 /** Draws the time axis. Its small marks are equal steps of time, so they crowd where time is compressed. */
