@@ -14,6 +14,7 @@ import { logKindCost } from './log-kinds.ts';
 import { repeat, timed, type Figure } from './measure.ts';
 import { offlineCatchUp, topologyCost } from './multi-leader.ts';
 import { pageCost } from './page.ts';
+import { idleRecordingCost, recordingCost } from './recording.ts';
 import { reset } from './reset.ts';
 import { resp } from './resp.ts';
 import { stores } from './stores.ts';
@@ -38,6 +39,8 @@ export const parts = {
   delay,
   watch,
   page: pageCost,
+  recording: recordingCost,
+  'recording-idle': idleRecordingCost,
   checkers,
   quorums: quorumLevels,
   'anti-entropy': antiEntropyCost,

@@ -54,11 +54,8 @@ export async function runLoad(
   const axisMs = openAxisClock(cluster.dir);
   const beganMs = axisMs();
   const nowMs = (): number => axisMs() - beganMs;
-  const history = new HistoryFile(
-    paths.history(cluster.dir, id),
-    { ...header, beganMs, load: { id, ...plan } },
-    nowMs,
-  );
+  const path = paths.history(cluster.dir, id);
+  const history = new HistoryFile(path, { ...header, beganMs, load: { id, ...plan } }, nowMs);
   const live = await openLiveCluster(cluster);
   const watch = loadRules(opening.mode)?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
   try {

@@ -1,4 +1,4 @@
-import { isClientPlace, linkName } from '../../model/place.ts';
+import { isClientPlace, linkName, type LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { countsOf, judgeFlow } from '../../faults/faults.ts';
@@ -53,22 +53,19 @@ export function createLinks(): Links {
   const judgeLink = (link: Link): boolean => judgeFlows(link, faults, hits, timers);
   const linksAt = (node: NodeId): readonly Link[] =>
     [...links.values()].filter(({ id }) => id.from === node || id.to === node);
-  const viewOf = (link: Link): LinkView => ({ ...link.view(), roundTripMs: roundTripMs(link, links) });
 
   return {
     async open({ links: ids, mostClients, recording }) {
       recorder ??= recording && new LinkRecorder(recording);
       clients ??= new Crowd(mostClients);
       const shared = { timers, clients, upstreamOf };
-      const again = ids.map(linkName).find((name) => links.has(name));
-      assert(again === undefined, 'a link is opened once', { again });
+      assertNew(ids, links);
       const opened = ids.map((id) => createLink(id, shared));
       for (const link of opened) {
         judgeLink(link);
         links.set(linkName(link.id), link);
       }
-      const ports = await Promise.all(opened.map((link) => link.listen()));
-      return Object.fromEntries(opened.map((link, at) => [linkName(link.id), ports[at] as number]));
+      return await listenOnAll(opened);
     },
 
     openEntrances({ places, ...options }) {
@@ -100,9 +97,7 @@ export function createLinks(): Links {
       const before = hits;
       faults = next;
       recorder?.noteFaults(next);
-      hits = new Map(
-        next.map(({ id, params }) => [id, before.get(id) ?? new Hit(id, countsOf(params), recorder)]),
-      );
+      hits = continueHits(next, before, recorder);
       const touched = [...links.values()].filter(judgeLink);
       const reach = Object.fromEntries(next.map(({ id }) => [id, reachOf(id, [...links.values()])]));
       return { ...applyFaults(touched), reach, hits: viewsOf(new Map([...before, ...hits])) };
@@ -117,7 +112,7 @@ export function createLinks(): Links {
       await Promise.all([hubs.close(node), ...closing.map((link) => link.close())]);
     },
 
-    counters: () => ({ links: [...links.values()].map(viewOf), hits: viewsOf(hits) }),
+    counters: () => ({ links: viewLinks(links), hits: viewsOf(hits) }),
 
     async close() {
       timers.close();
@@ -126,6 +121,32 @@ export function createLinks(): Links {
       links.clear();
     },
   };
+}
+
+function assertNew(ids: readonly LinkId[], links: ReadonlyMap<string, Link>): void {
+  const again = ids.map(linkName).find((name) => links.has(name));
+  assert(again === undefined, 'a link is opened once', { again });
+}
+
+/** Returns the ports by the name of the link. */
+async function listenOnAll(links: readonly Link[]): Promise<Readonly<Record<string, number>>> {
+  const ports = await Promise.all(links.map((link) => link.listen()));
+  return Object.fromEntries(links.map((link, at) => [linkName(link.id), ports[at] as number]));
+}
+
+function viewLinks(links: ReadonlyMap<string, Link>): readonly LinkView[] {
+  return [...links.values()].map((link) => ({ ...link.view(), roundTripMs: roundTripMs(link, links) }));
+}
+
+/** A fault that stays in force keeps its counts. */
+function continueHits(
+  faults: readonly ActiveFault[],
+  before: ReadonlyMap<string, Hit>,
+  recorder: LinkRecorder | undefined,
+): ReadonlyMap<string, Hit> {
+  return new Map(
+    faults.map(({ id, params }) => [id, before.get(id) ?? new Hit(id, countsOf(params), recorder)]),
+  );
 }
 
 /** Returns whether the faults on one of the link's flows have changed. */

@@ -71,7 +71,7 @@ export function readLastAxisMs(path: string): number {
 }
 
 function readEvents(path: string): ClusterEvent[] {
-  return readLines(path).map(({ axisMs: _, ...event }) => event);
+  return readLines(path).map(({ seq, tMs, node, name, fields }) => ({ seq, tMs, node, name, fields }));
 }
 
 function readLines(path: string): (ClusterEvent & { readonly axisMs?: number })[] {
