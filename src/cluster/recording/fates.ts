@@ -20,7 +20,7 @@ const drainUs = 100_000;
 const alwaysBlind: readonly BlindTime[] = [{ fromUs: 0, toUs: Infinity, isFailure: true }];
 
 /** Decides the fates of messages. It calls a message lost only if the records prove that. */
-export class Fates {
+export class FateJudge {
   readonly #evidence: FateEvidence;
   readonly #links = new Map<NodeId, Map<NodeId, LinkTimes>>();
   readonly #discardsUs = new Map<NodeId, readonly number[]>();

@@ -9,7 +9,7 @@ import {
 import { findMode } from '../../replication/modes.ts';
 import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
-import { Fates } from './fates.ts';
+import { FateJudge } from './fates.ts';
 import { formatAxisTime } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
 import { findBoundary } from './link-times.ts';
@@ -49,7 +49,7 @@ export function openMessages(
   gaps.push(...describeBlind(nodes, blind, keptFromUs, known.events));
 
   const readAll = (): readonly RecordedMessage[] => {
-    const fates = new Fates({
+    const fates = new FateJudge({
       events: known.events,
       faults: faults.batches.flatMap((batch) => batch.read()),
       blind,
@@ -85,7 +85,7 @@ export function openMessages(
 
 function explainMessages(
   matched: readonly MatchedMessage[],
-  fates: Fates,
+  fates: FateJudge,
   { spec, histories }: Known,
 ): readonly RecordedMessage[] {
   const notes = findMode(spec.mode)?.notes;

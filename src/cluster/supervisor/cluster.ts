@@ -21,7 +21,7 @@ import { NodeHits } from './node-hits.ts';
 import { keepObserverMemory } from './observer-file.ts';
 import { startClusterReaper, type Reaper } from './reaper-link.ts';
 import type { RecordFile } from './record-file.ts';
-import { Recorder } from './recorder.ts';
+import { ClusterRecorder } from './recorder.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
@@ -46,7 +46,7 @@ export interface RunningCluster {
   readonly operator: ClusterOperator;
   readonly addresses: readonly AddressView[];
   readonly loads: Loads;
-  readonly recorder: Recorder;
+  readonly recorder: ClusterRecorder;
   /** The time since `up`. */
   nowMs(): number;
 }
@@ -63,7 +63,7 @@ export async function createCluster(
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
-  const recorder = new Recorder(dir, record, isRecorded);
+  const recorder = new ClusterRecorder(dir, record, isRecorded);
   const opened = await proxy.open(listLinks(record.now.spec), mostClients, recorder.placeOf('proxy'));
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
   const reaper = startClusterReaper(dir, record);
@@ -134,7 +134,7 @@ interface InitFacts extends Pick<ClusterRecord, 'spec' | 'token' | 'faults' | 'p
   readonly dir: string;
   readonly roster: Roster;
   readonly mostClients: number;
-  readonly recorder: Recorder;
+  readonly recorder: ClusterRecorder;
 }
 
 function nodeInit(

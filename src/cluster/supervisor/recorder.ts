@@ -4,7 +4,7 @@ import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.t
 import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { findDelta } from '../../lib/json-delta.ts';
 import { createAxisClock, roundAxisMs } from '../../node/process/recording/axis.ts';
-import { Journal, type RecordingPlace } from '../../node/process/recording/journal.ts';
+import { LineJournal, type RecordingPlace } from '../../node/process/recording/journal.ts';
 import type { RecordFile } from './record-file.ts';
 import { buildWithCounters, takeSnapshot, type StatusDependencies } from './status.ts';
 import { gistOf } from './watch.ts';
@@ -19,13 +19,13 @@ const fewLinks = 100;
 const trafficMsPerLink = 4;
 
 /** The recording in the supervisor: it records snapshots, and tells the other writers where they record. */
-export class Recorder {
+export class ClusterRecorder {
   /** False after `up --recording off`. */
   readonly isOn: boolean;
   readonly axisMs: () => number;
   readonly #record: RecordFile;
   readonly #place: RecordingPlace;
-  readonly #journal: Journal;
+  readonly #journal: LineJournal;
   #isClosed: boolean;
   #last: Snapshot | null = null;
   #gist = '';
@@ -42,7 +42,7 @@ export class Recorder {
     this.#isClosed = !isOn;
     this.#record = record;
     this.#place = { dir: paths.recording(dir), zeroMs, mostBytes: mostBytes.snapshots };
-    this.#journal = new Journal(this.#place, snapshotJournal);
+    this.#journal = new LineJournal(this.#place, snapshotJournal);
     try {
       makePrivateDir(this.#place.dir);
     } catch (error) {

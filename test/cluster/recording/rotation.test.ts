@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readRecording } from '../../../src/cluster/recording/read-recording.ts';
 import { readMachineMs } from '../../../src/node/process/recording/axis.ts';
-import { Journal } from '../../../src/node/process/recording/journal.ts';
+import { LineJournal } from '../../../src/node/process/recording/journal.ts';
 import { MessageRecorder } from '../../../src/node/process/recording/message-recorder.ts';
 import { tempDir } from '../../support/until.ts';
 import { specOf } from '../supervisor/specs.ts';
@@ -48,7 +48,7 @@ test('old messages are deleted, the rest is whole, and a gap says from when on',
 
 test('a journal that runs for long stays within its limit, and each file begins with a first line', () => {
   const dir = tempDir();
-  const journal = new Journal({ dir, zeroMs: 0, mostBytes }, 'long');
+  const journal = new LineJournal({ dir, zeroMs: 0, mostBytes }, 'long');
   let firsts = 0;
   for (let i = 0; i < 400; i += 1)
     journal.append((isFirst) => String((firsts += Number(isFirst))).padEnd(1023));
@@ -60,6 +60,6 @@ test('a journal that runs for long stays within its limit, and each file begins 
 
 test('a journal whose folder is gone drops its lines, and creates nothing', () => {
   const dir = tempDir();
-  const journal = new Journal({ dir: join(dir, 'gone'), zeroMs: 0, mostBytes }, 'n1');
+  const journal = new LineJournal({ dir: join(dir, 'gone'), zeroMs: 0, mostBytes }, 'n1');
   expect([journal.append(() => 'line'), readdirSync(dir)]).toEqual([false, []]);
 });

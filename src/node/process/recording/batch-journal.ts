@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
 import { readMachineMs } from './axis.ts';
-import { Journal, type RecordingPlace } from './journal.ts';
+import { LineJournal, type RecordingPlace } from './journal.ts';
 
 /** A record waits at most this long for its write. */
 const waitMs = 50;
@@ -23,7 +23,7 @@ export interface Batch<R> {
 
 /** Collects records, and writes them in batches with a checksum. Times are microseconds on the axis. */
 export class BatchJournal<R> {
-  readonly #journal: Journal;
+  readonly #journal: LineJournal;
   readonly #zeroMs: number;
   readonly #urgentWrites: TokenBucket;
   #records: R[] = [];
@@ -33,7 +33,7 @@ export class BatchJournal<R> {
   #isClosed = false;
 
   constructor(place: RecordingPlace, name: string) {
-    this.#journal = new Journal(place, name);
+    this.#journal = new LineJournal(place, name);
     this.#zeroMs = place.zeroMs;
     this.#fromUs = this.nowUs();
     this.#urgentWrites = new TokenBucket(urgentWritesPerS, urgentWritesInRow, this.#fromUs / 1000);

@@ -41,7 +41,7 @@ export function listJournals(dir: string): ReadonlyMap<string, readonly JournalF
  * Appends lines to numbered files, and deletes the oldest files when they take too much space. It never throws: if the
  * disk is nearly full or refuses a line, the line is dropped. A torn line is always the last one of its file.
  */
-export class Journal {
+export class LineJournal {
   readonly #place: RecordingPlace;
   readonly #name: string;
   #file: number | null = null;
