@@ -98,6 +98,7 @@ const exitWords: Readonly<Record<keyof typeof exitCodes, string>> = {
   notInstalled: 'a program is not installed',
   refused: 'refused: it did not happen',
   unknown: 'outcome unknown: it may have happened',
+  wrongAnswer: 'an answer to an exercise is wrong or missing',
   internal: 'a bug in replab',
   interrupted: 'interrupted',
   terminated: 'terminated',

@@ -2,20 +2,31 @@ import type { LabAid } from '../lab/aid.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { type Output, wantsColour } from './output.ts';
 import { readable } from './readable.ts';
-import { readTypedLines } from './typed-lines.ts';
+import { createProgress } from './progress.ts';
+import { readPromptedLines, readTypedLines } from './typed-lines.ts';
 import { commands } from '../commands/commands.ts';
 import { ReplabError, describeError } from '../../cluster/control/errors.ts';
 import { parseWords } from './parse.ts';
 import { route } from './route.ts';
 
 /** The parts of this process that labs use. */
-export function labAid(signal: AbortSignal, { calledAs }: Pick<Output, 'calledAs'>): LabAid {
+export function labAid(
+  signal: AbortSignal,
+  { calledAs, err, quiet }: Pick<Output, 'calledAs' | 'err' | 'quiet'>,
+): LabAid {
   // `columns` is undefined without a terminal, and 0 on a terminal without a size.
   const columns = (process.stdout.columns as number | undefined) ?? 0;
   const width = textWidth(columns);
   return {
     lineFault,
-    typed: () => readTypedLines(process.stdin, signal),
+    typed: (prompt) =>
+      prompt !== undefined && process.stdin.isTTY
+        ? readPromptedLines(process.stdin, process.stdout, prompt, signal)
+        : readTypedLines(process.stdin, signal),
+    progress() {
+      const { isTTY, columns: room } = process.stderr;
+      return createProgress({ isTTY, columns: room, write: err }, !quiet);
+    },
     self: [process.execPath, process.argv[1]!],
     // In `replab shell` the word `replab` is optional, but users need it in other terminals.
     called: calledAs?.() || 'replab',

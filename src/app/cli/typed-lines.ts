@@ -8,7 +8,30 @@ export function readTypedLines(stdin: Input, signal: AbortSignal): TypedLines {
   const lines = createInterface({ input: stdin });
   const close = (): void => lines.close();
   signal.addEventListener('abort', close, { once: true });
-  return { next: stdin.isTTY === true ? nextTyped(lines) : nextRead(lines), close };
+  const isTerminal = stdin.isTTY === true;
+  return { isTerminal, next: isTerminal ? nextTyped(lines) : nextRead(lines), close };
+}
+
+/** Reads the lines of a terminal after a prompt. Lines that are pasted together are all kept. */
+export function readPromptedLines(
+  input: Input,
+  output: NodeJS.WritableStream,
+  prompt: string,
+  signal: AbortSignal,
+): TypedLines {
+  const lines = createInterface({ input, output, prompt, signal });
+  let isClosed = false;
+  // While readline edits a line, the terminal does not turn Ctrl-C into a signal.
+  lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT')).once('close', () => (isClosed = true));
+  const read = nextRead(lines);
+  return {
+    isTerminal: true,
+    next() {
+      if (!isClosed) lines.prompt(true);
+      return read();
+    },
+    close: () => lines.close(),
+  };
 }
 
 function nextRead(lines: Interface): TypedLines['next'] {

@@ -262,9 +262,16 @@ export interface LabAsked {
   readonly junit: string | null;
   /** The file for the page of the run. */
   readonly report: string | null;
+  readonly handout: boolean;
+  readonly student: string | null;
+  /** The file with the lines that the student would type. */
+  readonly from: string | null;
+  /** The file that the student hands in. */
+  readonly out: string | null;
+  readonly csv: boolean;
 }
 
-export const labActions = ['list', 'show', 'run', 'step', 'new'] as const;
+export const labActions = ['list', 'show', 'run', 'step', 'solve', 'grade', 'new'] as const;
 export type LabAction = (typeof labActions)[number];
 
 export type CommandResult =

@@ -20,6 +20,7 @@ export const inputLimits = {
   history: { what: 'A history', bytes: bufferLimits.MAX_STRING_LENGTH },
   document: { what: 'A document', bytes: 256 * 1024 * 1024 },
   token: { what: 'A token', bytes: 1024 * 1024 },
+  answers: { what: 'A file of answers', bytes: 1024 * 1024 },
   urls: { what: 'A list of URLs', bytes: 1024 * 1024 },
   latency: { what: 'A table of latencies', bytes: 1024 * 1024 },
 } as const satisfies Record<string, InputLimit>;

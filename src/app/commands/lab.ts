@@ -25,6 +25,11 @@ type Flag =
   | 'without-fix'
   | 'as-processes'
   | 'ci'
+  | 'handout'
+  | 'student'
+  | 'from'
+  | 'out'
+  | 'csv'
   | 'tap'
   | 'junit'
   | 'report';
@@ -32,7 +37,7 @@ type Flag =
 /** The options that only some actions accept. */
 const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
   list: ['engine', 'coverage'],
-  show: ['engine'],
+  show: ['engine', 'handout'],
   run: [
     'engine',
     'all',
@@ -47,6 +52,8 @@ const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
     'report',
   ],
   step: ['engine', 'keep'],
+  solve: ['student', 'from', 'out'],
+  grade: ['jobs', 'csv'],
   new: [],
 };
 
@@ -58,11 +65,16 @@ export const labCommand = defineCommand({
     'A lab first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
     'In CI, `run` prints a line for each command. Exit code 0: everything was as the lab expects. 1: something was not. 2: it cannot be told, because a fault hit no data or a load was too small. 3: a file is no valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are.',
     'With --engine, a lab runs on a real database. `run` takes several engines, and prints the measured values side by side. `list --engine NAME` lists the labs for an engine.',
+    '`solve NAME` asks the questions of a lab and gives you its tasks, which you answer with your own commands. It writes one file to hand in. Exit code 10: an answer is wrong or missing. 2: replab cannot tell.',
+    '`grade FILE…` runs the answers in such files again, and prints a table. Exit code 1: a file calls a wrong answer right, or cannot be graded. Otherwise 2 or 10, as for `solve`. `replab help exercises` says more.',
     'A lab is a Markdown file. `replab help labs` explains how to write one.',
   ],
   args: {
     action: completing(fixed(...labActions), required('ACTION', labActions.join(', '), actionOf)),
-    names: completing(labWords, several('NAME', 'names of labs, or files', false)),
+    names: completing(
+      labWords,
+      several('NAME', 'names of labs, or files; grade: the files that students handed in', false),
+    ),
   },
   options: {
     dir: completing(files, text('DIR', 'use the labs in this folder')),
@@ -73,7 +85,7 @@ export const labCommand = defineCommand({
     coverage: flag('list: show which lab explains which line of the notes'),
     all: flag('run: run all labs'),
     repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
-    jobs: integerOr('run: run this many labs at the same time', 1, 64, 1),
+    jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),
     keep: flag('run, step: keep events, logs and results, even if the lab passes'),
     'without-fix': flag(
       'run: leave out the commands that solve the problem; the lab must then fail with exit code 1',
@@ -83,6 +95,11 @@ export const labCommand = defineCommand({
     tap: flag('run: print the result in the Test Anything Protocol'),
     junit: completing(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
     report: completing(files, text('FILE', 'run: also write the run to this file, as an HTML page')),
+    handout: flag('show: print the Markdown file without its solutions, for students'),
+    student: text('NAME', 'solve: your name; the default is your login name'),
+    from: completing(files, text('FILE', 'solve: read the lines that you would type from this file')),
+    out: completing(files, text('FILE', 'solve: the file to hand in; the default is LAB.STUDENT.json')),
+    csv: flag('grade: print the table as CSV'),
   },
   examples: [
     { run: 'replab lab list', does: 'list the labs' },
@@ -144,8 +161,10 @@ function checkAsked(
   if (action !== 'run' && engines.length > 1) throw usage(`\`lab ${action}\` takes one engine.`);
   if (coverage && engines.length > 0) throw usage('Give --coverage or --engine, not both.');
   if (action === 'list' && names.length > 0) throw usage('`lab list` takes no names.');
-  if (['show', 'step', 'new'].includes(action) && names.length !== 1)
+  if (['show', 'step', 'solve', 'new'].includes(action) && names.length !== 1)
     throw usage(`\`lab ${action}\` takes the name of one lab.`);
+  if (action === 'grade' && names.length === 0)
+    throw usage('The files are missing: name the files that `lab solve` wrote.');
   if (action === 'run' && all && names.length > 0) throw usage('Name labs, or give --all, not both.');
   if (action === 'run' && !all && names.length === 0)
     throw usage('The name of the lab is missing: add a NAME, or --all.');

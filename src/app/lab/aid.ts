@@ -2,6 +2,8 @@ import type { LineFault } from './check-lines.ts';
 
 /** The lines that a user types. */
 export interface TypedLines {
+  /** A person types the lines; they do not come from a file or a pipe. */
+  readonly isTerminal: boolean;
   /** Null: there are no more. */
   next(): Promise<string | null>;
   close(): void;
@@ -10,8 +12,10 @@ export interface TypedLines {
 /** The parts that labs get from the process they run in. */
 export interface LabAid {
   readonly lineFault: LineFault;
-  /** Lines of standard input, from now on. */
-  typed(): TypedLines;
+  /** Lines of standard input, from now on. With a prompt, a terminal also gets a history and keeps pasted lines. */
+  typed(prompt?: string): TypedLines;
+  /** Begins a line of progress on standard error. */
+  progress(): { say(line: string): void; end(): void };
   /** The words that start replab, as a process. */
   readonly self: readonly string[];
   /** The start of command lines as the user types them. */

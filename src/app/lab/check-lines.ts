@@ -15,6 +15,10 @@ export async function checkLines(lab: Lab, lineFault: LineFault): Promise<void> 
       checkFaultPlace(lab, command);
     }
   }
+  for (const { setUp, goal, examples } of lab.tasks) {
+    const answers = examples.flatMap(({ commands }) => commands);
+    for (const command of [...setUp, ...goal, ...answers]) await checkLine(lab.file, command, lineFault);
+  }
 }
 
 /** Moves labs with an invalid command line to `faulty`. */

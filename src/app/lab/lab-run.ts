@@ -24,8 +24,8 @@ import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../report/lab-page.ts';
 import { eventOf, isThin, outputOf } from './step-output.ts';
 
-/** Runs a command line of a lab: in this process, or as a process of its own. */
-export type Invoke = (words: readonly string[], where: Elsewhere) => Promise<Invoked>;
+/** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
+export type Invoke = (words: readonly string[], where: Elsewhere, signal?: AbortSignal) => Promise<Invoked>;
 
 export interface RunSettings {
   readonly invoke: Invoke;
@@ -41,7 +41,7 @@ export interface RunSettings {
 /** The result of one command or question of a lab. */
 export interface LabStep {
   /** `error`: an error ended the lab, outside of any command. */
-  readonly kind: 'command' | 'question' | 'fault' | 'error';
+  readonly kind: 'command' | 'question' | 'task' | 'fault' | 'error';
   readonly line: number;
   readonly text: string;
   /** The author's comment. */

@@ -1,3 +1,5 @@
+import type { LabTask } from './exercises/task.ts';
+
 /** A lab that was read and checked. Every `line` is a line of its file, counted from 1. */
 export interface Lab {
   readonly name: string;
@@ -8,6 +10,7 @@ export interface Lab {
   readonly engine: string | null;
   readonly front: FrontMatter;
   readonly sections: readonly Section[];
+  readonly tasks: readonly LabTask[];
 }
 
 /** The fields of a lab that reports show. A file that is not a valid lab has them too. */
@@ -40,7 +43,8 @@ export interface LabMeasure {
 export interface Section {
   /** Null before the first heading. */
   readonly heading: string | null;
-  readonly kind: 'prose' | 'predict' | 'hints' | 'explain';
+  /** `task`: only the text of a task. `Lab.tasks` has the rest. */
+  readonly kind: 'prose' | 'predict' | 'hints' | 'explain' | 'task';
   readonly line: number;
   readonly parts: readonly LabPart[];
 }

@@ -13,6 +13,9 @@ import { requireLabEngines, requireLabOn, spreadOverEngines } from './choose-eng
 import { compareRuns } from './side-by-side.ts';
 import { asProcesses } from './as-processes.ts';
 import { Course } from './course.ts';
+import { runGradeAction } from './exercises/grade-action.ts';
+import type { LabSettingsOf } from './exercises/questions.ts';
+import { solveLab } from './exercises/solve.ts';
 import { junitOf } from './junit.ts';
 import { labelOfLab, type Lab } from './lab.ts';
 import { listCoverage, listLabs } from './list.ts';
@@ -20,7 +23,7 @@ import { beginText, endText, stepText, sumText } from './report-text.ts';
 import type { Invoke } from './lab-run.ts';
 import { type LabResult, faultyResult } from './run-lab.ts';
 import { type News, runLabs } from './runs.ts';
-import { describeLab } from './show.ts';
+import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { stepLab } from './step-lab.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
@@ -35,8 +38,19 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
       return asked.coverage
         ? listCoverage(dir ?? ownLabs())
         : listLabs(dir, context.root, aid.columns, engines);
-    case 'show':
-      return describeLab(requireLabOn(openLab(dir, names[0]!), engines[0]), aid);
+    case 'show': {
+      const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
+      return asked.handout ? describeHandout(lab) : describeLab(lab, aid);
+    }
+    case 'solve': {
+      const lab = await prepareOne(asked, context, aid);
+      return await solveLab(lab, asked, context, aid, exerciseSettings(asked, context, aid));
+    }
+    case 'grade':
+      return await runGradeAction(asked, aid, {
+        settingsOf: exerciseSettings(asked, context, aid),
+        open: (folder, name) => prepareOne({ ...asked, dir: folder, names: [name] }, context, aid),
+      });
     case 'new':
       return newLab(dir, names[0]!);
     case 'step':
@@ -86,7 +100,11 @@ function settingsOf(
   { self }: LabAid,
   signal = context.signal,
 ) {
-  const inThisProcess: Invoke = (words, elsewhere) => context.invoke(words, { elsewhere, signal });
+  const inThisProcess: Invoke = (words, elsewhere, early) =>
+    context.invoke(words, {
+      elsewhere,
+      signal: early === undefined ? signal : AbortSignal.any([signal, early]),
+    });
   return {
     root: context.root,
     seed: context.chance.seed,
@@ -109,6 +127,11 @@ export async function openCourse(
     again,
     onRecorded: report?.add,
   }));
+}
+
+function exerciseSettings(asked: LabAsked, context: Context, aid: LabAid): LabSettingsOf {
+  const again = `${aid.called} lab ${asked.action}`;
+  return (signal) => ({ ...settingsOf(asked, context, aid, signal), again });
 }
 
 function stepResult(lab: Lab, asked: LabAsked, context: Context, aid: LabAid): CommandResult {

@@ -32,6 +32,7 @@ export function listLabs(
         name: lab.name,
         file: lab.file,
         ...lab.front,
+        tasks: lab.tasks.map(({ title }) => title),
         progress: progress[labelOfLab(lab)] ?? null,
       })),
       faulty: faulty.map(({ name, file, error }) => ({ name, file, ...error.facts })),

@@ -2,6 +2,7 @@ import { marked, type Token, type Tokens } from 'marked';
 import { ExpressionError, parse } from '../../cluster/client/expectation/ast.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { readCommandLines } from './command-lines.ts';
+import { readTasks, taskHeading } from './exercises/read-tasks.ts';
 import { putOnEngine, readBlockEngines } from './on-engine.ts';
 import { readFront } from './front-matter.ts';
 import {
@@ -29,9 +30,9 @@ export function readLab(name: string, file: string, text: string, engine: string
   const runsOn = front.engines.find((one) => one === engine) ?? front.engines[0]!;
   const reader = new BodyReader(file, front.engines, runsOn);
   for (const { expression, line } of front.measures) reader.checkExpression(expression, line);
-  const sections = reader.read(body, bodyLine);
+  const { sections, tasks } = readTasks({ name, file, engine: runsOn }, reader.read(body, bodyLine));
   checkWhole(file, sections);
-  return { name, file, source, engine, front, sections };
+  return { name, file, source, engine, front, sections, tasks };
 }
 
 interface OpenSection {
@@ -87,7 +88,8 @@ class BodyReader {
   }
 
   private add(section: OpenSection, token: Token, line: number, condition: string | null): void {
-    if (token.type === 'code') {
+    // `readTasks` reads the blocks of a task.
+    if (token.type === 'code' && section.kind !== 'task') {
       const block = this.block(token as Tokens.Code, line);
       if (block !== null) {
         if (section.kind !== 'prose') {
@@ -189,6 +191,7 @@ class BodyReader {
 }
 
 function kindOf(heading: string): Section['kind'] {
+  if (taskHeading.test(heading)) return 'task';
   const [word] = heading.toLowerCase().split(/[^a-z]/);
   if (word === 'predict' || word === 'explain') return word;
   return word === 'hints' || word === 'hint' ? 'hints' : 'prose';
@@ -211,6 +214,9 @@ function checkWhole(file: string, sections: readonly Section[]): void {
   }
   const blocks = sections.flatMap(({ parts }) => parts.filter((part) => part.kind === 'block'));
   const [first] = blocks;
+  const kinds = new Set(sections.map(({ kind }) => kind));
+  // Tasks have their own clusters, so a lab that has only tasks needs no other commands.
+  if (first === undefined && kinds.has('task') && !kinds.has('predict') && !kinds.has('explain')) return;
   if (first === undefined) throw mistake(file, 1, 'There is no block of commands: ` ```replab `.');
   if (first.block.commands[0]?.words[0] !== 'up') {
     const { line } = first.block.commands[0]!;

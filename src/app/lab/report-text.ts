@@ -24,7 +24,9 @@ export function stepText(lab: LabHead, step: LabStep, style: Style): string {
   const { line, verdict, text, comment, ms, said, kind, mark } = step;
   const word = painted(verdict, words[verdict].padEnd(3), style);
   const what =
-    kind === 'question' ? `${firstLine(text)} ${style.dim('→')} ${firstLine(said)}` : firstLine(text);
+    kind === 'question' || kind === 'task'
+      ? `${firstLine(text)} ${style.dim('→')} ${firstLine(said)}`
+      : firstLine(text);
   const tag = mark === 'weak' || mark === 'fix' ? mark.padEnd(5) : '     ';
   const head = `  ${word} ${style.dim(String(line).padStart(4))} ${style.dim(tag)} ${what}${ms < 10 ? '' : style.dim(`  ${formatDuration(ms)}`)}`;
   if (verdict === 'passed') return head;

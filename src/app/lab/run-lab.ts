@@ -1,4 +1,5 @@
 import type { FaultyLab } from './catalogue.ts';
+import { proveTasks } from './exercises/prove-tasks.ts';
 import { chaptersOf, type Chapter, type Lab, type LabHead } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
 import { filledText, listLabFindings, playChapter } from './play.ts';
@@ -66,7 +67,7 @@ export async function runLab(lab: Lab, options: LabRunOptions): Promise<LabResul
     options.onStep?.(step);
   });
   const explained = await chapterRun.run().catch((error: unknown) => {
-    chapterRun.add(errorStep(error));
+    if (error !== options.signal.reason) chapterRun.add(errorStep(error));
     return [];
   });
   const verdict = options.signal.aborted ? 'interrupted' : worst(steps.map((step) => step.verdict));
@@ -117,6 +118,7 @@ class ChapterRun {
     }
     for (const step of await this.#run.missedFaults()) this.add(step);
     if (!this.#isFixLeftOut) await this.#measure();
+    if (!withoutFix) await proveTasks(this.#run.lab, this.#options, this.add);
     return explained;
   }
 

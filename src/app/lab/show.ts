@@ -3,6 +3,7 @@ import { fold } from '../../lib/fold.ts';
 import { shellLines } from '../../lib/shell-lines.ts';
 import type { LabAid } from './aid.ts';
 import { wordFor } from './catalogue.ts';
+import { writeHandout } from './exercises/handout.ts';
 import { markText, type Block, type Lab, type LabPart, type Section } from './lab.ts';
 import { blankOut } from './placeholders.ts';
 
@@ -11,15 +12,22 @@ export function describeLab(
   lab: Lab,
   { readable, width }: Pick<LabAid, 'readable' | 'width'>,
 ): DocumentResult {
-  const { name, file, front, engine, sections, source } = lab;
+  const { name, file, front, engine, sections } = lab;
+  const source = writeHandout(lab);
   return {
     kind: 'document',
     json: { schema: 'replab.lab/1', name, file, engine, ...front, sections, source } as {
       readonly schema: string;
     },
     text: () => readable(pageOf(lab, width)),
-    next: [`replab lab run ${wordFor(lab)}`],
+    next: [`replab lab ${lab.tasks.length === 0 ? 'run' : 'solve'} ${wordFor(lab)}`],
   };
+}
+
+/** The file of a lab without its solutions, for students. */
+export function describeHandout(lab: Lab): DocumentResult {
+  const json = { schema: 'replab.lab-handout/1', name: lab.name, source: writeHandout(lab) };
+  return { kind: 'document', json, text: () => json.source.trimEnd() };
 }
 
 /**

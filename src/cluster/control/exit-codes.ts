@@ -19,6 +19,8 @@ export const exitCodes = {
   refused: 8,
   /** The operation may have happened, or may still happen. */
   unknown: 9,
+  /** A student's answer to a question or a task is wrong or missing. */
+  wrongAnswer: 10,
   internal: 70,
   interrupted: 130,
   terminated: 143,
@@ -40,6 +42,7 @@ const outcomes = {
   notInstalled: 'not-installed',
   refused: 'refused',
   unknown: 'unknown',
+  wrongAnswer: 'wrong-answer',
   internal: 'internal',
   interrupted: 'interrupted',
   terminated: 'terminated',

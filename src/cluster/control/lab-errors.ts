@@ -34,4 +34,10 @@ export const labErrors = {
     '`replab lab new` does not overwrite a file.',
     'Give the new one another name, or another folder with --dir.',
   ),
+  'answers-exist': row(
+    refused,
+    (f) => `${f.path} already exists.`,
+    (f) => `It does not contain your answers to this text of ${f.lab}, so replab does not overwrite it.`,
+    'Name another file with --out, or move this one away.',
+  ),
 } as const satisfies Record<string, ErrorRow>;

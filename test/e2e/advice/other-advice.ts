@@ -21,6 +21,7 @@ export const labAdvice: Readonly<Record<keyof typeof labErrors, Advice>> = {
   'no-such-lab': [{ line: 'lab show leader-folower', then: ['lab show leader-follower'] }],
   'no-labs': { forPeople: 'where the labs are' },
   'lab-exists': { forPeople: 'what the new lab is to be called' },
+  'answers-exist': { forPeople: 'whether the other file is still needed' },
 };
 
 export const sinkAdvice: Readonly<Record<keyof typeof sinkErrors, Advice>> = {

@@ -1,0 +1,96 @@
+import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { userFileError } from '../../../cluster/control/errors.ts';
+import { labNameFault } from '../catalogue.ts';
+import { answerBounds } from './answer-lines.ts';
+import { answerVerdicts, type AnswerVerdict } from './task.ts';
+
+export const answerSchema = 'replab.answers/1';
+
+/** The file that a student hands in. Its verdicts are only claims. */
+export interface AnswerFile {
+  readonly schema: typeof answerSchema;
+  readonly student: string;
+  /** A name, never a path. */
+  readonly lab: string;
+  /** See `digestLab`. */
+  readonly digest: string;
+  /** The version of replab. */
+  readonly version: string;
+  readonly seed: number;
+  /** In the order of the lab. `answer`: a letter, or null. */
+  readonly questions: readonly { readonly answer: string | null; readonly verdict: AnswerVerdict }[];
+  readonly tasks: readonly { readonly commands: readonly string[]; readonly verdict: AnswerVerdict }[];
+}
+
+export const answerLetters: readonly string[] = ['a', 'b', 'c', 'd'];
+export const longestStudentName = 60;
+const mostBytes = 1024 * 1024;
+const mostAnswers = 100;
+
+/** Replaces the file in one step, so that an interruption cannot leave half of it. */
+export function writeAnswerFile(path: string, answers: AnswerFile): void {
+  const unfinished = `${path}.${process.pid}.tmp`;
+  try {
+    writeFileSync(unfinished, `${JSON.stringify(answers, null, 2)}\n`, { mode: 0o600 });
+    renameSync(unfinished, path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOTDIR') rmSync(unfinished, { force: true });
+    throw userFileError('lab', path, error);
+  }
+}
+
+/** Reads a file that may be hostile. A string says why it is no answer file, and quotes nothing of it. */
+export function readAnswerFile(path: string): AnswerFile | string {
+  let value: unknown;
+  try {
+    const stats = statSync(path);
+    if (!stats.isFile()) return 'It is no regular file.';
+    if (stats.size > mostBytes) return 'It is larger than 1 MiB.';
+    value = JSON.parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''));
+  } catch (error) {
+    if (error instanceof SyntaxError) return 'It is not JSON.';
+    return `It cannot be read: ${(error as NodeJS.ErrnoException).code}.`;
+  }
+  if (!isRecord(value) || value['schema'] !== answerSchema) return '`replab lab solve` did not write it.';
+  const wrong = Object.entries(fieldChecks).find(([name, isValid]) => !isValid(value[name]));
+  return wrong === undefined ? (value as unknown as AnswerFile) : `Its field "${wrong[0]}" is not valid.`;
+}
+
+const fieldChecks: Readonly<Record<Exclude<keyof AnswerFile, 'schema'>, (value: unknown) => boolean>> = {
+  student: (value) => isText(value, longestStudentName) && value.trim() !== '',
+  lab: (value) => typeof value === 'string' && labNameFault(value) === null,
+  digest: (value) => isText(value, 64),
+  version: (value) => isText(value, 64),
+  seed: (value) => typeof value === 'number' && Number.isSafeInteger(value) && value >= 0,
+  questions: (value) =>
+    isAnswerList(value, ({ answer }) => answer === null || answerLetters.some((letter) => letter === answer)),
+  tasks: (value) =>
+    isAnswerList(value, ({ commands }) =>
+      isList(commands, answerBounds.lines, (line) => isText(line, answerBounds.lineLength)),
+    ),
+};
+
+function isAnswerList(value: unknown, isValid: (one: Readonly<Record<string, unknown>>) => boolean): boolean {
+  return isList(
+    value,
+    mostAnswers,
+    (one) => isRecord(one) && answerVerdicts.some((verdict) => verdict === one['verdict']) && isValid(one),
+  );
+}
+
+function isList(value: unknown, most: number, isValid: (one: unknown) => boolean): boolean {
+  return Array.isArray(value) && value.length <= most && value.every((one) => isValid(one));
+}
+
+function isText(value: unknown, most: number): value is string {
+  return typeof value === 'string' && value.length <= most;
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null;
+}
+
+/** Replaces the characters that could move a terminal's cursor, break a line or turn text around. */
+export function makePrintable(text: string): string {
+  return text.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '?');
+}

@@ -1,0 +1,155 @@
+import { count } from '../../../lib/text.ts';
+import { splitWords } from '../../../lib/shell-words.ts';
+import type { CommandLine } from '../lab.ts';
+import type { TaskLimits } from './task.ts';
+
+/*
+ * A teacher's machine runs the lines that students hand in. So this file lists what an answer may contain, and refuses
+ * everything else: a new command, option or setting is refused until it is added here. Add none that runs code, names a
+ * file, a host or another cluster, starts a background process, saves a result, or replaces the cluster.
+ */
+
+const user = 'at region as guarantee wait show-epoch';
+
+/** The commands that can be part of an answer, each with its options. */
+const acting: Readonly<Record<string, string>> = {
+  put: `${user} w`,
+  get: `${user} read r replicas all`,
+  del: `${user} w`,
+  incr: user,
+  cas: `${user} absent delete`,
+  edit: user,
+  load: 'clients rate ops keys reads read w r repair region guarantee wait within settle',
+  repair: '',
+  node: 'region bandwidth force',
+  kill: 'process wipe',
+  stop: '',
+  start: '',
+  restart: '',
+  pause: 'for',
+  resume: '',
+  skip: '',
+  offline: '',
+  online: '',
+  partition: 'reset add for',
+  cut: 'reset for',
+  isolate: 'reset for',
+  link: 'both delay jitter latency scale bandwidth loss duplicate reorder lane class add for',
+  heal: '',
+  skew: 'offset drift monotonic-drift for',
+  limit: 'for',
+  disk: 'for',
+  switchover: 'shard',
+  failover: 'to kill-old shard',
+  promote: 'shard force',
+  topology: '',
+  home: 'drain',
+  set: 'preset',
+  lost: 'restore limit',
+  wait: 'shard after',
+};
+
+/** The commands that only look. They run in a student's session, and never when an answer is judged. */
+const looking: Readonly<Record<string, string>> = {
+  status: '',
+  events: 'after node name',
+  logs: 'lines',
+  log: 'after limit discarded sizes totals shard',
+  lost: 'limit',
+  diff: 'limit',
+  conflicts: 'open limit',
+  hints: 'keys',
+  ring: '',
+  faults: '',
+  check: 'as model',
+  expect: '',
+  modes: '',
+  errors: '',
+};
+
+const optionsOfAll = 'json timeout';
+
+const settings = [
+  'sync ack on-sync-lost write-timeout sync-timeout failover election-timeout fencing lease catch read-level apply',
+  'rejoin snapshot log-keep topology detection avoid homes offline forward-after max-skew',
+  'w r read-repair anti-entropy sloppy sloppy-reads hint-ttl tombstones coordinator',
+].flatMap((names) => names.split(' '));
+
+export const answerBounds = { lines: 200, lineLength: 500, addedNodes: 3 } as const;
+const loadBounds = { ops: 1000, clients: 16, keys: 1000 } as const;
+
+export const answerCommandNames: readonly string[] = Object.keys(acting);
+
+export type AnswerLine =
+  | { readonly kind: 'empty' }
+  | { readonly kind: 'acts' | 'looks'; readonly command: CommandLine }
+  | { readonly kind: 'refused'; readonly why: string };
+
+/** Decides whether a line of a student may run. The reason for a refusal can quote the line. */
+export function readAnswerLine(typed: string): AnswerLine {
+  if (typed.length > answerBounds.lineLength)
+    return refuse(`A line has at most ${answerBounds.lineLength} characters.`);
+  if (/(?!\t)\p{Cc}/u.test(typed)) return refuse('A line cannot contain control characters.');
+  const split = splitWords(typed);
+  if (split.type === 'operator') return refuse(`A line is one command: quote ${split.operator} in a value.`);
+  if (split.type === 'open') return refuse('A quote is not closed, or the line ends with a backslash.');
+  const own = split.words[0]?.text === 'replab' ? split.words.slice(1) : split.words;
+  if (own.length === 0) return { kind: 'empty' };
+  const words = own.map(({ text }) => text);
+  const text = typed.slice(own[0]!.from, own.at(-1)!.to);
+  const command = { line: 1, text, words, negated: false, comment: null };
+  if (words[0] === 'help' || (words.length === 2 && words[1] === '--help')) return { kind: 'looks', command };
+  const looks = findWordFault(words, looking);
+  if (looks === null || (words.length === 1 && ['set', 'topology'].includes(text)))
+    return { kind: 'looks', command };
+  if (Object.hasOwn(looking, words[0]!) && !Object.hasOwn(acting, words[0]!)) return refuse(looks);
+  const why = findWordFault(words, acting) ?? findValueFault(words);
+  return why === null ? { kind: 'acts', command } : refuse(why);
+}
+
+function refuse(why: string): AnswerLine {
+  return { kind: 'refused', why };
+}
+
+/** Treats every word that begins with a dash as an option, also where the parser would take it as a value. */
+function findWordFault([name = '', ...rest]: readonly string[], table: typeof acting): string | null {
+  if (!Object.hasOwn(table, name)) return `\`${name}\` is not one of the commands that an answer can use.`;
+  const options = `${table[name]} ${optionsOfAll}`.trim().split(' ');
+  const wrong = rest
+    .filter((word) => word.startsWith('-') && !/^-\d/.test(word))
+    .map((word) => word.split('=')[0]!)
+    .find((word) => !options.some((option) => word === `--${option}`));
+  if (wrong === undefined) return null;
+  return `In an answer, \`${name}\` cannot have \`${wrong}\`. It can have --${options.join(', --')}.`;
+}
+
+function findValueFault(words: readonly string[]): string | null {
+  if (words[0] === 'set') {
+    const names = words.filter((word) => /^[^-].*=/.test(word)).map((word) => word.split('=')[0]!);
+    const wrong = names.find((name) => !settings.includes(name));
+    return wrong === undefined ? null : `An answer cannot change the setting \`${wrong}\`.`;
+  }
+  if (words[0] !== 'load') return null;
+  const parts = words.flatMap((word) => (word.startsWith('--') ? word.split('=') : [word]));
+  if (!parts.includes('--ops')) return 'In an answer, `load` needs --ops.';
+  for (const [name, most] of Object.entries(loadBounds)) {
+    const values = parts.flatMap((part, i) => (part === `--${name}` ? [parts[i + 1] ?? ''] : []));
+    if (values.some((value) => !/^\d+$/.test(value) || Number(value) > most))
+      return `In an answer, --${name} is a number up to ${most}.`;
+  }
+  return null;
+}
+
+/** Says in a sentence which limit these commands break; null if they break none. */
+export function findBrokenLimit(commands: readonly CommandLine[], limits: TaskLimits): string | null {
+  if (commands.length > answerBounds.lines) return `An answer has at most ${answerBounds.lines} lines.`;
+  const names = commands.map(({ words }) => words[0]!).filter((name) => name !== 'wait');
+  const { allow, forbid } = limits;
+  const wrong = names.find((name) => forbid.includes(name) || (allow !== null && !allow.includes(name)));
+  if (wrong !== undefined) return `This task does not allow \`${wrong}\`.`;
+  if (names.length > limits.commands) return `This task allows only ${count(limits.commands, 'command')}.`;
+  const added = commands.filter(({ words }) => words[0] === 'node' && words.includes('add'));
+  return added.length > answerBounds.addedNodes
+    ? `An answer can add at most ${answerBounds.addedNodes} nodes.`
+    : null;
+}

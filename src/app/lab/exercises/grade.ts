@@ -1,0 +1,166 @@
+import { resolve } from 'node:path';
+import packageJson from '../../../../package.json' with { type: 'json' };
+import { ownLabs } from '../../commands/lab-names.ts';
+import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
+import type { Lab } from '../lab.ts';
+import { makePrintable, readAnswerFile, type AnswerFile } from './answer-file.ts';
+import { digestLab } from './handout.ts';
+import { judgeTask } from './judge-task.ts';
+import { findRightAnswers, judgePrediction, listQuestions, type LabSettingsOf } from './questions.ts';
+import type { AnswerVerdict, JudgedAnswer, LabTask } from './task.ts';
+
+export interface GradedAnswer extends JudgedAnswer {
+  readonly kind: 'question' | 'task';
+  /** Counted from 1 for each kind. */
+  readonly number: number;
+  /** The verdict that the file states. */
+  readonly claimed: AnswerVerdict;
+}
+
+/** The result for one file. All texts are safe to print. */
+export interface GradedFile {
+  readonly file: string;
+  /** Null if the file cannot be read. */
+  readonly student: string | null;
+  readonly lab: string | null;
+  readonly seed: number | null;
+  /** The reason why the file was not graded; null if it was. */
+  readonly problem: string | null;
+  readonly answers: readonly GradedAnswer[];
+  /** Facts that the teacher should know, in sentences. */
+  readonly notes: readonly string[];
+}
+
+export interface GradingOptions {
+  /** Null: the labs that come with replab. */
+  readonly dir: string | null;
+  readonly jobs: number;
+  readonly settingsOf: LabSettingsOf;
+  /** Opens and checks a lab of a folder. Throws ReplabError. */
+  open(dir: string, name: string): Promise<Lab>;
+  onProgress(done: number, all: number): void;
+}
+
+/** Grades each file, and returns the results in the order of the files. Rejects only if it is interrupted, or for a bug. */
+export async function gradeFiles(
+  given: readonly string[],
+  options: GradingOptions,
+): Promise<readonly GradedFile[]> {
+  const paths = [...new Map(given.map((path) => [resolve(path), path])).values()];
+  const grader = new Grader(options);
+  const waiting = [...paths.entries()];
+  const graded: GradedFile[] = [];
+  let done = 0;
+  const work = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+      options.onProgress(done, paths.length);
+      graded[next[0]] = await grader.grade(next[1]);
+      done += 1;
+      options.settingsOf().signal.throwIfAborted();
+    }
+  };
+  // Every job takes its cluster down before an error ends the command.
+  const ended = await Promise.allSettled(Array.from({ length: options.jobs }, work));
+  const failed = ended.find((one) => one.status === 'rejected');
+  if (failed !== undefined) throw failed.reason;
+  return graded.map((one) => ({ ...one, notes: [...one.notes, ...noteOtherFiles(one, graded)] }));
+}
+
+class Grader {
+  readonly #options: GradingOptions;
+  readonly #labs = new Map<string, Promise<Lab>>();
+  /** By lab and seed. */
+  readonly #rights = new Map<string, Promise<readonly number[]>>();
+
+  constructor(options: GradingOptions) {
+    this.#options = options;
+  }
+
+  async grade(path: string): Promise<GradedFile> {
+    const blank = { file: makePrintable(path), student: null, lab: null, seed: null, answers: [], notes: [] };
+    const given = readAnswerFile(path);
+    if (typeof given === 'string') return { ...blank, problem: given };
+    const head = { ...blank, student: makePrintable(given.student.trim()), lab: given.lab, seed: given.seed };
+    try {
+      const lab = await this.#open(given.lab);
+      const answers = await this.#gradeQuestions(lab, given);
+      for (const [i, task] of lab.tasks.entries()) {
+        const { verdict, why } = await this.#gradeTask(lab, task, given.tasks[i], given.seed);
+        const claimed = given.tasks[i]?.verdict ?? 'missing';
+        answers.push({ kind: 'task', number: i + 1, claimed, verdict, why: why && makePrintable(why) });
+      }
+      return { ...head, problem: null, answers, notes: noteDifferences(lab, given) };
+    } catch (error) {
+      if (!(error instanceof ReplabError) || this.#options.settingsOf().signal.aborted) throw error;
+      const { what, why } = describeError(error);
+      const isMissing = error.code === 'no-such-lab';
+      return { ...head, problem: `${what} ${isMissing ? 'Name the folder of your labs with --dir.' : why}` };
+    }
+  }
+
+  /** Never looks in the current folder, because a student could have handed in a lab there. */
+  #open(name: string): Promise<Lab> {
+    const lab = this.#labs.get(name) ?? this.#options.open(this.#options.dir ?? ownLabs(), name);
+    this.#labs.set(name, lab);
+    return lab;
+  }
+
+  async #gradeQuestions(lab: Lab, { questions, seed }: AnswerFile): Promise<GradedAnswer[]> {
+    const key = `${lab.name} ${seed}`;
+    if (questions.some(({ answer }) => answer !== null) && !this.#rights.has(key))
+      this.#rights.set(key, findRightAnswers(lab, this.#seeded(seed)));
+    const rights = (await this.#rights.get(key)) ?? [];
+    return listQuestions(lab).map((_, i) => ({
+      kind: 'question',
+      number: i + 1,
+      claimed: questions[i]?.verdict ?? 'missing',
+      ...judgePrediction(questions[i]?.answer ?? null, rights[i] ?? null),
+    }));
+  }
+
+  /** A claim cannot make an answer right. It only causes a second run before the table says that it is false. */
+  async #gradeTask(
+    lab: Lab,
+    task: LabTask,
+    given: AnswerFile['tasks'][number] | undefined,
+    seed: number,
+  ): Promise<JudgedAnswer> {
+    if (given === undefined || given.commands.length === 0) return { verdict: 'missing', why: null };
+    const judge = (): Promise<JudgedAnswer> =>
+      judgeTask({ lab, task, lines: given.commands }, this.#seeded(seed)());
+    const first = await judge();
+    const isSettled = first.verdict === 'wrong' && given.verdict !== 'right';
+    if (isSettled || (first.verdict === 'right' && given.verdict === 'right')) return first;
+    const second = await judge();
+    if (first.verdict === 'unknown' || second.verdict === 'unknown' || first.verdict === second.verdict)
+      return second;
+    return {
+      verdict: 'unknown',
+      why: 'One run reached the goal and one did not: the answer depends on timing.',
+    };
+  }
+
+  #seeded(seed: number): LabSettingsOf {
+    return (signal) => ({ ...this.#options.settingsOf(signal), seed });
+  }
+}
+
+function noteDifferences(lab: Lab, { digest, version }: AnswerFile): readonly string[] {
+  return [
+    ...(digest === digestLab(lab) ? [] : [`It answers another text of the lab than ${lab.file}.`]),
+    ...(version === packageJson.version
+      ? []
+      : [`replab ${makePrintable(version)} wrote it, and this is ${packageJson.version}.`]),
+  ];
+}
+
+function noteOtherFiles(one: GradedFile, all: readonly GradedFile[]): readonly string[] {
+  const keyOf = ({ student, lab }: GradedFile): string =>
+    `${lab} ${student?.normalize('NFKC').toLowerCase().replaceAll(/\s+/g, ' ')}`;
+  const others = all.filter(
+    (other) => other !== one && other.student !== null && keyOf(other) === keyOf(one),
+  );
+  return others.length === 0
+    ? []
+    : [`The same student answers this lab in ${others.map(({ file }) => file).join(', ')} too.`];
+}

@@ -1,0 +1,64 @@
+import type { CourseSettings } from '../course.ts';
+import type { Lab } from '../lab.ts';
+import type { LabStep } from '../lab-run.ts';
+import { noStep } from '../other-steps.ts';
+import type { LabVerdict } from '../verdict.ts';
+import { judgeTask, type JudgedTask } from './judge-task.ts';
+import { answerWords, type AnswerVerdict, type LabTask } from './task.ts';
+
+interface Proof {
+  readonly line: number;
+  readonly subject: string;
+  readonly lines: readonly string[];
+  readonly expected: AnswerVerdict;
+}
+
+/**
+ * Proves for each task that an empty answer is wrong, and that each example gets the verdict that its mark names. Ends at
+ * the first step that does not pass. The steps do not contain the commands of the examples.
+ */
+export async function proveTasks(
+  lab: Lab,
+  settings: CourseSettings,
+  add: (step: LabStep) => void,
+): Promise<void> {
+  for (const task of lab.tasks) {
+    const step = { ...noStep, kind: 'task', line: task.line, text: task.title } as const;
+    for (const { line, subject, lines, expected } of listProofs(task)) {
+      const began = performance.now();
+      const judged = await judgeTask({ lab, task, lines }, settings);
+      const verdict = judgeProof(judged, expected);
+      const said =
+        verdict === 'passed'
+          ? [`${subject} is ${expected}`]
+          : [
+              `${subject}: ${answerWords[judged.verdict]}; expected ${expected}`,
+              judged.why,
+              judged.step?.said,
+            ];
+      const ms = Math.round(performance.now() - began);
+      add({ ...step, line, verdict, ms, said: said.filter((one) => typeof one === 'string').join('\n') });
+      if (verdict !== 'passed') return;
+    }
+    if (task.examples.some(({ mark }) => mark === 'solution')) continue;
+    add({ ...step, verdict: 'inconclusive', said: 'no `solution` block shows that the goal can be reached' });
+    return;
+  }
+}
+
+function listProofs({ line, examples }: LabTask): readonly Proof[] {
+  return [
+    { line, subject: 'an empty answer', lines: [], expected: 'wrong' },
+    ...examples.map((example): Proof => ({
+      line: example.line,
+      subject: example.mark === 'solution' ? 'the solution' : 'the wrong example',
+      lines: example.commands.map(({ text }) => text),
+      expected: example.mark === 'solution' ? 'right' : 'wrong',
+    })),
+  ];
+}
+
+function judgeProof({ verdict, step }: JudgedTask, expected: AnswerVerdict): LabVerdict {
+  if (verdict === expected) return 'passed';
+  return verdict === 'unknown' ? (step?.verdict ?? 'inconclusive') : 'failed';
+}

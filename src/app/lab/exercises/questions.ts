@@ -1,0 +1,117 @@
+import { Course, type CourseSettings } from '../course.ts';
+import { chaptersOf, explanationsOf, hintsOf, type Chapter, type Lab, type Question } from '../lab.ts';
+import type { LabStep } from '../lab-run.ts';
+import { blankOut } from '../placeholders.ts';
+import { headingPage } from '../show.ts';
+import { answerLetters, type AnswerFile } from './answer-file.ts';
+import type { Talk, Talking } from './talk.ts';
+import type { JudgedAnswer } from './task.ts';
+
+export type LabSettingsOf = (signal?: AbortSignal) => CourseSettings;
+
+export function listQuestions(lab: Lab): readonly Question[] {
+  return chaptersOf(lab).flatMap(({ question }) => (question === null ? [] : [question]));
+}
+
+/** `right`: the index of the answer that the run proved right; null if the run failed. */
+export function judgePrediction(answer: string | null, right: number | null): JudgedAnswer {
+  if (answer === null) return { verdict: 'missing', why: null };
+  if (right === null)
+    return { verdict: 'unknown', why: 'The commands of the lab did not run as it expects.' };
+  if (answer === answerLetters[right]) return { verdict: 'right', why: null };
+  return { verdict: 'wrong', why: `The run gave ${answerLetters[right]}, not ${answer}.` };
+}
+
+/** Runs the lab, and returns the index of the right answer to each question, up to the first chapter that fails. */
+export async function findRightAnswers(lab: Lab, settingsOf: LabSettingsOf): Promise<readonly number[]> {
+  const course = openQuestions(lab, settingsOf);
+  const rights: number[] = [];
+  try {
+    for (const i of listQuestions(lab).keys()) {
+      const { right, verdict } = await course.play(i, () => {});
+      if (right === null || verdict !== 'passed') break;
+      rights.push(right);
+    }
+    return rights;
+  } finally {
+    await course.close();
+  }
+}
+
+/** Asks the questions that have no answer yet, and runs the lab after each. `keep` is called before and after the run. */
+export async function* askQuestions(
+  lab: Lab,
+  earlier: AnswerFile['questions'],
+  talk: Talk,
+  settingsOf: LabSettingsOf,
+  keep: (index: number, answer: AnswerFile['questions'][number]) => void,
+): Talking {
+  const course = openQuestions(lab, settingsOf);
+  try {
+    for (const [i, chapter] of course.chapters.entries()) {
+      if (chapter.question === null) yield* showText(chapter, talk);
+      if (chapter.question === null || earlier[i]!.answer !== null) continue;
+      yield* showText(chapter, talk);
+      const answer = yield* askLetter(chapter.question, hintsOf(chapter), talk);
+      if (talk.isOver) return;
+      if (answer !== null) keep(i, { answer, verdict: 'unknown' });
+      const steps: LabStep[] = [];
+      const playing = course.play(i, (step) => steps.push(step));
+      const played = yield* talk.during('running the commands of the lab', playing);
+      settingsOf().signal.throwIfAborted();
+      for (const { text, comment, said } of steps) {
+        yield talk.output(`${comment === null ? '' : `# ${comment}\n`}$ ${text}`, 'dim');
+        yield talk.output(said);
+      }
+      const judged = judgePrediction(answer, played.verdict === 'passed' ? played.right : null);
+      keep(i, { answer, verdict: judged.verdict });
+      yield talk.verdict(judged);
+      for (const { heading, text } of played.after) yield talk.text(`${headingPage(heading)}\n\n${text}`);
+    }
+  } finally {
+    await course.close();
+  }
+}
+
+function openQuestions(lab: Lab, settingsOf: LabSettingsOf): Course {
+  const sections = lab.sections.filter(({ kind }) => kind !== 'task');
+  // The course must end when its caller is interrupted too.
+  return new Course({ ...lab, sections }, (leaving) =>
+    settingsOf(AbortSignal.any([leaving, settingsOf().signal])),
+  );
+}
+
+/** Prints a chapter up to its question, with the commands before the question. */
+function* showText(chapter: Chapter, talk: Talk): Generator<ReturnType<Talk['text']>> {
+  const after = chapter.question === null ? [] : explanationsOf(chapter).filter(isNotQuestion);
+  for (const section of chapter.sections) {
+    if (section.kind === 'hints' || after.includes(section)) continue;
+    if (section.heading !== null) yield talk.text(headingPage(section.heading));
+    for (const part of section.parts) {
+      if (part.kind === 'question') return;
+      if (part.kind === 'text') yield talk.text(blankOut(part.markdown));
+      else yield talk.text(['```', ...part.block.commands.map(({ text }) => text), '```'].join('\n'));
+    }
+  }
+}
+
+function isNotQuestion({ kind }: Chapter['sections'][number]): boolean {
+  return kind !== 'predict';
+}
+
+async function* askLetter(
+  { answers }: Question,
+  hints: readonly string[],
+  talk: Talk,
+): Talking<string | null> {
+  const letters = answerLetters.slice(0, answers.length);
+  const waiting = [...hints];
+  yield talk.text(answers.map(({ text }, i) => `${letters[i]}) ${text}`).join('\n\n'));
+  for (;;) {
+    yield talk.text(`Type ${letters.join(', ')}, or \`hint\`, \`skip\`, \`quit\`. Your first answer counts.`);
+    const line = (yield* talk.ask())?.toLowerCase() ?? 'skip';
+    if (line === 'skip') return null;
+    if (letters.includes(line)) return line;
+    if (line === 'hint') yield talk.text(waiting.shift() ?? 'There are no more hints.');
+  }
+}

@@ -1,0 +1,141 @@
+import { marked, type Tokens } from 'marked';
+import { parse, YAMLParseError } from 'yaml';
+import { readCommandLines } from '../command-lines.ts';
+import { hintsOf, type CommandLine, type LabPart, type Section } from '../lab.ts';
+import { mistake } from '../mistake.ts';
+import { putOnEngine } from '../on-engine.ts';
+import { answerBounds, answerCommandNames } from './answer-lines.ts';
+import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
+
+/** The start of a heading such as `Task: …` or `Task 2: …`. */
+export const taskHeading = /^task(?: \d+)?:\s*/i;
+
+const mostSeconds = 600;
+
+/**
+ * Reads the tasks of a lab. In the sections that it returns, a task has only the text for the student, so code that shows
+ * sections cannot show a goal, a hint or a solution. Throws `bad-lab`.
+ */
+export function readTasks(
+  lab: { readonly name: string; readonly file: string; readonly engine: string },
+  all: readonly Section[],
+): { readonly sections: readonly Section[]; readonly tasks: readonly LabTask[] } {
+  const tasks: LabTask[] = [];
+  const sections = all.flatMap((section, i): Section[] => {
+    if (section.kind === 'hints' && all[i - 1]?.kind === 'task') return [];
+    if (section.kind !== 'task') return [section];
+    const hints = hintsOf({ sections: all.slice(i + 1, i + 2) });
+    const task = { ...readTask(lab.file, lab.engine, section), hints };
+    tasks.push(task);
+    const markdown = `${task.text}\n\nTo answer, run \`replab lab solve ${lab.name}\`.`;
+    return [{ ...section, parts: [{ kind: 'text', line: section.line, markdown }] }];
+  });
+  return { sections, tasks };
+}
+
+/** A block of a task. */
+interface Fence {
+  /** The words of its first line. */
+  readonly label: string;
+  readonly line: number;
+  readonly lastLine: number;
+  readonly text: string;
+}
+
+const labels = ['replab', 'replab goal', 'replab solution', 'replab wrong', 'yaml limits'];
+
+function readTask(file: string, engine: string, { heading, line, parts }: Section): Omit<LabTask, 'hints'> {
+  const texts: string[] = [];
+  const fences: Fence[] = [];
+  for (const part of parts) {
+    if (part.kind !== 'text') continue;
+    const fence = readFence(file, part);
+    if (fence !== null) fences.push(fence);
+    if (fence === null) texts.push(part.markdown);
+    else if (fence.label === 'replab') texts.push(`\`\`\`\n${fence.text}\n\`\`\``);
+  }
+  const read = (fence: Fence): readonly CommandLine[] => readCommandLines(file, fence.line + 1, fence.text);
+  const labelled = (label: string): readonly Fence[] => fences.filter((fence) => fence.label === label);
+  const setUp = labelled('replab').flatMap((fence) => read(fence).map((one) => putOnEngine(one, engine)));
+  if (setUp[0]?.words[0] !== 'up')
+    throw mistake(file, line, 'A task needs a ` ```replab ` block that begins with `up`.');
+  const goal = labelled('replab goal').flatMap(read);
+  checkGoal(file, line, goal);
+  const [given, second] = labelled('yaml limits');
+  if (second !== undefined) throw mistake(file, second.line, 'A task has one block of limits.');
+  const limits = given === undefined ? defaultTaskLimits : readLimits(file, given);
+  const examples = (['solution', 'wrong'] as const).flatMap((mark) =>
+    labelled(`replab ${mark}`).map((one) => ({
+      mark,
+      line: one.line,
+      lastLine: one.lastLine,
+      commands: read(one),
+    })),
+  );
+  const text = [...texts, describeTaskLimits(limits)].join('\n\n');
+  return { title: heading!.replace(taskHeading, ''), line, text, setUp, goal, limits, examples };
+}
+
+/** Null: the part is text for the student. */
+function readFence(file: string, { markdown, line }: Extract<LabPart, { kind: 'text' }>): Fence | null {
+  const [token] = marked.lexer(markdown);
+  if (token?.type !== 'code') {
+    // A solution in a list or a quotation would count as text, and be shown to the student.
+    if (/^[\s>*+\d.-]*(```|~~~)+ *replab/m.test(markdown))
+      throw mistake(file, line, 'The blocks of a task cannot stand in a list or a quotation.');
+    return null;
+  }
+  const { lang = '', text } = token as Tokens.Code;
+  const label = lang.trim().replaceAll(/\s+/g, ' ');
+  if (labels.includes(label)) return { label, line, lastLine: line + markdown.split('\n').length - 1, text };
+  if (!/\b(replab|goal|solution|wrong|limits)\b/.test(label)) return null;
+  throw mistake(file, line, `A block of a task is marked with one of: ${labels.join(', ')}.`);
+}
+
+function checkGoal(file: string, line: number, goal: readonly CommandLine[]): void {
+  if (!goal.some(({ words }) => words[0] === 'expect' || words[0] === 'expect-exit'))
+    throw mistake(file, line, 'A task needs a ` ```replab goal ` block with `expect` or `expect-exit`.');
+  const negated = goal.find((one) => one.negated);
+  if (negated !== undefined)
+    throw mistake(file, negated.line, 'After `!`, any refusal would reach the goal. Use `expect-exit CODE`.');
+  const [first] = goal;
+  if (first!.words[0] === 'expect' && /(?<![\w."])last\b/.test(first!.text))
+    throw mistake(file, first!.line, 'A goal cannot begin with `last`: the student chooses that command.');
+}
+
+function readLimits(file: string, { line, text }: Fence): TaskLimits {
+  const wrong = (expected: string): Error => mistake(file, line, expected);
+  const { allow, forbid, commands, seconds, ...others } = parseLimits(text, wrong);
+  const [other] = Object.keys(others);
+  if (other !== undefined)
+    throw wrong(`There is no limit ${other}; expected allow, forbid, commands, seconds.`);
+  const names = (field: string, value: unknown): readonly string[] | null => {
+    if (value === undefined) return null;
+    const known: readonly unknown[] = answerCommandNames.filter((name) => name !== 'wait');
+    if (Array.isArray(value) && value.every((name) => known.includes(name))) return value as string[];
+    throw wrong(`\`${field}\` is a list of some of these commands: ${known.join(', ')}.`);
+  };
+  const number = (field: string, value: unknown, most: number): number | null => {
+    if (value === undefined) return null;
+    if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= most) return value;
+    throw wrong(`\`${field}\` is a whole number from 1 to ${most}.`);
+  };
+  return {
+    allow: names('allow', allow),
+    forbid: names('forbid', forbid) ?? [],
+    commands: number('commands', commands, answerBounds.lines) ?? defaultTaskLimits.commands,
+    ms: (number('seconds', seconds, mostSeconds) ?? defaultTaskLimits.ms / 1000) * 1000,
+  };
+}
+
+function parseLimits(text: string, wrong: (expected: string) => Error): Readonly<Record<string, unknown>> {
+  try {
+    const value: unknown = parse(text, { prettyErrors: false });
+    if (typeof value === 'object' && value !== null && !Array.isArray(value))
+      return value as Record<string, unknown>;
+  } catch (error) {
+    if (!(error instanceof YAMLParseError)) throw error;
+    throw wrong(`The limits are no YAML: ${error.message}.`);
+  }
+  throw wrong('Expected limits such as `commands: 5`, one on each line.');
+}

@@ -1,0 +1,143 @@
+import { existsSync } from 'node:fs';
+import packageJson from '../../../../package.json' with { type: 'json' };
+import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
+import { inputLimits, readInput } from '../../commands/input.ts';
+import { table } from '../../commands/table.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
+import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/exit-codes.ts';
+import type { LabAid, TypedLines } from '../aid.ts';
+import type { Lab } from '../lab.ts';
+import {
+  answerSchema,
+  longestStudentName,
+  makePrintable,
+  readAnswerFile,
+  writeAnswerFile,
+  type AnswerFile,
+} from './answer-file.ts';
+import { digestLab } from './handout.ts';
+import { askQuestions, listQuestions, type LabSettingsOf } from './questions.ts';
+import { answerPaints, Talk, type Talking } from './talk.ts';
+import { answerWords } from './task.ts';
+import { TaskSession } from './task-session.ts';
+
+/** Asks the questions and tasks of a lab, and writes the file that the student hands in. Throws ReplabError. */
+export async function solveLab(
+  lab: Lab,
+  asked: LabAsked,
+  context: Context,
+  aid: LabAid,
+  settingsOf: LabSettingsOf,
+): Promise<CommandResult> {
+  const empty = makeEmptyAnswers(lab, nameStudent(asked), context.chance.seed);
+  if (empty.questions.length + empty.tasks.length === 0)
+    throw usageError('lab', `${lab.name} has no questions and no tasks.`);
+  const path =
+    asked.out ?? `${lab.name}.${empty.student.toLowerCase().replaceAll(/[^\p{L}\d]+/gu, '-')}.json`;
+  const earlier = readEarlierAnswers(path, empty);
+  const script = asked.from === null ? null : await readScript(context, asked.from);
+  let answers = empty;
+  const keep = (changed: Partial<AnswerFile>): void => {
+    answers = { ...answers, ...changed };
+    writeAnswerFile(path, answers);
+  };
+  const seeded: LabSettingsOf = (signal) => ({ ...settingsOf(signal), seed: answers.seed });
+  async function* talkThrough(typed: TypedLines): Talking {
+    const talk = new Talk(aid, typed, context.signal);
+    // The lines of a script answer everything in order, so a script always begins at the start.
+    if (typed.isTerminal && earlier !== null) {
+      if (!hasSameParts(earlier, empty)) throw new ReplabError('answers-exist', { path, lab: lab.name });
+      keep({ ...earlier, version: empty.version });
+      yield talk.text(`You continue with your answers in \`${path}\`.`);
+    } else if (earlier === null) keep({});
+    yield* askQuestions(lab, answers.questions, talk, seeded, (i, answer) =>
+      keep({ questions: answers.questions.with(i, answer) }),
+    );
+    for (const [i, task] of lab.tasks.entries()) {
+      const { commands, verdict } = answers.tasks[i]!;
+      if (talk.isOver || verdict === 'right') continue;
+      const options = { lab, task, talk, settings: seeded(), called: aid.called };
+      yield* new TaskSession(
+        { ...options, keep: (answer) => keep({ tasks: answers.tasks.with(i, answer) }) },
+        commands,
+      ).solve();
+    }
+  }
+  async function* items(): Talking {
+    const typed = script ?? aid.typed('> ');
+    try {
+      yield* talkThrough(typed);
+    } finally {
+      typed.close();
+    }
+    yield sumUpAnswers(lab, answers, answers === empty ? null : path);
+  }
+  return { kind: 'stream', items: items(), exit: () => findAnswersExit(answers) };
+}
+
+function nameStudent({ student }: LabAsked): string {
+  const name = (student ?? process.env['USER'] ?? '').trim();
+  if (name !== '' && name.length <= longestStudentName && name === makePrintable(name)) return name;
+  throw usageError('lab', `Give your name with --student, in at most ${longestStudentName} characters.`);
+}
+
+function makeEmptyAnswers(lab: Lab, student: string, seed: number): AnswerFile {
+  return {
+    schema: answerSchema,
+    student,
+    lab: lab.name,
+    digest: digestLab(lab),
+    version: packageJson.version,
+    seed,
+    questions: listQuestions(lab).map(() => ({ answer: null, verdict: 'missing' })),
+    tasks: lab.tasks.map(() => ({ commands: [], verdict: 'missing' })),
+  };
+}
+
+/** Null: there is no such file. Throws if the file is anything but this student's answers to this lab. */
+function readEarlierAnswers(path: string, { lab, student }: AnswerFile): AnswerFile | null {
+  if (!existsSync(path)) return null;
+  const earlier = readAnswerFile(path);
+  if (typeof earlier !== 'string' && earlier.lab === lab && earlier.student === student) return earlier;
+  throw new ReplabError('answers-exist', { path, lab });
+}
+
+function hasSameParts(a: AnswerFile, b: AnswerFile): boolean {
+  return (
+    a.digest === b.digest && a.questions.length === b.questions.length && a.tasks.length === b.tasks.length
+  );
+}
+
+async function readScript(context: Context, path: string): Promise<TypedLines> {
+  const lines = (await readInput(context, path, inputLimits.answers)).toString('utf8').split('\n');
+  return { isTerminal: false, next: () => Promise.resolve(lines.shift() ?? null), close() {} };
+}
+
+function findAnswersExit({ questions, tasks }: AnswerFile): ExitCode {
+  const verdicts = new Set([...questions, ...tasks].map(({ verdict }) => verdict));
+  if (verdicts.has('wrong') || verdicts.has('missing')) return exitCodes.wrongAnswer;
+  return verdicts.has('unknown') ? exitCodes.inconclusive : exitCodes.ok;
+}
+
+/** `file`: null if a script answered nothing, so that the earlier file is still there. */
+function sumUpAnswers(lab: Lab, answers: AnswerFile, file: string | null): StreamItem {
+  const exit = findAnswersExit(answers);
+  const rows = [
+    ...answers.questions.map(({ verdict }, i) => ({ part: `question ${i + 1}`, verdict })),
+    ...answers.tasks.map(({ verdict }, i) => ({ part: `task ${i + 1}: ${lab.tasks[i]!.title}`, verdict })),
+  ];
+  const right = rows.filter(({ verdict }) => verdict === 'right').length;
+  const cells = rows.map(({ part, verdict }) => [
+    part,
+    { text: answerWords[verdict], paint: answerPaints[verdict] },
+  ]);
+  const end = [
+    `${right} of ${rows.length} right.`,
+    file === null ? 'Your earlier file is unchanged.' : `Hand in ${file}`,
+    ...(exit === exitCodes.ok ? [] : ['To go on with the tasks, run `lab solve` again in a terminal.']),
+  ];
+  return {
+    json: { ...answers, file, exit, outcome: outcomeOf(exit) },
+    text: (style) => `\n${table(['PART', 'VERDICT'], cells, style)}\n\n${end.join('\n')}`,
+  };
+}

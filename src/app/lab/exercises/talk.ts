@@ -1,0 +1,74 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import type { StreamItem } from '../../commands/command.ts';
+import type { Style } from '../../commands/style.ts';
+import { foldLine } from '../../../lib/fold.ts';
+import type { LabAid, TypedLines } from '../aid.ts';
+import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';
+
+const quietMs = 1000;
+
+export const answerPaints = {
+  right: 'good',
+  wrong: 'bad',
+  unknown: 'caution',
+  missing: 'caution',
+} as const satisfies Record<AnswerVerdict, keyof Style>;
+
+/** The items that a session prints, and its result. */
+export type Talking<T = void> = AsyncGenerator<StreamItem, T>;
+
+/** The input and output of a student's session. */
+export class Talk {
+  readonly #aid: LabAid;
+  readonly #typed: TypedLines;
+  readonly #signal: AbortSignal;
+  /** The student has typed `quit`, or the input has ended. */
+  isOver = false;
+
+  constructor(aid: LabAid, typed: TypedLines, signal: AbortSignal) {
+    this.#aid = aid;
+    this.#typed = typed;
+    this.#signal = signal;
+  }
+
+  /** The next line that is no comment; null if the session is over. Throws if it is interrupted. */
+  async *ask(): Talking<string | null> {
+    while (!this.isOver) {
+      const line = (await this.#typed.next())?.trim() ?? null;
+      this.#signal.throwIfAborted();
+      this.isOver = line === null || line === 'quit';
+      if (line === null || line === '' || line.startsWith('#')) continue;
+      // A terminal has shown the line already.
+      if (!this.#typed.isTerminal) yield this.output(`> ${line}`);
+      if (!this.isOver) return line;
+    }
+    return null;
+  }
+
+  text(markdown: string): StreamItem {
+    return { json: null, text: () => `\n${this.#aid.readable(markdown)}` };
+  }
+
+  output(text: string, paint?: keyof Style): StreamItem {
+    const lines = text.split('\n').flatMap((line) => foldLine(line, this.#aid.width));
+    return {
+      json: null,
+      text: (style) =>
+        text === ''
+          ? null
+          : lines.map((line) => (paint === undefined ? line : style[paint](line))).join('\n'),
+    };
+  }
+
+  verdict({ verdict, why }: JudgedAnswer): StreamItem {
+    const word = answerWords[verdict].toUpperCase();
+    return this.output(why === null ? word : `${word}. ${why}`, answerPaints[verdict]);
+  }
+
+  /** Prints `doing` if the work takes long. */
+  async *during<T>(doing: string, work: Promise<T>): Talking<T> {
+    const isSlow = await Promise.race([work.then(() => false), wait(quietMs, true, { ref: false })]);
+    if (isSlow) yield this.output(`${doing} …`, 'dim');
+    return await work;
+  }
+}
