@@ -127,7 +127,7 @@ async function restore(healthy: ClusterConnection): Promise<void> {
 }
 
 /** They read and write files of the folder that they run in. */
-const inFolder: readonly CommandName[] = ['check', 'lab'];
+const inFolder: readonly CommandName[] = ['check', 'lab', 'report'];
 
 /** They name the first fault and the first load of a cluster, so they come first. */
 const early: readonly string[] = ['replab heal f1', 'replab check l1'];

@@ -201,7 +201,8 @@ class Line {
   private saveDocument(document: ResultDocument, facts: Readonly<Record<string, unknown>> = {}): void {
     const { save } = this.globals;
     const named = [document['cluster'], facts['cluster']].find((one) => typeof one === 'string');
-    if (named !== undefined && this.running !== null) logEndedLine(this.running, this.root(), named);
+    if (this.running !== null)
+      logEndedLine(this.running, this.root(), () => named ?? clusterOf(this.globals));
     this.running = null;
     if (save !== undefined) saveResult(this.root(), named ?? clusterOf(this.globals), save, document);
     this.host.onDocument?.(document);

@@ -1,8 +1,9 @@
-import { join } from 'node:path';
+import { onlyCluster } from '../../cluster/control/attach.ts';
+import { ReplabError } from '../../cluster/control/errors.ts';
+import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { logCommand } from '../../cluster/control/command-log.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Chance } from '../../lib/chance.ts';
-import { clusterNamePattern } from '../../model/spec.ts';
 import type { Command } from '../commands/command.ts';
 
 export interface RunningLine {
@@ -23,13 +24,18 @@ const readers = ['get', 'wait'];
 export function logEndedLine(
   { command, words, chance, isSeedGiven, beganMs }: RunningLine,
   root: string,
-  cluster: string,
+  nameCluster: () => string | null,
 ): void {
   const { name } = command;
   const isLogged = (command.look !== undefined || readers.includes(name)) && command.ofOthers !== true;
-  if (!isLogged || name === 'attach' || !clusterNamePattern.test(cluster)) return;
+  if (!isLogged || name === 'attach') return;
   const isRandom = chance.drawn.length > 0 || name === 'load';
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
   const line = [name, ...seed, ...words].map(quoteWord).join(' ');
-  logCommand(join(root, cluster), { line, beganMs, endedMs: Date.now() });
+  try {
+    logCommand(clusterDir(root, nameCluster() ?? onlyCluster(root)), { line, beganMs, endedMs: Date.now() });
+  } catch (error) {
+    // The line has reported that there is no such cluster, or it has removed the cluster.
+    if (!(error instanceof ReplabError)) throw error;
+  }
 }

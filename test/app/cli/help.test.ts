@@ -24,8 +24,8 @@ describe('help', () => {
       expect(text).toContain(`  ${placeholder}`);
       expect(words(text)).toContain(words(summary));
     }
-    for (const [option, { summary }] of Object.entries(command.options)) {
-      expect(text).toContain(`  --${option}`);
+    for (const [option, { short, summary }] of Object.entries(command.options)) {
+      expect(text).toContain(`  ${short === undefined ? '' : `-${short}, `}--${option}`);
       expect(words(text)).toContain(words(summary));
     }
     for (const { run } of command.examples) expect(text).toContain(`  ${run}\n`);

@@ -33,7 +33,15 @@ test('commands', async () => {
   expect(await offered([''])).toEqual([...commandNames, 'help']);
   expect(await offered(['expe'])).toEqual(['expect', 'expect-exit']);
   expect(await offered(['-c', 't1', '--json', 'ki'])).toEqual(['kill']);
-  expect(await offered(['help', 're'])).toEqual(['reset', 'repair', 'restart', 'resume', 'redis', 'regions']);
+  expect(await offered(['help', 're'])).toEqual([
+    'reset',
+    'report',
+    'repair',
+    'restart',
+    'resume',
+    'redis',
+    'regions',
+  ]);
   expect(await offered(['nonsense', ''])).toEqual([]);
 });
 

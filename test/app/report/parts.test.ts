@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { chooseNearest } from '../../../src/app/report/choose-drawn.ts';
+import { plotGauge } from '../../../src/app/report/plots.ts';
+import { writeRepeatScript } from '../../../src/app/report/script.ts';
+import { createGauge } from '../../../src/replication/mode-page.ts';
+import { behind } from '../tui/story.ts';
+
+test('a diagram that is too large keeps the first rank, and then what is near to a moment of interest', () => {
+  const times = Array.from({ length: 100 }, (_, i) => i);
+  const chosen = chooseNearest(times, 7, [70, 20], (atMs) => ({ atMs, rank: atMs === 45 ? 0 : 1 }));
+  expect(chosen).toEqual([19, 20, 21, 45, 69, 70, 71]);
+});
+
+test('a plot of many snapshots has fewer points, and keeps the peak', () => {
+  const snapshots = Array.from({ length: 3000 }, (_, i) => behind(3, 9000, i === 1234 ? 777 : i % 5, i * 10));
+  const plot = plotGauge(createGauge('Lag', 'entries', ['behind']), snapshots, { fromMs: 0, toMs: 30_000 });
+  const { points } = plot!.series.at(-1)!;
+  expect(points.length).toBeLessThanOrEqual(1001);
+  expect(points).toContainEqual([12_340, 777]);
+});
+
+test('the script of a run keeps its pauses, and commands that ran at the same time', () => {
+  const commands = [
+    { line: 'up', beganMs: 0, endedMs: 500 },
+    { line: 'load register', beganMs: 600, endedMs: 5600 },
+    { line: 'kill n1', beganMs: 2600, endedMs: 2700 },
+  ];
+  expect(writeRepeatScript(commands, false)).toEqual([
+    'replab up',
+    'replab load register &',
+    'sleep 2.0',
+    'replab kill n1',
+    '# More commands ran, which are not listed.',
+  ]);
+});

@@ -1,0 +1,73 @@
+import { describe, expect, test } from 'vitest';
+import { listFaultRanges, listNodeSpans, listSplitBrains } from '../../../src/app/report/spans.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { createLeaderPage } from '../../../src/replication/single-leader/observer/page.ts';
+import { healthy } from '../tui/story.ts';
+import { tellEvents } from './events.ts';
+
+const mode = createLeaderPage('entries');
+
+function listSpans(events: ReturnType<typeof tellEvents>, snapshots: readonly Snapshot[] = []) {
+  const spans = listNodeSpans({ events, snapshots, endMs: 1000 }, mode);
+  return { spans, lines: spans.map(({ node, text, fromMs, toMs }) => `${node} ${text} ${fromMs}-${toMs}`) };
+}
+
+/** n1 leads in it. */
+function answeredAt(answerMs: number, tMs: number): Snapshot {
+  const snapshot = healthy(1, 5, tMs);
+  return { ...snapshot, nodes: snapshot.nodes.map((node) => ({ ...node, seenMs: tMs - answerMs })) };
+}
+
+describe('the states of nodes', () => {
+  test('a paused leader still leads, so its successor makes a split brain until it steps down', () => {
+    const { spans, lines } = listSpans(
+      tellEvents(
+        ['n1', 'promoted', { epoch: '1@n1' }],
+        ['n1', 'paused'],
+        ['n2', 'promoted', { epoch: '2@n2' }],
+        ['n1', 'resumed'],
+        ['n1', 'stepped-down'],
+        ['n2', 'killed'],
+      ),
+    );
+    expect(lines).toEqual([
+      'n1 leads in epoch 1@n1 0-400',
+      'n1 paused 100-300',
+      'n2 leads in epoch 2@n2 200-500',
+      'n2 killed 500-1000',
+    ]);
+    expect(listSplitBrains(spans, 1)).toEqual([{ fromMs: 200, toMs: 400, text: '2 nodes lead: n1, n2' }]);
+  });
+
+  test('the leaders of two shards are no split brain', () => {
+    const { spans } = listSpans(
+      tellEvents(['n1', 'promoted', { shard: 0 }], ['n2', 'promoted', { shard: 1 }]),
+    );
+    expect(spans).toHaveLength(2);
+    expect(listSplitBrains(spans, 2)).toEqual([]);
+  });
+
+  test('a snapshot shows a leader that has restarted, but an answer from before the restart does not', () => {
+    const events = tellEvents(['n1', 'promoted', { epoch: '1@n1' }], ['n1', 'killed'], ['n1', 'started']);
+    expect(listSpans(events, [answeredAt(50, 250), answeredAt(290, 300)]).lines).toEqual([
+      'n1 leads in epoch 1@n1 0-100',
+      'n1 killed 100-200',
+      'n1 leads 300-1000',
+    ]);
+  });
+});
+
+test('a fault ends when it is healed or replaced, at a reset, or with the recording', () => {
+  const events = tellEvents(
+    [null, 'isolate', { id: 'f1', text: 'a' }],
+    [null, 'link', { id: 'f2', text: 'b' }],
+    [null, 'link', { id: 'f3', text: 'c', replaced: 'f2' }],
+    [null, 'healed', { ids: 'f1' }],
+    [null, 'reset'],
+    [null, 'cut', { id: 'f4', text: 'd' }],
+  );
+  const ranges = listFaultRanges({ events, endMs: 1000 }).map(
+    ({ text, fromMs, toMs }) => `${text} ${fromMs}-${toMs}`,
+  );
+  expect(ranges).toEqual(['a 0-300', 'b 100-200', 'c 200-400', 'd 500-1000']);
+});

@@ -1,0 +1,123 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { tempDir } from '../support/until.ts';
+import { cluster, shell } from './replab.ts';
+
+interface Reported {
+  readonly timelines: readonly {
+    readonly totals: Readonly<Record<string, number | string>>;
+    readonly contradictions: readonly string[];
+  }[];
+}
+
+describe('report', () => {
+  test('counts what the loads, `lost` and `check` count, also before a reset', async () => {
+    const { ok, json, say } = await cluster();
+    const file = join(tempDir(), 'run.html');
+    await ok('isolate', 'n1');
+    const load = await json<{ ops: number; staleReads: number; writes: { ok: number } }>(
+      'load',
+      ...'register --ops 200 --rate max --read n2 --settle 0ms'.split(' '),
+    );
+    await ok('promote', 'n2', '--force');
+    await ok('put', 'x', 'kept', '--at', 'n2');
+    const lost = JSON.parse((await say(['lost', '--json'])).stdout) as { count: number };
+    expect(lost.count).toBe(load.writes.ok);
+    await ok('reset');
+    await ok('put', 'x', 'two words');
+
+    const [ofLoad] = (await json<Reported>('report', 'l1', '-o', file)).timelines;
+    expect(ofLoad!.totals).toMatchObject({
+      operations: load.ops,
+      'acknowledged writes': load.writes.ok,
+      'stale reads': load.staleReads,
+      'lost writes': lost.count,
+    });
+    expect(ofLoad!.contradictions.join()).toContain('staleness');
+    expect(readFileSync(file, 'utf8')).not.toContain('two words');
+
+    const [whole] = (await json<Reported>('report', '-o', file)).timelines;
+    expect(whole!.totals).toMatchObject({ operations: load.ops + 2, 'lost writes': lost.count });
+    expect(readFileSync(file, 'utf8')).toMatch(
+      /replab up[^]*replab isolate n1[^]*replab load --seed \d+ register[^]*replab reset[^]*replab put x \S+two words/,
+    );
+  });
+
+  test('a stale read is no lost write, and kept data still have their page', async () => {
+    const { ok, json } = await cluster();
+    await ok('isolate', 'n3');
+    await ok('put', 'x', '1');
+    await ok('get', 'x', '--read', 'n3');
+    await ok('down', '--keep');
+    const [only] = (await json<Reported>('report', 'c1', '-o', join(tempDir(), 'run.html'))).timelines;
+    expect(only!.totals).toMatchObject({ operations: 2, 'stale reads': 1, 'lost writes': 'none found' });
+    expect(only!.contradictions.join()).not.toContain('lost-writes');
+  });
+
+  test('refuses what it cannot do, and leaves an existing file as it is', async () => {
+    const { say } = await cluster('--nodes', '1');
+    const dir = tempDir();
+    const file = join(dir, 'run.html');
+    writeFileSync(file, 'mine');
+    const refusals = [
+      [['nothing', '-o', file], 4, /There is no run called nothing[^]*there is c1/],
+      [[dir, '-o', file], 4, /contains no recorded run/],
+      [['l1', '-o', file], 4, /has no history called l1/],
+      [['--from', '1h', '-o', file], 3, /leave no time/],
+      [['-o', dir], 3, /is a folder/],
+      [['-o', join(dir, 'no/run.html')], 3, /There is no folder/],
+    ] as const;
+    for (const [words, exit, says] of refusals)
+      expect(await say(['report', ...words])).toMatchObject({ exit, stderr: expect.stringMatching(says) });
+    expect(readFileSync(file, 'utf8')).toBe('mine');
+  });
+});
+
+const twoClusters = `---
+title: Two clusters
+minutes: 1
+---
+
+# Two clusters
+
+## First
+
+\`\`\`replab weak
+up --nodes 1
+put x first
+down
+\`\`\`
+
+## Second
+
+\`\`\`replab fix
+up --nodes 1
+\`\`\`
+
+\`\`\`replab
+put x second
+get x --save read
+expect 'read.value = "other"'
+put x third
+\`\`\`
+`;
+
+test('a lab that fails has a page with all its clusters, and its kept folder gives the same again', async () => {
+  const { say, json } = shell();
+  const dir = tempDir();
+  const [lab, file, again] = ['two.md', 'lab.html', 'again.html'].map((name) => join(dir, name));
+  writeFileSync(lab!, twoClusters);
+  const refused = await say(['lab', 'run', lab!, '--report', join(dir, 'no/lab.html')]);
+  expect(refused).toMatchObject({ exit: 3, stdout: '' });
+
+  const ran = await say(['lab', 'run', lab!, '--report', file!, '--json']);
+  expect(ran.exit, ran.stdout).toBe(1);
+  expect(existsSync(file!)).toBe(true);
+  const kept = (JSON.parse(ran.stdout) as { labs: { dir: string }[] }).labs[0]!.dir;
+  const { timelines } = await json<Reported>('report', kept, '-o', again!);
+  expect(timelines.map(({ totals }) => totals['operations'])).toEqual([1, 2]);
+  const page = readFileSync(file!, 'utf8');
+  expect(page).toMatch(/failed[^]*put x third[^]*not run/);
+  expect(readFileSync(again!, 'utf8')).toBe(page);
+});
