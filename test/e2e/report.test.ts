@@ -39,8 +39,8 @@ describe('report', () => {
 
     const [whole] = (await json<Reported>('report', '-o', file)).timelines;
     expect(whole!.totals).toMatchObject({ operations: load.ops + 2, 'lost writes': lost.count });
-    expect(readFileSync(file, 'utf8')).toMatch(
-      /replab up[^]*replab isolate n1[^]*replab load --seed \d+ register[^]*replab reset[^]*replab put x \S+two words/,
+    expect(/<pre>replab up[^<]*/.exec(readFileSync(file, 'utf8'))?.[0]).toMatch(
+      /replab up[^]*replab isolate n1[^]*replab load --seed \d+ --json register[^]*replab reset[^]*replab put x \S+two words/,
     );
   });
 

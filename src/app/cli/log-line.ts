@@ -1,7 +1,7 @@
 import { onlyCluster } from '../../cluster/control/attach.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
-import { logCommand } from '../../cluster/control/command-log.ts';
+import { appendToCommandLog } from '../../cluster/control/command-log.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Chance } from '../../lib/chance.ts';
 import type { Command } from '../commands/command.ts';
@@ -33,7 +33,11 @@ export function logEndedLine(
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
   const line = [name, ...seed, ...words].map(quoteWord).join(' ');
   try {
-    logCommand(clusterDir(root, nameCluster() ?? onlyCluster(root)), { line, beganMs, endedMs: Date.now() });
+    appendToCommandLog(clusterDir(root, nameCluster() ?? onlyCluster(root)), {
+      line,
+      beganMs,
+      endedMs: Date.now(),
+    });
   } catch (error) {
     // The line has reported that there is no such cluster, or it has removed the cluster.
     if (!(error instanceof ReplabError)) throw error;

@@ -140,6 +140,6 @@ export async function writePageFile(
   return Buffer.byteLength(page);
 }
 
-export function describeWritten(file: string, bytes: number): string {
+export function describePageFile(file: string, bytes: number): string {
   return `wrote ${file} (${describeBytes(bytes)}): open it in a browser`;
 }

@@ -25,7 +25,7 @@ export const reportCommand = defineCommand({
   async run(context, { args, options }) {
     const found = findRun(context, args.run);
     // Help and completion load this command too, and should not have to load the code that draws.
-    const { describeRecordedRun, describeWritten, requireWritable, writePageFile } =
+    const { describeRecordedRun, describePageFile, requireWritable, writePageFile } =
       await import('./report-page.ts');
     if (options.output !== null) requireWritable('report', options.output);
     context.progress('reading the recording');
@@ -46,7 +46,7 @@ export const reportCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.report/1', file: resolve(file), bytes, timelines },
-      text: () => describeWritten(file, bytes),
+      text: () => describePageFile(file, bytes),
     };
   },
 });

@@ -12,7 +12,7 @@ export interface LabReport {
 /** Throws if the file cannot be written, so that the user does not wait for the labs first. */
 export async function openLabReport(file: string | null, { signal }: Context): Promise<LabReport | null> {
   if (file === null) return null;
-  const { describeRecordedRun, describeWritten, requireWritable, writePageFile } =
+  const { describeRecordedRun, describePageFile, requireWritable, writePageFile } =
     await import('../commands/report-page.ts');
   requireWritable('lab', file);
   const runs: PageRun[] = [];
@@ -22,6 +22,6 @@ export async function openLabReport(file: string | null, { signal }: Context): P
         runs.push((await describeRecordedRun({ signal, progress() {} }, { dir, load: null })).run);
     },
     write: async () =>
-      runs.length === 0 ? null : describeWritten(file, await writePageFile('lab', file, runs)),
+      runs.length === 0 ? null : describePageFile(file, await writePageFile('lab', file, runs)),
   };
 }

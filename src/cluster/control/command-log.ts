@@ -1,5 +1,6 @@
 import { appendFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { readRecord } from './cluster-record.ts';
 
 /** A command line that ran on a cluster. The times are those of the wall clock. */
 export interface LoggedCommand {
@@ -13,12 +14,13 @@ export interface LoggedCommand {
 const mostBytes = 64 * 1024;
 
 function findFile(dir: string): string {
-  return join(dir, 'commands.ndjson');
+  return join(dir, 'logs', 'commands.ndjson');
 }
 
-/** Never throws, and creates no directory: the command has ended, and may have removed the cluster. */
-export function logCommand(dir: string, command: LoggedCommand): void {
+/** Never throws, and writes only into the directory of a cluster: the command has ended, and may have removed the cluster. */
+export function appendToCommandLog(dir: string, command: LoggedCommand): void {
   try {
+    if (readRecord(dir).type !== 'record') return;
     const size = statSync(findFile(dir), { throwIfNoEntry: false })?.size ?? 0;
     if (size < mostBytes) appendFileSync(findFile(dir), `${JSON.stringify(command)}\n`, { mode: 0o600 });
   } catch {

@@ -25,7 +25,7 @@ export const loadErrors = {
     (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
     (f) =>
       `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now, because `down` removes the recording of a cluster.'}`,
-    'Keep the run of a lab: `replab lab run leader-follower --ci --keep`. It prints the folder.',
+    '`replab ls` lists the clusters. With --keep, `replab lab run` keeps its folder, and prints where it is.',
   ),
   'several-loads': row(
     usage,
