@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { tempDir } from '../support/until.ts';
 import { folderOf, kept, labOf } from './labs.ts';
 import { shell, type Shell } from './replab.ts';
 import { expectEnd, inTerminal, type Watching } from './watching.ts';
@@ -34,9 +35,9 @@ get y --save y
 It is {{ y.value }}.
 `;
 
-function go(own: Shell, dir: string, options = {}): Watching {
+function go(own: Shell, dir: string, options = {}, flags = ''): Watching {
   // Higher than the pages, so that Enter goes to the next one.
-  return inTerminal(own, `lab run one --dir ${dir}`, { env: { CI: '' }, rows: 60, ...options });
+  return inTerminal(own, `lab run one --dir ${dir} ${flags}`, { env: { CI: '' }, rows: 60, ...options });
 }
 
 function progress({ env }: Shell): unknown {
@@ -47,7 +48,8 @@ describe('lab run, in a terminal', () => {
   test('predict, run, observe, explain, with keys alone; what was reached is kept', async () => {
     const own = shell();
     const dir = folderOf({ one: twice });
-    const watching = go(own, dir);
+    const page = join(tempDir(), 'page.html');
+    const watching = go(own, dir, {}, `--report ${page}`);
     const { terminal } = watching;
     // Typed before there is a screen, which begins at the left all the same.
     terminal.type('jj');
@@ -86,6 +88,9 @@ describe('lab run, in a terminal', () => {
     terminal.type('q');
     await expectEnd(watching, 0, /left the lab one at question 2 of 2. Right predictions: 0 of 1/);
     expect(progress(own)).toEqual({ one: { chapter: 1, answers: [false] } });
+    const story =
+      /Yes\.<\/p>\s*<span[^>]*>. this happened.*?No\.<\/p>\s*<span[^>]*>your prediction.*?It was 1@n1\/4/s;
+    expect(story.test(readFileSync(page, 'utf8'))).toBe(true);
     expect(kept(own)).toEqual([]);
     const again = go(own, dir);
     await again.terminal.shows('And now?');

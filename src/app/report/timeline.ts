@@ -99,9 +99,12 @@ function drawDiagram(request: TimelineRequest, mode: ModePage, contents: Content
       ...nodes.map((name) => ({ name, kind: 'node' as const })),
     ],
     scenes: listScenes(events, request),
-    states: clip(spans, request).map(({ node, shard: _, ...span }) => ({
-      ...span,
+    states: clip(spans, request).map(({ node, kind, text, ...span }) => ({
       lane: findNodeLane(node)!,
+      kind,
+      text,
+      fromMs: span.fromMs,
+      toMs: span.toMs,
     })),
     faults: clip(listFaultRanges(recording), request),
     alarms: mode.hasOneLead === true ? clip(listSplitBrains(spans, spec.shards), request) : [],
