@@ -53,7 +53,7 @@ export class Viewer {
   start(): void {
     this.root.querySelector('.still')!.replaceWith(this.figure);
     select(this.surface).call(this.#zoom).on('dblclick.zoom', null);
-    this.showScene(chooseFirstScene(this.timeline));
+    this.showScene(chooseFirstScene(this.sight));
     this.#draw();
     new ResizeObserver(() => {
       const width = this.root.clientWidth;
@@ -166,8 +166,8 @@ export class Viewer {
 }
 
 /** A short run fits into one view. A longer one opens with its first scene that has operations. */
-function chooseFirstScene({ scenes, operations }: Timeline): number {
-  if (operations.length <= 24 || scenes.length < 2) return -1;
+function chooseFirstScene({ timeline: { scenes, operations }, width }: Sight): number {
+  if (operations.length <= Math.max(8, width / 55) || scenes.length < 2) return -1;
   return scenes.findIndex(({ toMs }) => operations[0]!.fromMs < toMs);
 }
 

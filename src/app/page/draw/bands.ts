@@ -57,13 +57,18 @@ export function drawTroubles(timeline: Timeline, stage: Stage): { bars: Markup[]
       row += 1;
     if (row === rowsMax) return null;
     (rows[row] ??= []).push([textLeft, end]);
-    return drawBand(band, band.subject.list, 2 + row * (bandHeight + 2), text, textLeft);
+    const y = 2 + row * (bandHeight + 2);
+    return drawBand(band, band.subject.list, y, tag('text', { x: textLeft + 4, y: y + 12.5 }, text));
   });
   return { bars: bars.filter((bar) => bar !== null), rows: rows.length };
 }
 
-/** Draws the states of the nodes under the lines of their lanes. */
-export function drawStates(timeline: Timeline, stage: Stage, laneYs: readonly number[]): Markup[] {
+/** Draws the states of the nodes under the lines of their lanes. The words are separate, to stand above the messages. */
+export function drawStates(
+  timeline: Timeline,
+  stage: Stage,
+  laneYs: readonly number[],
+): { bar: Markup; words: Markup }[] {
   const bands = findBands(timeline, 'states', stage).map((band) => ({
     ...band,
     state: timeline.states[band.subject.index]!,
@@ -71,17 +76,19 @@ export function drawStates(timeline: Timeline, stage: Stage, laneYs: readonly nu
   // A node can be paused while it leads: the later band covers the earlier one, whose text ends there.
   return bands.map((band, i) => {
     const next = bands.find((other, j) => j > i && other.state.lane === band.state.lane);
-    const room = Math.min(band.width, (next?.left ?? Infinity) - band.left) - 6;
+    const room = Math.min(band.width, (next?.left ?? Infinity) - band.left) - 9;
     const text = measureLabel(band.text) <= room ? band.text : fitLabel(band.state.kind, room);
-    return drawBand(band, band.state.kind, laneYs[band.state.lane]!, text, band.left);
+    const { kind, lane } = band.state;
+    const words = tag('text', { class: `words ${kind}`, x: band.left + 7, y: laneYs[lane]! + 12.5 }, text);
+    return { bar: drawBand(band, kind, laneYs[lane]!, null), words };
   });
 }
 
-function drawBand(band: Band, style: string, y: number, text: string, textLeft: number): Markup {
+function drawBand(band: Band, style: string, y: number, words: Markup | null): Markup {
   return tag(
     'g',
     { class: `band ${style}`, 'data-subject': printSubject(band.subject) },
     tag('rect', { x: band.left, y, width: band.width, height: bandHeight, rx: 2 }),
-    tag('text', { x: textLeft + 4, y: y + 12.5 }, text),
+    words,
   );
 }

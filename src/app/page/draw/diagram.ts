@@ -54,15 +54,17 @@ export function drawDiagram(sight: Sight, stage: Stage, keptRows?: DiagramRows):
   drawEventMarks(easel);
   for (const [lane, ofLane] of flags.entries()) drawPoles(easel.pen, ofLane, laneYs[lane]!);
 
+  const states = drawStates(timeline, stage, laneYs);
   const isFollowing = cast.followedOperations.size + cast.followedMessages.size > 0;
   const svg = drawSheet(
     { style: `diagram${isFollowing ? ' following' : ''}`, title: 'Space-time diagram', height },
     sight,
     tintTroubles(timeline, stage, 0, height),
     troubles.bars,
-    drawStates(timeline, stage, laneYs),
+    states.map(({ bar }) => bar),
     drawLanes(easel),
     tag('g', { class: 'back' }, easel.pen.finish()),
+    states.map(({ words }) => words),
     tag('g', { class: 'front' }, easel.frontPen.finish()),
     flags.map((ofLane, lane) =>
       tag(
@@ -74,7 +76,7 @@ export function drawDiagram(sight: Sight, stage: Stage, keptRows?: DiagramRows):
   );
   const [asked, placed] = [wanted, flags].map((all) => all.flat().filter(({ rank }) => rank > 0).length);
   const targets = [...easel.frontPen.targets, ...easel.pen.targets];
-  return { svg, rows, targets, caption: writeCaption(cast, asked! - placed!) };
+  return { svg, rows, targets, caption: writeCaption(sight, cast, asked! - placed!) };
 }
 
 function stackLanes({ timeline }: Sight, rows: DiagramRows): { laneYs: number[]; height: number } {
@@ -113,15 +115,21 @@ function drawPoles(pen: Pen, flags: readonly PlacedFlag[], laneY: number): void 
   for (const flag of flags) pen.line('pole', [flag.x, laneY - 4], [flag.x, findFlagTop(flag, laneY) + 8]);
 }
 
-function writeCaption({ operations, messages, events }: Cast, unlabelled: number): string {
+function writeCaption(
+  { timeline, hiddenClasses }: Sight,
+  { operations, messages, events }: Cast,
+  unlabelled: number,
+): string {
   const [ofOperations, ofMessages] = [operations, messages].map(
     ({ single, crowd }) => crowd.length || single.length,
   );
   const crowds = [operations.crowd.length > 0 && 'operations', messages.crowd.length > 0 && 'sent messages'];
+  const hidden = timeline.messageClasses.filter((_, i) => hiddenClasses.has(i)).map(({ name }) => name);
   const counted = crowds.filter(Boolean).join(' and ');
   return [
     `In view: ${printCount(ofOperations!, 'operation')} and ${printCount(ofMessages!, 'message')}.`,
     counted !== '' && `They are too many to draw one by one, so the bars on a lane count its ${counted}.`,
+    hidden.length > 0 && `Hidden messages: ${hidden.join(', ')}.`,
     events.crowd.length > 0 &&
       `${printCount(events.crowd.length - events.single.length, 'event')} not drawn.`,
     unlabelled > 0 && `There is no room for ${printCount(unlabelled, 'label')}.`,

@@ -20,8 +20,9 @@ export function drawMessageLines({ timeline, stage, cast, laneYs, pen, frontPen 
   for (const index of cast.messages.single) {
     const message = timeline.messages[index]!;
     const from: PixelPoint = [stage.toX(message.sentMs), laneYs[message.from]!];
-    const isRoutine = timeline.messageClasses[message.class]!.isRoutine;
-    const style = `message ${message.fate}${isRoutine ? ' routine' : ''}`;
+    // Messages that carry an operation matter most, so the others are paler.
+    const isPale = message.operations.length === 0 && message.fate !== 'lost';
+    const style = `message ${message.fate}${isPale ? ' pale' : ''}`;
     const subject = { list: 'messages', index } as const;
     const own = cast.followedMessages.has(index) ? frontPen : pen;
     const toY = laneYs[message.to]!;
