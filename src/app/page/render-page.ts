@@ -89,15 +89,16 @@ function writeContents(title: string, runs: readonly PageRun[]): Markup {
 
 function writeRun(run: PageRun, id: string): Markup {
   const { title, facts, again, timelines, story } = run;
+  const script = tag('pre', {}, again.join('\n'));
   const nameFigure = (i: number): string => `${id}-figure-${i + 1}`;
   return tag(
     'article',
     { id },
     tag('h1', {}, title, ' ', writeVerdict(run)),
     writeFacts('facts', facts),
-    again.length > 0 &&
-      tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), tag('pre', {}, again.join('\n'))),
+    again.length === 1 && tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), script),
     timelines.map((timeline, i) => writeTimeline(timeline, nameFigure(i), timelines.length > 1)),
+    again.length > 1 && tag('details', { open: true }, tag('summary', {}, 'Run it again'), script),
     story.length > 0 &&
       tag(
         'section',

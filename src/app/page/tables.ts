@@ -1,3 +1,4 @@
+import { contradictionSizeMax } from './draw/cast.ts';
 import { styleOperation } from './draw/lane-flags.ts';
 import { printSubject, type PageSubject } from './draw/sight.ts';
 import { tag, type Markup, type MarkupChild } from './markup.ts';
@@ -93,7 +94,13 @@ function listContradictions(timeline: Timeline, id: string): Markup {
         linkSubject(id, { list: 'contradictions', index }, `#${index + 1} violates: ${claim}`),
         standing !== '' && tag('small', {}, ` ${standing}`),
         why.slice(0, 12).map((line) => tag('p', {}, line)),
-        operations.length > 0 && tabulateOperations(timeline, id, operations.slice(0, 8)),
+        operations.length > 0 && tabulateOperations(timeline, id, operations.slice(0, contradictionSizeMax)),
+        operations.length > contradictionSizeMax &&
+          tag(
+            'small',
+            {},
+            `It has ${printAmount(operations.length)} operations. The diagram marks them while it is selected.`,
+          ),
       ),
     );
   return tag('ul', {}, items);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { drawFigure } from '../../../src/app/page/draw/figure.ts';
-import { buildFirstSight } from '../../../src/app/page/draw/sight.ts';
+import { buildFirstSight, type Sight } from '../../../src/app/page/draw/sight.ts';
 import { buildEvenAxis, buildStretchedAxis } from '../../../src/app/page/draw/time-axis.ts';
 import { packTimeline, unpackTimeline, type PackedTimeline } from '../../../src/app/page/packing.ts';
 import type { Timeline } from '../../../src/app/page/page-data.ts';
@@ -51,6 +51,16 @@ describe('a view of 100,000 events', () => {
     expect(sheets.markup.length).toBeLessThan(smaller.sheets.markup.length * 1.2);
     expect(caption).toContain('20,000 operations and 80,000 messages. They are too many to draw one by one');
     expect(sheets.markup).toContain('discarded by n1');
+  });
+
+  test('draws a contradiction with very many operations only while it is selected', () => {
+    const contradictions = [
+      { claim: 'sequential', standing: '', why: [], operations: [...load.operations.keys()] },
+    ];
+    const sight = { ...whole, timeline: { ...load, contradictions } };
+    const isDrawn = (selected: Sight['selected']): boolean =>
+      drawFigure({ ...sight, selected }).sheets.markup.includes('class="contradiction"');
+    expect([isDrawn(null), isDrawn({ list: 'contradictions', index: 0 })]).toEqual([false, true]);
   });
 
   test('draws each one after a zoom', () => {

@@ -15,11 +15,14 @@ export interface Cast {
   readonly followedMessages: ReadonlySet<number>;
   /** The contradictions of each operation that is in one. */
   readonly contradicting: ReadonlyMap<number, readonly number[]>;
+  isOnQuietLane(operation: number): boolean;
 }
 
 /** These limits bound the size of a drawing, however long the run was. */
 const singleMax = { operations: 250, messages: 900, events: 300 };
 const notableMax = 60;
+/** A contradiction with more operations would cover the diagram, so it is drawn only while it is selected. */
+export const contradictionSizeMax = 12;
 
 /** Applies the filters, and decides which things are drawn one by one. */
 export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, stage: Stage): Cast {
@@ -27,6 +30,8 @@ export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, s
   const followedMessages = new Set<number>();
   const contradicting = new Map<number, number[]>();
   for (const [i, { operations }] of timeline.contradictions.entries()) {
+    const isSelected = selected?.list === 'contradictions' && selected.index === i;
+    if (operations.length > contradictionSizeMax && !isSelected) continue;
     for (const one of operations) contradicting.set(one, [...(contradicting.get(one) ?? []), i]);
   }
   const hasKey = (operation: PageOperation): boolean => operation.keys.some((key) => keys?.has(key));
@@ -67,6 +72,7 @@ export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, s
     events: divide(events, singleMax.events, [(i) => timeline.events[i]!.kind !== 'detail']),
     followedOperations,
     followedMessages,
+    isOnQuietLane,
     contradicting,
   };
 }

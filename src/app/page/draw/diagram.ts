@@ -42,7 +42,12 @@ export function drawDiagram(sight: Sight, stage: Stage, keptRows?: DiagramRows):
     troubles: Math.max(troubles.rows, keptRows?.troubles ?? 0),
     lanes:
       keptRows?.lanes ??
-      flags.map((ofLane) => Math.max(isCrowded ? 2 : 1, ...ofLane.map(({ row }) => row + 1))),
+      flags.map((ofLane, lane) =>
+        Math.max(
+          isCrowded && timeline.lanes[lane]?.kind === 'node' ? 2 : 1,
+          ...ofLane.map(({ row }) => row + 1),
+        ),
+      ),
   };
   const { laneYs, height } = stackLanes(sight, rows);
 

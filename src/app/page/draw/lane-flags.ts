@@ -52,13 +52,17 @@ export function collectFlags(sight: Sight, stage: Stage, cast: Cast): LaneFlag[]
             .map((i) => i + 1)
             .join(',')}`,
     ];
-    add(operation.lane, {
-      ...flag,
-      x: stage.toX(operation.fromMs),
-      remark: remarks.join(''),
-      style: `${flag.style}${contradiction === undefined ? '' : ' contradicts'}`,
-    });
-    if (isAtNode) add(node, { ...flag, x: findTurn(operation, stage)[0], remark: loss ? ` ${loss}` : '' });
+    // In a crowd, labels would cover the bars.
+    const hasLabel = cast.operations.crowd.length === 0 || isFollowed || cast.isOnQuietLane(index);
+    if (hasLabel)
+      add(operation.lane, {
+        ...flag,
+        x: stage.toX(operation.fromMs),
+        remark: remarks.join(''),
+        style: `${flag.style}${contradiction === undefined ? '' : ' contradicts'}`,
+      });
+    if (isAtNode && (hasLabel || loss !== null))
+      add(node, { ...flag, x: findTurn(operation, stage)[0], remark: loss ? ` ${loss}` : '' });
   }
 
   for (const [lane, flag] of listEventFlags(sight, stage, cast)) add(lane, flag);

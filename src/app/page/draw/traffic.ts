@@ -1,3 +1,4 @@
+import { quantile, sum } from 'd3-array';
 import type { PageMessage, Timeline } from '../page-data.ts';
 import type { Cast } from './cast.ts';
 import { findTurn, styleOperation } from './lane-flags.ts';
@@ -73,7 +74,7 @@ export function drawContradictionLines({ timeline, stage, cast, laneYs, pen, fro
   for (const [index, { operations }] of timeline.contradictions.entries()) {
     const own = operations.every((i) => cast.followedOperations.has(i)) ? frontPen : pen;
     const points = operations
-      .filter((i) => drawn.has(i))
+      .filter((i) => drawn.has(i) && cast.contradicting.get(i)?.includes(index))
       .map((i): PixelPoint => {
         const { fromMs, lane } = timeline.operations[i]!;
         return [stage.toX(fromMs), laneYs[lane]!];
@@ -128,12 +129,16 @@ function drawCrowd(
     if (layers === undefined) counts.set(lane * bins + bin, (layers = [0, 0, 0]));
     layers[layer]! += 1;
   }
-  const most = Math.max(...[...counts.values()].map(([a, b, c]) => a! + b! + c!));
+  // A few bursts must not flatten all other bars, so the highest twentieth gets the full height.
+  const most = quantile(
+    [...counts.values()].map((layers) => sum(layers)),
+    0.95,
+  )!;
   for (const [place, layers] of counts) {
     let y = laneYs[Math.floor(place / bins)]!;
     for (const [layer, amount] of layers.entries()) {
       if (amount === 0) continue;
-      const height = Math.max(2, Math.round((amount / most) * barHeightMax));
+      const height = Math.max(2, Math.round((amount / Math.max(most, sum(layers))) * barHeightMax));
       y -= height;
       pen.box(`crowd ${styles[layer]}`, [stage.left + (place % bins) * width, y], width - 1, height);
     }
