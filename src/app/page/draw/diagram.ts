@@ -133,7 +133,8 @@ function writeCaption(
   const counted = crowds.filter(Boolean).join(' and ');
   return [
     `In view: ${printCount(ofOperations!, 'operation')} and ${printCount(ofMessages!, 'message')}.`,
-    counted !== '' && `They are too many to draw one by one, so the bars on a lane count its ${counted}.`,
+    counted !== '' &&
+      `They are too many to draw one by one, so the bars on a lane count its ${counted}, with lost ones at the foot. Marks show only a sample.`,
     hidden.length > 0 && `Hidden messages: ${hidden.join(', ')}.`,
     events.crowd.length > 0 &&
       `${printCount(events.crowd.length - events.single.length, 'event')} not drawn.`,
