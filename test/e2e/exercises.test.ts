@@ -164,3 +164,14 @@ test('lab run fails if an empty answer reaches the goal, or if the solution does
     ['passed', 'failed'],
   ]);
 }, 120_000);
+
+test('an answer that reaches the goal only without pauses is not called right', async () => {
+  const dir = folderOf({ brief: taskLab("expect '$count(faults) = 1'") });
+  const [from, out] = [join(dir, 'typed'), join(dir, 'out.json')];
+  writeFileSync(from, 'skew n1 --offset 1s --for 150ms\n');
+  await shell().say(['lab', 'solve', 'brief', '--dir', dir, '--student', 'Cy', '--from', from, '--out', out]);
+  // On a slow machine the fault is over in the first run too, and the answer is wrong.
+  expect(readJson(out)['tasks']).toEqual([
+    { commands: ['skew n1 --offset 1s --for 150ms'], verdict: expect.stringMatching(/^(unknown|wrong)$/) },
+  ]);
+}, 120_000);

@@ -1,6 +1,6 @@
 import type { LabRequest } from '../commands/command.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
-import { labelOfLab } from '../lab/lab.ts';
+import { blocksOf, labelOfLab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/progress.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { canShow, type ShowOptions } from './show.ts';
@@ -34,6 +34,8 @@ export async function showLab(
   const report = await (await import('../lab/lab-report.ts')).openLabReport(asked.report, context);
   const course = await openCourse(asked, context, aid, report);
   const { lab } = course;
+  // A lab that has only tasks has no commands for the screen.
+  if (blocksOf(lab).length === 0) return null;
   const colour = wantsColour(stdout, env);
   const before = progress.readProgress(context.root)[labelOfLab(lab)] ?? progress.noProgress;
   const said: string[] = [];

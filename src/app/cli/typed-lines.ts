@@ -21,14 +21,22 @@ export function readPromptedLines(
 ): TypedLines {
   const lines = createInterface({ input, output, prompt, signal });
   let isClosed = false;
+  /** The number of lines that have arrived and were not asked for yet. */
+  let ahead = 0;
+  lines.on('line', () => (ahead += 1)).once('close', () => (isClosed = true));
   // While readline edits a line, the terminal does not turn Ctrl-C into a signal.
-  lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT')).once('close', () => (isClosed = true));
+  lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   const read = nextRead(lines);
   return {
     isTerminal: true,
-    next() {
-      if (!isClosed) lines.prompt(true);
-      return read();
+    async next() {
+      const isPasted = ahead > 0;
+      if (!isPasted && !isClosed) lines.prompt(true);
+      const line = await read();
+      ahead -= 1;
+      // Shows a pasted line again, so that it stands above its output.
+      if (isPasted) output.write(`${prompt}${line}\n`);
+      return line;
     },
     close: () => lines.close(),
   };

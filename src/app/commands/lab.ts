@@ -65,8 +65,8 @@ export const labCommand = defineCommand({
     'A lab first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
     'In CI, `run` prints a line for each command. Exit code 0: everything was as the lab expects. 1: something was not. 2: it cannot be told, because a fault hit no data or a load was too small. 3: a file is no valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are.',
     'With --engine, a lab runs on a real database. `run` takes several engines, and prints the measured values side by side. `list --engine NAME` lists the labs for an engine.',
-    '`solve NAME` asks the questions of a lab and gives you its tasks, which you answer with your own commands. It writes one file to hand in. Exit code 10: an answer is wrong or missing. 2: replab cannot tell.',
-    '`grade FILE…` runs the answers in such files again, and prints a table. Exit code 1: a file calls a wrong answer right, or cannot be graded. Otherwise 2 or 10, as for `solve`. `replab help exercises` says more.',
+    '`solve NAME` asks the questions of a lab and gives you its tasks, which you answer with your own commands. It writes one file to hand in. Try `replab lab solve exercise-single-leader`. Exit code 10: an answer is wrong or missing. 2: replab cannot tell.',
+    '`grade FILE…` runs the answers in such files again, and prints a table: `replab lab grade --dir my-labs handed-in/*.json`. Exit code 1: a file calls a wrong answer right, or cannot be graded. Otherwise 2 or 10, as for `solve`. `replab help exercises` says more.',
     'A lab is a Markdown file. `replab help labs` explains how to write one.',
   ],
   args: {
@@ -108,6 +108,10 @@ export const labCommand = defineCommand({
     {
       run: 'replab lab step leader-follower < /dev/null',
       does: 'run one command at each Enter (in a terminal, without `< /dev/null`)',
+    },
+    {
+      run: 'replab lab show exercise-leaderless --handout',
+      does: 'print the file of an exercise without its solutions',
     },
     { run: 'replab lab new my-lab', does: 'write my-lab.md, a small lab that you can change' },
     {

@@ -69,6 +69,8 @@ export async function solveLab(
       yield* talkThrough(typed);
     } finally {
       typed.close();
+      if (context.signal.aborted && answers !== empty)
+        yield { json: null, text: () => `\nYour answers so far are in ${path}` };
     }
     yield sumUpAnswers(lab, answers, answers === empty ? null : path);
   }

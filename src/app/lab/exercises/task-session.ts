@@ -117,7 +117,9 @@ export class TaskSession {
       yield talk.output(`$ ${command.text}`, 'dim');
       yield talk.output((yield* talk.during('running', run.command(command, 'set-up'))).said);
     }
-    yield talk.output(`\nTo watch from another terminal: ${called} watch -c ${run.place.cluster}`, 'dim');
+    yield talk.text(
+      `To watch from another terminal:\n\n\`\`\`\n${called} watch -c ${run.place.cluster}\n\`\`\``,
+    );
   }
 
   async *#check(): Talking {
