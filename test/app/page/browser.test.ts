@@ -45,6 +45,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
   }
 
   async function findCentre(page: Page, selector: string): Promise<[number, number]> {
+    await page.locator(selector).first().scrollIntoViewIfNeeded();
     const { x, y, width, height } = (await page.locator(selector).first().boundingBox())!;
     return [x + width / 2, y + height / 2];
   }
@@ -118,8 +119,9 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     await page.mouse.up();
     const moved = await readView();
     expect(moved[0]).not.toBe(zoomed[0]);
+    const scrolled = await page.evaluate<number>('scrollY');
     await page.mouse.wheel(0, 100);
-    await expect.poll(() => page.evaluate('scrollY'), { timeout: 20_000 }).toBeGreaterThan(0);
+    await expect.poll(() => page.evaluate('scrollY'), { timeout: 20_000 }).toBeGreaterThan(scrolled);
     expect(await readView()).toEqual(moved);
   });
 
