@@ -114,8 +114,8 @@ for (const file of outputFiles)
 // A page travels without the package, so its script carries the licences of the code in it.
 replace(join(dist, 'page.js'), Buffer.from(`${page.script}/*!\n${licensesOf(page.inputs)}*/\n`));
 replace(join(dist, 'page.css'), Buffer.from(page.style));
-const inputs = [...page.inputs, ...bundled.map((id) => relative(root, id))];
-replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf(inputs)));
+const bundledFiles = [...page.inputs, ...bundled.map((id) => relative(root, id))];
+replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf(bundledFiles)));
 const built = new Set(['page.js', ...outputFiles.map(({ fileName }) => fileName)]);
 for (const name of readdirSync(dist)) {
   if (/\.js(\.map)?$/.test(name) && !built.has(name)) rmSync(join(dist, name));
