@@ -93,13 +93,14 @@ describe('lab grade', { timeout: 120_000 }, () => {
       ...['lab', 'grade', '--dir', labs, pipe, text],
       forge([], { lab: join(labs, 'behind.md') }),
       forge([], { lab: 'other' }),
+      forge([], { seed: 1e15 }),
       forge([`check manual --export ${written}`], { student: 'A\u001B[2Jda', digest: 'other' }),
       forge(['reset'], { student: 'Eve' }),
       forge([], { student: 'eve ' }),
     ]);
     const results = stdout.match(/NOT GRADED|FALSE CLAIM/g);
     expect(results).toEqual([
-      ...Array<string>(4).fill('NOT GRADED'),
+      ...Array<string>(5).fill('NOT GRADED'),
       ...Array<string>(3).fill('FALSE CLAIM'),
     ]);
     expect(stdout).toContain('A?[2Jda');

@@ -61,7 +61,8 @@ const fieldChecks: Readonly<Record<Exclude<keyof AnswerFile, 'schema'>, (value: 
   lab: (value) => typeof value === 'string' && labNameFault(value) === null,
   digest: (value) => isText(value, 64),
   version: (value) => isText(value, 64),
-  seed: (value) => typeof value === 'number' && Number.isSafeInteger(value) && value >= 0,
+  // With a seed that `--seed` refuses, the set-up would fail, and a wrong answer would become "cannot tell".
+  seed: (value) => typeof value === 'number' && /^\d{1,15}$/.test(String(value)),
   questions: (value) =>
     isAnswerList(value, ({ answer }) => answer === null || answerLetters.some((letter) => letter === answer)),
   tasks: (value) =>
