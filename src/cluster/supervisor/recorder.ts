@@ -2,7 +2,7 @@ import type { LinkView, Snapshot } from '../../model/snapshot.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
-import { findDelta } from '../../lib/json-delta.ts';
+import { applyDelta, findDelta } from '../../lib/json-delta.ts';
 import { createAxisClock, roundAxisMs } from '../../node/process/recording/axis.ts';
 import { LineJournal, type RecordingPlace } from '../../node/process/recording/journal.ts';
 import type { RecordFile } from './record-file.ts';
@@ -28,8 +28,10 @@ export class ClusterRecorder {
   readonly #journal: LineJournal;
   #isClosed: boolean;
   #last: Snapshot | null = null;
+  /** The round and the event of the last snapshot that was offered. */
+  #offered = '';
   #gist = '';
-  #gistWithoutLinks = '';
+  #gistWithoutLinks: string | null = null;
   #trafficAtMs = -Infinity;
   #upAtMs: number | null = null;
   #hasFailed = false;
@@ -65,7 +67,11 @@ export class ClusterRecorder {
       if (this.#isClosed) return;
       this.#timer ??= setTimeout(() => {
         this.#timer = null;
-        if (this.#mayHaveChanged(world)) takeSnapshot(world, false).catch(() => {});
+        if (
+          this.#offered !== describeMoment(world.sampler.latest.seq, world.events.last) &&
+          this.#mayHaveChanged(world)
+        )
+          takeSnapshot(world, false).catch(() => {});
       }, settleMs);
     };
     world.sampler.onRound(schedule);
@@ -76,10 +82,11 @@ export class ClusterRecorder {
   offer(snapshot: Snapshot, upMs: number): void {
     if (this.#isClosed) return;
     const nowMs = this.axisMs();
+    this.#offered = describeMoment(snapshot.seq, snapshot.events);
     const gist = gistOf(snapshot);
     if ((gist === this.#gist && !this.#hasFailed) || this.#record.lost() !== null) return;
     this.#gist = gist;
-    this.#gistWithoutLinks = gistOf({ ...snapshot, links: [] });
+    this.#gistWithoutLinks = snapshot.links.length > fewLinks ? gistOf({ ...snapshot, links: [] }) : null;
     // The shift has whole ms, so that the times of a fault stay the same from one snapshot to the next.
     const shiftMs = (this.#upAtMs ??= Math.round(nowMs - upMs));
     const faults = snapshot.faults.map((fault) => ({
@@ -97,10 +104,10 @@ export class ClusterRecorder {
     this.#journal.close();
   }
 
-  /** Without a fault, the links do not change. This check saves the request for their counters, which costs most. */
+  /** Without a fault, the links do not change. In a large cluster, this check saves the request for their counters. */
   #mayHaveChanged(world: StatusDependencies): boolean {
     const isQuiet = this.#last?.faults.length === 0 && this.#last.links.every(holdsNothing);
-    if (this.#hasFailed || !isQuiet) return true;
+    if (this.#hasFailed || !isQuiet || this.#gistWithoutLinks === null) return true;
     const snapshot = buildWithCounters(world, world.sampler.latest, { links: [], hits: {} });
     return gistOf(snapshot) !== this.#gistWithoutLinks;
   }
@@ -116,15 +123,22 @@ export class ClusterRecorder {
   }
 
   #write(snapshot: Snapshot): void {
-    this.#hasFailed = !this.#journal.append((isFirst) =>
-      JSON.stringify({
-        delta: findDelta(isFirst ? null : this.#last, snapshot) ?? {},
-        ...(this.#hasFailed ? { isAfterFailure: true } : {}),
-      } satisfies SnapshotLine),
-    );
-    // The observer of the mode may change the objects in its report later.
-    this.#last = { ...structuredClone({ ...snapshot, links: [] }), links: snapshot.links };
+    const mark = this.#hasFailed ? ({ isAfterFailure: true } as const) : {};
+    this.#hasFailed = !this.#journal.append((isFirst) => {
+      const before = isFirst ? null : this.#last;
+      const line = JSON.stringify({
+        delta: findDelta(before, snapshot) ?? {},
+        ...mark,
+      } satisfies SnapshotLine);
+      // This is a copy, because the observer of the mode may change the objects in its report later.
+      this.#last = applyDelta(before, (JSON.parse(line) as SnapshotLine).delta) as Snapshot;
+      return line;
+    });
   }
+}
+
+function describeMoment(round: number, event: number): string {
+  return `${round} ${event}`;
 }
 
 function holdsNothing({ held }: LinkView): boolean {

@@ -1,12 +1,12 @@
 import { crc32 } from 'node:zlib';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
-import { readMachineMs } from './axis.ts';
+import { createAxisClock } from './axis.ts';
 import { LineJournal, type RecordingPlace } from './journal.ts';
 
 /** A record waits at most this long for its write. */
-const waitMs = 50;
+const waitMs = 100;
 /** Urgent records are written at once, but not more often than this. So a loaded node makes few system calls. */
-const urgentWritesPerS = 50;
+const urgentWritesPerS = 3;
 const urgentWritesInRow = 50;
 
 /** The first line of a writer is a `begin`, and the last one is an `end` unless the process was killed. */
@@ -24,7 +24,7 @@ export interface Batch<R> {
 /** Collects records, and writes them in batches with a checksum. Times are microseconds on the axis. */
 export class BatchJournal<R> {
   readonly #journal: LineJournal;
-  readonly #zeroMs: number;
+  readonly #axisMs: () => number;
   readonly #urgentWrites: TokenBucket;
   #records: R[] = [];
   #fromUs: number;
@@ -34,14 +34,14 @@ export class BatchJournal<R> {
 
   constructor(place: RecordingPlace, name: string) {
     this.#journal = new LineJournal(place, name);
-    this.#zeroMs = place.zeroMs;
+    this.#axisMs = createAxisClock(place.zeroMs);
     this.#fromUs = this.nowUs();
     this.#urgentWrites = new TokenBucket(urgentWritesPerS, urgentWritesInRow, this.#fromUs / 1000);
     this.#write('begin');
   }
 
   nowUs(): number {
-    return Math.round((readMachineMs() - this.#zeroMs) * 1000);
+    return Math.round(this.#axisMs() * 1000);
   }
 
   /** An urgent record is written before the event loop goes on, unless there have been too many. */

@@ -1,4 +1,4 @@
-import type { Lane, MessageClass } from '../../../replication/message-class.ts';
+import { messageClasses, type Lane, type MessageClass } from '../../../replication/message-class.ts';
 import type { MessageNotes } from '../../../replication/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Message } from '../../../replication/protocol.ts';
@@ -6,12 +6,15 @@ import { BatchJournal } from './batch-journal.ts';
 import type { RecordingPlace } from './journal.ts';
 import type { NodeJournalRecord } from './records.ts';
 
+const afterDataUs = 100_000;
+
 /** Records the messages that one node sends and receives. */
 export class MessageRecorder {
   readonly #journal: BatchJournal<NodeJournalRecord>;
   readonly #self: NodeId;
   readonly #notes: MessageNotes | undefined;
   #lastSentUs = 0;
+  #lastDataUs = -Infinity;
 
   constructor(place: RecordingPlace, self: NodeId, notes: MessageNotes | undefined) {
     this.#journal = new BatchJournal(place, self);
@@ -26,14 +29,14 @@ export class MessageRecorder {
     this.#journal.add(
       ['sent', sentUs, to, message.class, lane, shard, note],
       sentUs,
-      isUrgent(message.class),
+      this.#isUrgent(message.class, sentUs),
     );
     return sentUs;
   }
 
   noteArrived(from: NodeId, messageClass: MessageClass, sentUs: number): void {
     const nowUs = this.#journal.nowUs();
-    this.#journal.add(['got', sentUs, from, messageClass, nowUs], nowUs, isUrgent(messageClass));
+    this.#journal.add(['got', sentUs, from, messageClass, nowUs], nowUs, this.#isUrgent(messageClass, nowUs));
   }
 
   noteUnsent(why: 'dropped' | 'replaced', sentUs: number): void {
@@ -53,9 +56,15 @@ export class MessageRecorder {
   close(): void {
     this.#journal.close();
   }
-}
 
-/** Other messages may belong to an operation, and a script may kill the node right after that. */
-function isUrgent(messageClass: MessageClass): boolean {
-  return messageClass !== 'heartbeat' && messageClass !== 'have';
+  /**
+   * A script may kill a node right after an operation, so the messages of operations are urgent. Acknowledgements also
+   * answer heartbeats; they count only soon after data.
+   */
+  #isUrgent(messageClass: MessageClass, nowUs: number): boolean {
+    if (messageClass === 'heartbeat') return false;
+    if (messageClass === 'ack' || messageClass === 'have') return nowUs - this.#lastDataUs < afterDataUs;
+    if (messageClasses[messageClass].payload) this.#lastDataUs = nowUs;
+    return true;
+  }
 }
