@@ -5,7 +5,7 @@ import { tag, type Markup, type MarkupChild } from './markup.ts';
 import type { PageFact, Timeline } from './page-data.ts';
 import { clipText, nameLane, printAmount, printElapsed, printInstant, wordOutcome } from './wording.ts';
 
-const rowsMax = 150;
+const rowsMax = 60;
 const contradictionsMax = 30;
 
 export function writeFacts(style: string, facts: readonly PageFact[]): MarkupChild {
