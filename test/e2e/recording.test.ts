@@ -41,7 +41,7 @@ test('one axis goes on after `reset` and `down --keep`, also if the machine has 
   const recording = readRecording(dirOf(shell));
   const { events, snapshots, histories, gaps, endMs } = recording;
   const writes = histories.flatMap(({ history, beganMs }) =>
-    history.operations.map(({ input, startMs }) => ({ what: input, ms: beganMs + startMs! })),
+    history.operations.map(({ input, startMs }) => ({ what: input as string, ms: beganMs + startMs! })),
   );
   const story = [
     ...events
