@@ -29,7 +29,8 @@ export function logEndedLine(
   const { name } = command;
   const isLogged = (command.look !== undefined || readers.includes(name)) && command.ofOthers !== true;
   if (!isLogged || name === 'attach') return;
-  const isRandom = chance.drawn.length > 0 || name === 'load';
+  const isRandom =
+    chance.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
   const line = [name, ...seed, ...words].map(quoteWord).join(' ');
   try {

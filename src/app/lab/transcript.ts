@@ -47,7 +47,10 @@ export class LabTranscript {
         .filter(({ kind }) => kind !== 'hints')
         .flatMap(({ heading, parts }): readonly StoryPart[] => [
           ...(heading === null ? [] : [{ kind: 'heading' as const, text: heading }]),
-          ...parts.flatMap((part) => this.#describePart(part, predictions[chapter] ?? null)),
+          // A question contains the texts before it.
+          ...parts
+            .filter(({ kind }, i) => kind !== 'text' || i > parts.findIndex((one) => one.kind === 'question'))
+            .flatMap((part) => this.#describePart(part, predictions[chapter] ?? null)),
         ]),
     );
     const measured = listFacts(

@@ -31,7 +31,7 @@ export function nameLane({ lanes }: Timeline, lane: number | null): string {
 
 export function wordOutcome({ outcome, loss }: PageOperation): string {
   const word = outcome === 'unknown' ? 'outcome unknown' : outcome;
-  return loss === null ? word : `${word}, then ${loss}`;
+  return loss === null ? word : `${word}, then lost: ${loss}`;
 }
 
 export function wordFate({ fate, sentMs, arrivedMs }: PageMessage): string {

@@ -12,7 +12,13 @@ export function listWitnessed(claims: readonly CheckedClaim[]): readonly Witness
     if (witness === null) return [];
     const lines = witness.operations.map(({ line }) => line);
     return [
-      { name, why: witness.why, lines, state: claim.promise?.state, standing: describeStanding(claim) },
+      {
+        name,
+        why: witness.why.map(shortenReason),
+        lines,
+        state: claim.promise?.state,
+        standing: describeStanding(claim),
+      },
     ];
   });
   const groups = Map.groupBy(each, ({ lines, state }) => `${state} ${lines.join(' ')}`);
@@ -20,6 +26,11 @@ export function listWitnessed(claims: readonly CheckedClaim[]): readonly Witness
     const { why, lines, standing } = group[0]!;
     return { claim: group.map(({ name }) => name).join(', '), standing, why, lines };
   });
+}
+
+/** The page shows the operations themselves, so their processes and lines in the history would only distract. */
+function shortenReason(reason: string): string {
+  return reason.replaceAll(/(?: of process \d+)? \(line \d+\)|`/g, '');
 }
 
 function describeStanding({ promise }: CheckedClaim): string {

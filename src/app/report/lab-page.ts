@@ -42,9 +42,7 @@ export function addLabPage(
     const own = lab.scenes.flatMap(({ title, ...range }) =>
       place(range, i).map(({ fromMs, toMs }) => ({ title, fromMs, toMs })),
     );
-    const scenes = own.filter(({ fromMs, toMs }) =>
-      timeline.operations.some((one) => one.fromMs >= fromMs && one.fromMs <= toMs),
-    );
+    const scenes = own.flatMap((scene) => trimScene(scene, timeline) ?? []);
     const title =
       timelines.length === 1
         ? 'The cluster'
@@ -53,4 +51,14 @@ export function addLabPage(
   });
   const { title, verdict, facts, again } = lab;
   return { title, verdict, facts, again, story, timelines: withScenes };
+}
+
+type LabScene = Timeline['scenes'][number];
+
+/** A section that begins with `reset` would open with the trouble of the section before. Null: it has no operations. */
+function trimScene(scene: LabScene, { operations, events }: Timeline): LabScene | null {
+  const first = operations.find(({ fromMs }) => fromMs >= scene.fromMs && fromMs <= scene.toMs);
+  if (first === undefined) return null;
+  const reset = events.findLast(({ name, atMs }) => name === 'reset' && atMs <= first.fromMs);
+  return { ...scene, fromMs: Math.max(scene.fromMs, reset?.atMs ?? 0) };
 }

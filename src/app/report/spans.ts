@@ -77,6 +77,7 @@ export function listNodeSpans(
 class NodeTracker {
   readonly spans = new OpenRanges<Omit<NodeSpan, keyof TimeRange>>();
   readonly #mode: ModePage;
+  readonly #pids = new Map<string, unknown>();
   /** The nodes that have started, with the shards for which an event has shown their role since then. */
   readonly #running = new Map<string, { readonly sinceMs: number; readonly told: Set<number> }>();
 
@@ -95,7 +96,10 @@ class NodeTracker {
       this.spans.end(tMs, (one) => one.node === node && (kind ?? one.kind) === one.kind);
     if (name === 'started') {
       endOwn();
-      this.#running.set(node, { sinceMs: tMs, told: new Set() });
+      // After a reset the process stays, and its answers from before look new. An empty disk leads only after an event.
+      const isSameProcess = 'pid' in fields && this.#pids.get(node) === fields['pid'];
+      this.#pids.set(node, fields['pid']);
+      this.#running.set(node, { sinceMs: isSameProcess ? Infinity : tMs, told: new Set() });
     } else if (Object.hasOwn(endings, name)) {
       endOwn();
       this.#running.delete(node);

@@ -67,7 +67,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     ]);
     expect(await findOverlaps(page)).toEqual([]);
     expect(await page.locator('figcaption').first().textContent()).toContain('Time is not to scale');
-    expect(await page.locator('.lost-writes').innerText()).toContain('ok, then discarded by n1');
+    expect(await page.locator('.lost-writes').innerText()).toContain('ok, then lost: discarded by n1');
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
   });
 

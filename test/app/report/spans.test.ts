@@ -47,6 +47,11 @@ describe('the states of nodes', () => {
     expect(listSplitBrains(spans, 2)).toEqual([]);
   });
 
+  test('a round of probes that spans a reset shows no leader after it', () => {
+    const events = tellEvents(['n1', 'started', { pid: 7 }], [null, 'reset'], ['n1', 'started', { pid: 7 }]);
+    expect(listSpans(events, [answeredAt(290, 300)]).lines).toEqual([]);
+  });
+
   test('a snapshot shows a leader that has restarted, but an answer from before the restart does not', () => {
     const events = tellEvents(['n1', 'promoted', { epoch: '1@n1' }], ['n1', 'killed'], ['n1', 'started']);
     expect(listSpans(events, [answeredAt(50, 250), answeredAt(290, 300)]).lines).toEqual([
