@@ -22,7 +22,7 @@ import { writeRepeatScript } from '../report/script.ts';
 import { buildTimeline } from '../report/timeline.ts';
 import { checkInThread } from './check-thread.ts';
 import type { Context } from './command.ts';
-import { openRun, type FoundRun, type OpenRun } from './runs.ts';
+import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
 import { describeBytes } from '../../lib/size.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'>;

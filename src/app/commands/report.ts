@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { defineCommand } from './command.ts';
 import { completing, duration, lasting, optional, text } from './params.ts';
-import { findRun, runSummary, runWords } from './runs.ts';
+import { findRun, runSummary, runWords } from './find-run.ts';
 
 export const reportCommand = defineCommand({
   name: 'report',

@@ -1,7 +1,7 @@
 import { usageError } from '../../cluster/control/errors.ts';
 import type { Context, ReplayResult, StreamItem } from './command.ts';
 import { countUntil, prepareReplay, type ReplayedRun } from './replayed-run.ts';
-import { findRun, openRun } from './runs.ts';
+import { findRun, openRun } from './find-run.ts';
 import { pushed } from './streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 

@@ -4,7 +4,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from './command.ts';
 import { opening } from './opening.ts';
 import { completing, duration, flag, oneOf, text, UsageError } from './params.ts';
-import { runSummary, runWords } from './runs.ts';
+import { runSummary, runWords } from './find-run.ts';
 import { pushed } from './streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { openReplay } from './watch-replay.ts';

@@ -6,7 +6,7 @@ import type { ReplayedRun } from '../commands/replayed-run.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
 import type { TimelineMark } from './replay/timeline.ts';
-import type { TransportState } from './replay/transport.ts';
+import type { TransportState } from './replay/position-line.ts';
 import type { ViewState } from './view-state.ts';
 
 export interface Size {

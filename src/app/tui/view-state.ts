@@ -1,6 +1,6 @@
 import type { ViewName } from '../commands/watch.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { TransportMove } from './replay/transport.ts';
+import type { TransportMove } from './replay/position-line.ts';
 
 /** The choices of the user, and the last message. */
 export interface ViewState {

@@ -1,5 +1,5 @@
 import type { Operation } from '../history/operation.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 
 /** The reads of a set or list that show one element. */
 export interface ElementReads {

@@ -2,7 +2,7 @@ import { formatValue } from '../history/value.ts';
 import { type ChainNode, type Chains, uniqueWriters } from './chains.ts';
 import { unknown, violated, type Finding, type Witness } from './checker.ts';
 import { Graph } from './graph.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import type { Subject } from './subject.ts';
 import { entry } from './sweep.ts';
 import { shownBy } from './versions.ts';

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { elementsOf, type Subject } from './subject.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import { entry, sweep } from './sweep.ts';
 import { describeOperation } from './words.ts';
 

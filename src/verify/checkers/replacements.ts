@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue, isSiblings, valuesIn } from '../history/value.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import { byKey, isBlindWrite, type Subject, type TakenStep } from './subject.ts';
 import { entry } from './sweep.ts';
 

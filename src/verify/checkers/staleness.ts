@@ -5,7 +5,7 @@ import { type Checker, type Figures, type OutOfTime, timeIsUp, unknown, violated
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import { Replacements } from './replacements.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import { type Subject, elementsOf } from './subject.ts';
 import { ValueVersions, shownBy, type ValueVersion } from './versions.ts';
 import { describeOperation } from './words.ts';

@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
 import type { Witness } from './checker.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import type { TakenStep } from './subject.ts';
 import { describeOperation, ofKey } from './words.ts';
 

@@ -1,5 +1,5 @@
 import type { Operation } from '../history/operation.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 
 /**
  * Goes through operations in real time. Calls `enter` for each in the order in which they began, and before that

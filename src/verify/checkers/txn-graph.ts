@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue, type Value } from '../history/value.ts';
 import { Graph, pass } from './graph.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import type { KeyRuns, VersionRun, TransactionVersion } from './txn-keys.ts';
 import { describeOperation, ofKey } from './words.ts';
 

@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { Ancestry } from './ancestry.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import { judgeReads } from './staleness.ts';
 import type { OutOfTime } from './checker.ts';
 import type { Subject } from './subject.ts';

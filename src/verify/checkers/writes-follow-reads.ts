@@ -5,7 +5,7 @@ import type { Checker } from './checker.ts';
 import { checkInCollections, type Demand, type KeyElements } from './in-collections.ts';
 import { isCollection } from './provenance.ts';
 import type { Subject } from './subject.ts';
-import { countBefore } from './sorted.ts';
+import { countBefore } from '../../lib/sorted.ts';
 import { entry } from './sweep.ts';
 import { isOlder, shownBy, ValueVersions, type ValueVersion } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';

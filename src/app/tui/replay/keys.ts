@@ -1,6 +1,6 @@
 import { keyBindings, keysFor, lastKeys, type Key } from '../keys.ts';
 import type { Scene } from '../scene.ts';
-import type { TransportMove } from './transport.ts';
+import type { TransportMove } from './position-line.ts';
 
 function bind(
   name: string | readonly string[],

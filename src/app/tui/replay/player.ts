@@ -8,7 +8,7 @@ import {
   startTransport,
   type TransportState,
   type TransportMove,
-} from './transport.ts';
+} from './position-line.ts';
 
 /** Keeps the model of a screen at the position of the transport. The elapsed time is always an argument. */
 export class Player {

@@ -3,7 +3,7 @@ import { justify, safe, widthOfLine, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { ReplayView, Scene } from '../scene.ts';
 import type { TimelineMark } from './timeline.ts';
-import { quietEdgeMs } from './transport.ts';
+import { quietEdgeMs } from './position-line.ts';
 
 const leastBar = 8;
 
