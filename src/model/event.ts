@@ -12,3 +12,10 @@ export interface ClusterEvent {
   readonly name: string;
   readonly fields: Readonly<Record<string, string | number | boolean | null>>;
 }
+
+/** The events that end the process of a node, each with the word for the node's state afterwards. */
+export const processEndings: Readonly<Record<string, string>> = {
+  killed: 'killed',
+  stopped: 'stopped',
+  exited: 'crashed',
+};

@@ -15,12 +15,14 @@ interface ClassRow {
    * opens its stream. `each`: all of them are kept, in order.
    */
   readonly keep: 'latest' | 'each';
+  /** An idle cluster sends these too, so diagrams hide them at first. */
+  readonly isRoutine?: true;
 }
 
 export const messageClasses = {
-  hello: { number: 0, lane: 'ctl', payload: false, keep: 'each' },
-  heartbeat: { number: 1, lane: 'ctl', payload: false, keep: 'latest' },
-  ack: { number: 2, lane: 'ctl', payload: false, keep: 'latest' },
+  hello: { number: 0, lane: 'ctl', payload: false, keep: 'each', isRoutine: true },
+  heartbeat: { number: 1, lane: 'ctl', payload: false, keep: 'latest', isRoutine: true },
+  ack: { number: 2, lane: 'ctl', payload: false, keep: 'latest', isRoutine: true },
   subscribe: { number: 3, lane: 'ctl', payload: false, keep: 'each' },
   reject: { number: 4, lane: 'ctl', payload: false, keep: 'each' },
   append: { number: 5, lane: 'log', payload: true, keep: 'each' },
@@ -40,9 +42,9 @@ export const messageClasses = {
   handoff: { number: 19, lane: 'bulk', payload: true, keep: 'each' },
   repair: { number: 20, lane: 'bulk', payload: false, keep: 'each' },
   repaired: { number: 21, lane: 'bulk', payload: true, keep: 'each' },
-  have: { number: 22, lane: 'ctl', payload: false, keep: 'latest' },
+  have: { number: 22, lane: 'ctl', payload: false, keep: 'latest', isRoutine: true },
   changes: { number: 23, lane: 'log', payload: true, keep: 'each' },
-  probe: { number: 24, lane: 'log', payload: false, keep: 'latest' },
+  probe: { number: 24, lane: 'log', payload: false, keep: 'latest', isRoutine: true },
   state: { number: 25, lane: 'log', payload: true, keep: 'each' },
   prepare: { number: 26, lane: 'log', payload: true, keep: 'each' },
   prepared: { number: 27, lane: 'ctl', payload: false, keep: 'each' },

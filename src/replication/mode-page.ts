@@ -8,28 +8,26 @@ export interface ModePage {
   /** True if two nodes that lead the same shard at the same time are a split brain. */
   readonly hasOneLead?: true;
   /**
-   * `events` are those of one life of the data. The returned function takes the position of a write as a history has it,
+   * `events` are those between two resets. The returned function takes the position of a write as a history has it,
    * and says in a few words how the write was lost. Null: the events do not show that it was.
    */
-  findLosses?(events: readonly SeenEvent[]): (at: string) => string | null;
+  createLossFinder?(events: readonly SeenEvent[]): (at: string) => string | null;
 }
 
 /** A number of each replica that changes over time. */
 export interface Gauge {
   readonly title: string;
   readonly unit: string;
-  /** Null: not known. */
-  read(replica: ShownReplica): number | null;
+  /** The path to the number in the fields of a replica, such as `['hints', 'held']`. */
+  readonly path: readonly string[];
 }
 
-/** A gauge for the number in a field of the replica, such as `['hints', 'held']`. */
 export function createGauge(title: string, unit: string, path: readonly string[]): Gauge {
-  return {
-    title,
-    unit,
-    read(replica) {
-      const value = path.reduce<unknown>((inner, name) => (inner as ShownReplica | null)?.[name], replica);
-      return typeof value === 'number' ? value : null;
-    },
-  };
+  return { title, unit, path };
+}
+
+/** Null: not known. */
+export function readGauge({ path }: Gauge, replica: ShownReplica): number | null {
+  const value = path.reduce<unknown>((inner, name) => (inner as ShownReplica | null)?.[name], replica);
+  return typeof value === 'number' ? value : null;
 }

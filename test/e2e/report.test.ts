@@ -3,12 +3,10 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { tempDir } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
+import type { RunCounts } from '../../src/app/report/facts.ts';
 
 interface Reported {
-  readonly timelines: readonly {
-    readonly totals: Readonly<Record<string, number | string>>;
-    readonly contradictions: readonly string[];
-  }[];
+  readonly clusters: readonly (RunCounts & { readonly contradictions: readonly string[] })[];
 }
 
 describe('report', () => {
@@ -27,18 +25,18 @@ describe('report', () => {
     await ok('reset');
     await ok('put', 'x', 'two words');
 
-    const [ofLoad] = (await json<Reported>('report', 'l1', '-o', file)).timelines;
-    expect(ofLoad!.totals).toMatchObject({
+    const [ofLoad] = (await json<Reported>('report', 'l1', '-o', file)).clusters;
+    expect(ofLoad).toMatchObject({
       operations: load.ops,
-      'acknowledged writes': load.writes.ok,
-      'stale reads': load.staleReads,
-      'lost writes': lost.count,
+      acknowledgedWrites: load.writes.ok,
+      staleReads: load.staleReads,
+      lostWritesFound: lost.count,
     });
     expect(ofLoad!.contradictions.join()).toContain('staleness');
     expect(readFileSync(file, 'utf8')).not.toContain('two words');
 
-    const [whole] = (await json<Reported>('report', '-o', file)).timelines;
-    expect(whole!.totals).toMatchObject({ operations: load.ops + 2, 'lost writes': lost.count });
+    const [whole] = (await json<Reported>('report', '-o', file)).clusters;
+    expect(whole).toMatchObject({ operations: load.ops + 2, lostWritesFound: lost.count });
     expect(/<pre>replab up[^<]*/.exec(readFileSync(file, 'utf8'))?.[0]).toMatch(
       /replab up[^]*replab isolate n1[^]*replab load --seed \d+ --json register[^]*replab reset[^]*replab put x \S+two words/,
     );
@@ -50,8 +48,8 @@ describe('report', () => {
     await ok('put', 'x', '1');
     await ok('get', 'x', '--read', 'n3');
     await ok('down', '--keep');
-    const [only] = (await json<Reported>('report', 'c1', '-o', join(tempDir(), 'run.html'))).timelines;
-    expect(only!.totals).toMatchObject({ operations: 2, 'stale reads': 1, 'lost writes': 'none found' });
+    const [only] = (await json<Reported>('report', 'c1', '-o', join(tempDir(), 'run.html'))).clusters;
+    expect(only).toMatchObject({ operations: 2, staleReads: 1, lostWritesFound: 0 });
     expect(only!.contradictions.join()).not.toContain('lost-writes');
   });
 
@@ -115,8 +113,8 @@ test('a lab that fails has a page with all its clusters, and its kept folder giv
   expect(ran.exit, ran.stdout).toBe(1);
   expect(existsSync(file!)).toBe(true);
   const kept = (JSON.parse(ran.stdout) as { labs: { dir: string }[] }).labs[0]!.dir;
-  const { timelines } = await json<Reported>('report', kept, '-o', again!);
-  expect(timelines.map(({ totals }) => totals['operations'])).toEqual([1, 2]);
+  const { clusters } = await json<Reported>('report', kept, '-o', again!);
+  expect(clusters.map(({ operations }) => operations)).toEqual([1, 2]);
   const page = readFileSync(file!, 'utf8');
   expect(page).toMatch(/failed[^]*put x third[^]*not run/);
   expect(readFileSync(again!, 'utf8')).toBe(page);

@@ -182,10 +182,10 @@ class Line {
       // An exit code that is a result needs the whole stream, even if nothing reads it.
       const items = await (result.exit === undefined ? whileRead(printing, this.host.interrupts) : printing);
       const exit = result.exit?.() ?? exitCodes.ok;
-      if (items !== null) this.saveDocument(itemsDocument(items, exit));
+      if (items !== null) this.keepResult(itemsDocument(items, exit));
       return exit;
     }
-    this.saveDocument(documentOf(result));
+    this.keepResult(documentOf(result));
     printDocument(result, this.output);
     return result.exit ?? exitCodes.ok;
   }
@@ -197,8 +197,8 @@ class Line {
     return shown ?? (await this.print(await labResult(result, this.output), signal));
   }
 
-  /** Saves the result before it is printed, so that a script which reads the output finds the file. */
-  private saveDocument(document: ResultDocument, facts: Readonly<Record<string, unknown>> = {}): void {
+  /** Logs the line and saves the result before it is printed, so that a script which reads the output finds the files. */
+  private keepResult(document: ResultDocument, facts: Readonly<Record<string, unknown>> = {}): void {
     const { save } = this.globals;
     const named = [document['cluster'], facts['cluster']].find((one) => typeof one === 'string');
     if (this.running !== null)
@@ -212,7 +212,7 @@ class Line {
     let error = this.withUsage(toReplabError(thrown));
     try {
       // A command line that is not valid did not run, so an earlier saved result stays.
-      if (error.code !== 'usage') this.saveDocument(errorDocumentOf(error), error.facts);
+      if (error.code !== 'usage') this.keepResult(errorDocumentOf(error), error.facts);
     } catch (unsaved) {
       error = toReplabError(unsaved);
     }

@@ -34,7 +34,7 @@ export interface Command {
   readonly unwindMs?: number;
   /**
    * The command line, without the word replab, that shows whether the command took effect. The user needs it after an
-   * interruption or a timeout. Commands that change nothing have none.
+   * interruption or a timeout. Commands that change nothing have none, and `cli/log-line.ts` does not log them.
    */
   look?(input: AnyInput): string;
   /** A sentence about what goes on after an interruption, if there is more to say than that it may take effect. */

@@ -4,6 +4,8 @@ import type { ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { printValue } from '../../verify/history/value.ts';
+import { countBefore } from '../../lib/sorted.ts';
+import { outcomeWords } from '../report/operations.ts';
 
 /** The part of a recording that `watch --replay` plays. All lists begin with the oldest, also before `fromMs`. */
 export interface ReplayedRun {
@@ -57,20 +59,14 @@ function sortByTime<T extends { readonly tMs: number }>(all: readonly T[]): read
 
 /** The number of items up to and including this time, in a list that is sorted by time. */
 export function countUntil(sorted: readonly { readonly tMs: number }[], tMs: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]!.tMs <= tMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countBefore(sorted.length, (i) => sorted[i]!.tMs > tMs);
 }
 
 /** The words for an operation at a time. They contain nothing that the client learned later. */
 export function describeOperationAt({ operation, endMs, history }: ReplayedOperation, nowMs: number) {
   const { f, key, input, output, outcome, node, session } = operation;
   const hasEnded = endMs !== null && endMs <= nowMs;
-  const ended = ({ ok: 'ok', fail: 'failed', info: 'unknown' } as const)[outcome];
+  const ended = outcomeWords[outcome];
   const sent = input === null ? [] : [printValue(input)];
   const answered = hasEnded && outcome === 'ok' ? [printValue(output)] : [];
   return {

@@ -13,13 +13,12 @@ import { readCommandLog } from '../../cluster/control/command-log.ts';
 import { ReplabError, usageError, userFileError } from '../../cluster/control/errors.ts';
 import { hasRecording } from '../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import type { PageRun, TimeRange, Timeline } from '../page/page-data.ts';
+import type { PageRun, TimeRange } from '../page/page-data.ts';
 import { renderPage } from '../page/render-page.ts';
-import { formatWallTime, listFacts } from '../report/facts.ts';
+import { describeClusterRun } from '../report/cluster-run.ts';
 import type { CheckRecorded } from '../report/judge-histories.ts';
 import { addLabPage, labPageFile, parseLabPage } from '../report/lab-page.ts';
-import { writeRepeatScript } from '../report/script.ts';
-import { buildTimeline } from '../report/timeline.ts';
+import { buildTimeline, type CountedTimeline } from '../report/timeline.ts';
 import { checkInThread } from './check-thread.ts';
 import type { Context } from './command.ts';
 import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
@@ -47,7 +46,7 @@ export async function describeRecordedRun(
   context: Working,
   found: FoundRun,
   range: TimeRange | null = null,
-): Promise<{ readonly run: PageRun; readonly name: string }> {
+): Promise<{ readonly run: PageRun; readonly timelines: readonly CountedTimeline[]; readonly name: string }> {
   const all = listRunClusters(found);
   const clusters = range === null ? all : narrowRuns(all, range);
   const labFile = join(found.dir, labPageFile);
@@ -55,30 +54,12 @@ export async function describeRecordedRun(
   const timelines = await buildTimelines(context, clusters, lab !== null && range === null ? 'lab' : 'other');
   if (lab !== null) {
     const origins = clusters.map(({ recording }) => recording.originMs);
-    return { run: addLabPage(lab, timelines, origins), name: basename(resolve(found.dir)) };
+    return { run: addLabPage(lab, timelines, origins), timelines, name: basename(resolve(found.dir)) };
   }
-  const { dir, load, recording, fromMs, toMs } = clusters[0] ?? openRun(found);
-  const { spec, originMs, version, events } = recording;
-  const log = readCommandLog(dir);
-  const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + toMs);
-  const started = events.find(({ name, fields }) => name === 'load-started' && fields['id'] === load)?.fields;
-  const facts = listFacts({
-    began: formatWallTime(originMs + fromMs),
-    lasted: formatDuration(toMs - fromMs),
-    workload: started?.['workload']?.toString() ?? null,
-    seed: started?.['seed']?.toString() ?? null,
-    version,
-  });
-  const title = load === null ? `Cluster ${spec.name}` : `Load ${load} on ${spec.name}`;
-  const run = {
-    title,
-    verdict: null,
-    facts,
-    again: writeRepeatScript(commands, log.isComplete),
-    timelines,
-    story: [],
-  };
-  return { run, name: load === null ? spec.name : `${spec.name}-${load}` };
+  const first = clusters[0] ?? openRun(found);
+  const { name } = first.recording.spec;
+  const run = describeClusterRun(first, readCommandLog(first.dir), timelines);
+  return { run, timelines, name: first.load === null ? name : `${name}-${first.load}` };
 }
 
 function narrowRuns(all: readonly OpenRun[], range: TimeRange): readonly OpenRun[] {
@@ -98,7 +79,7 @@ async function buildTimelines(
   context: Working,
   clusters: readonly OpenRun[],
   kind: keyof typeof mostDrawn,
-): Promise<readonly Timeline[]> {
+): Promise<readonly CountedTimeline[]> {
   const check: CheckRecorded = async ({ name, text }) => {
     const request = { format: null, kind: null, initial: undefined, claims: null, exported: false };
     try {
@@ -108,7 +89,7 @@ async function buildTimelines(
       return `${String(error.facts['detail'])}.`;
     }
   };
-  const timelines: Timeline[] = [];
+  const timelines: CountedTimeline[] = [];
   for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most: mostDrawn[kind] }));
   return timelines;
 }

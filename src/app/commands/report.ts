@@ -31,21 +31,19 @@ export const reportCommand = defineCommand({
     context.progress('reading the recording');
     const isWhole = options.from === 0 && options.to === null;
     const range = isWhole ? null : { fromMs: options.from, toMs: options.to ?? Infinity };
-    const { run, name } = await describeRecordedRun(context, found, range);
+    const { run, name, timelines } = await describeRecordedRun(context, found, range);
     const file = options.output ?? `${name}.html`;
     context.progress('drawing the page');
     const bytes = await writePageFile('report', file, [run]);
-    const timelines = run.timelines.map(({ title, totals, notes, contradictions }) => ({
-      cluster: title,
-      totals: Object.fromEntries(
-        totals.map((one) => [one.name, /^\d+$/.test(one.value) ? Number(one.value) : one.value]),
-      ),
+    const clusters = timelines.map(({ title, counts, notes, contradictions }) => ({
+      name: title,
+      ...counts,
       contradictions: contradictions.map(({ claim }) => claim),
       notes,
     }));
     return {
       kind: 'document',
-      json: { schema: 'replab.report/1', file: resolve(file), bytes, timelines },
+      json: { schema: 'replab.report/1', file: resolve(file), bytes, clusters },
       text: () => describePageFile(file, bytes),
     };
   },

@@ -86,7 +86,11 @@ export interface Timeline extends TimeRange {
   /** By `sentMs`. */
   readonly messages: readonly PageMessage[];
   /** `isRoutine`: the class is frequent and carries no data, such as heartbeats. It is hidden at first. */
-  readonly messageClasses: readonly { readonly name: string; readonly isRoutine: boolean }[];
+  readonly messageClasses: readonly {
+    readonly name: string;
+    readonly means?: string;
+    readonly isRoutine: boolean;
+  }[];
   readonly contradictions: readonly Contradiction[];
   readonly plots: readonly Plot[];
 }

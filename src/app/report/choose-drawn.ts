@@ -1,3 +1,5 @@
+import { countBefore } from '../../lib/sorted.ts';
+
 /**
  * Chooses at most `most` items, in their order. Items with a lower rank come first. Within a rank, those that are
  * nearest to one of `moments` come first, so that the diagram is complete around the moments of interest.
@@ -19,11 +21,6 @@ export function chooseNearest<T>(
 }
 
 function measureDistance(sorted: Float64Array, ms: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < ms) low = middle + 1;
-    else high = middle;
-  }
-  return Math.min((sorted[low] ?? Infinity) - ms, ms - (sorted[low - 1] ?? -Infinity));
+  const next = countBefore(sorted.length, (i) => sorted[i]! >= ms);
+  return Math.min((sorted[next] ?? Infinity) - ms, ms - (sorted[next - 1] ?? -Infinity));
 }

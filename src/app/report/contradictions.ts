@@ -1,5 +1,5 @@
 import { someOf } from '../../lib/text.ts';
-import type { CheckedClaim } from '../../verify/checkers/check-report.ts';
+import { ranOutOfTime, type CheckedClaim } from '../../verify/checkers/check-report.ts';
 import type { Contradiction } from '../page/page-data.ts';
 
 /** A contradiction whose operations are named by the lines of their history. */
@@ -41,9 +41,7 @@ function describeStanding({ promise }: CheckedClaim): string {
 
 /** A sentence about the claims that a checker could not decide, so that a page without contradictions proves nothing. */
 export function describeUndecided(history: string, claims: readonly CheckedClaim[]): readonly string[] {
-  const names = claims
-    .filter(({ verdict, ms }) => verdict === 'unknown' && ms >= 900)
-    .map(({ name }) => name);
+  const names = claims.filter(ranOutOfTime).map(({ name }) => name);
   return names.length === 0
     ? []
     : [`The checkers had too little time to decide ${someOf(names)} for ${history}.`];

@@ -1,11 +1,11 @@
 import { faultKinds } from '../../faults/faults.ts';
 import { describeEventFields } from '../../model/event-words.ts';
-import type { ClusterEvent } from '../../model/event.ts';
+import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
 
 const namesByKind: Readonly<Record<Exclude<PageEvent['kind'], 'detail'>, readonly string[]>> = {
   election: ['promoted', 'stepped-down', 'failover-detected'],
-  crash: ['killed', 'exited', 'stopped', 'shut-down', 'halted', 'wiped'],
+  crash: [...Object.keys(processEndings), 'shut-down', 'halted', 'wiped'],
   loss: ['discarded', 'hints-expired', 'conflict'],
   command: [
     ...Object.keys(faultKinds),

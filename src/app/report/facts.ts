@@ -1,4 +1,4 @@
-import type { RecordedMessage } from '../../cluster/recording/recording.ts';
+import type { MessageFate, RecordedMessage } from '../../cluster/recording/recording.ts';
 import { formatRegions } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { PageFact } from '../page/page-data.ts';
@@ -28,33 +28,62 @@ export function listSettings(spec: ClusterSpec): readonly PageFact[] {
   });
 }
 
-export function listTotals(
+/** The numbers of a timeline, as `report --json` has them. Only `finalReads` counts the final reads of loads. */
+export interface RunCounts {
+  readonly operations: number;
+  readonly answeredReads: number;
+  readonly acknowledgedWrites: number;
+  readonly refused: number;
+  readonly unknown: number;
+  readonly finalReads: number;
+  /** A lower bound, unless `areStaleReadsComplete`. */
+  readonly staleReads: number;
+  readonly areStaleReadsComplete: boolean;
+  /** Always a lower bound: a node that is down may have the only copy of other writes. */
+  readonly lostWritesFound: number;
+  readonly messages: Readonly<Record<'all' | MessageFate, number>>;
+}
+
+export function countRun(
   all: readonly TimedOperation[],
   judged: readonly JudgedHistory[],
   messages: readonly RecordedMessage[],
-): readonly PageFact[] {
+): RunCounts {
   const operations = all.filter(({ operation }) => !operation.final);
   const countOf = (is: (one: TimedOperation) => boolean): number => operations.filter(is).length;
   const countDone = (kind: string): number =>
     countOf((one) => one.operation.outcome === 'ok' && one.kind === kind);
-  const countFate = (fate: string): number | null =>
-    messages.filter((one) => one.fate === fate).length || null;
-  const stale = countOf(({ isStale }) => isStale);
-  const isStaleKnown = judged.every((one) => one.stale !== null);
-  return listFacts({
+  const byFate = { all: messages.length, delivered: 0, delayed: 0, held: 0, lost: 0, unknown: 0 };
+  for (const { fate } of messages) byFate[fate] += 1;
+  return {
     operations: operations.length,
-    'answered reads': countDone('read'),
-    'acknowledged writes': countDone('write'),
+    answeredReads: countDone('read'),
+    acknowledgedWrites: countDone('write'),
     refused: countOf(({ operation }) => operation.outcome === 'fail'),
-    'outcome unknown': countOf(({ operation }) => operation.outcome === 'info'),
-    'final reads': all.length - operations.length || null,
-    'stale reads': isStaleKnown ? stale : stale === 0 ? null : `at least ${stale}`,
-    // A node that is down may have the only copy of other writes, so 0 would say too much.
-    'lost writes': countOf(({ loss }) => loss !== null) || 'none found',
-    messages: messages.length || null,
-    'held messages': countFate('held'),
-    'delayed messages': countFate('delayed'),
-    'lost messages': countFate('lost'),
+    unknown: countOf(({ operation }) => operation.outcome === 'info'),
+    finalReads: all.length - operations.length,
+    staleReads: countOf(({ isStale }) => isStale),
+    areStaleReadsComplete: judged.every(({ stale }) => stale !== null),
+    lostWritesFound: countOf(({ loss }) => loss !== null),
+    messages: byFate,
+  };
+}
+
+export function listTotals({ staleReads, messages, ...counts }: RunCounts): readonly PageFact[] {
+  const someStale = staleReads === 0 ? null : `at least ${staleReads}`;
+  return listFacts({
+    operations: counts.operations,
+    'answered reads': counts.answeredReads,
+    'acknowledged writes': counts.acknowledgedWrites,
+    refused: counts.refused,
+    'outcome unknown': counts.unknown,
+    'final reads': counts.finalReads || null,
+    'stale reads': counts.areStaleReadsComplete ? staleReads : someStale,
+    'lost writes': counts.lostWritesFound || 'none found',
+    messages: messages.all || null,
+    'held messages': messages.held || null,
+    'delayed messages': messages.delayed || null,
+    'lost messages': messages.lost || null,
   });
 }
 

@@ -21,7 +21,7 @@ export interface JudgedHistory {
   readonly notes: readonly string[];
 }
 
-/** These claims take the last reads for the final state, unless the history says what that was. */
+/** Without final reads or logs, the checkers of these claims would take a stale read for the final state. */
 const aboutTheEnd = new Set(['lost-writes', 'convergence']);
 const staleBudgetMs = 10_000;
 
@@ -43,7 +43,7 @@ export async function judgeRecorded(
   const resets = events.filter((event) => event.name === 'reset').map(({ tMs }) => tMs);
   const lifeFromMs = resets.findLast((tMs) => tMs <= firstMs) ?? -Infinity;
   const lifeToMs = resets.find((tMs) => tMs > firstMs) ?? Infinity;
-  const findLoss = mode.findLosses?.(events.filter(({ tMs }) => tMs >= lifeFromMs && tMs < lifeToMs));
+  const findLoss = mode.createLossFinder?.(events.filter(({ tMs }) => tMs >= lifeFromMs && tMs < lifeToMs));
   for (const { at, line, outcome } of history.operations) {
     const loss = at === undefined || outcome !== 'ok' ? null : (findLoss?.(at) ?? null);
     if (loss !== null) losses.set(line, loss);

@@ -67,7 +67,7 @@ function compareNames(a: string, b: string): number {
   return first! - second! || compareText(a, b);
 }
 
-const outcomes = { ok: 'ok', fail: 'refused', info: 'unknown' } as const;
+export const outcomeWords = { ok: 'ok', fail: 'refused', info: 'unknown' } as const;
 const mostLetters = 200;
 
 export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane' | 'node'> {
@@ -84,7 +84,7 @@ export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane'
     kind,
     keys: listKeys(operation),
     text: labelOf({ ...operation, node: null }).slice(0, mostLetters),
-    outcome: outcomes[outcome],
+    outcome: outcomeWords[outcome],
     loss,
     detail: details.join('; '),
   };

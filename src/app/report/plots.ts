@@ -1,7 +1,7 @@
 import { quantilesOf } from '../../cluster/load/quantiles.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { Gauge } from '../../replication/mode-page.ts';
+import { readGauge, type Gauge } from '../../replication/mode-page.ts';
 import type { Plot, TimeRange } from '../page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
 
@@ -113,7 +113,7 @@ export function plotGauge(gauge: Gauge, snapshots: readonly Snapshot[], range: T
         const name = replicas.length > 1 ? `${id} shard ${replica.shard}` : id;
         const points = bySeries.get(name) ?? [];
         bySeries.set(name, points);
-        const value = gauge.read({ ...replica });
+        const value = readGauge(gauge, { ...replica });
         if (points.at(-1)?.[1] !== value) points.push([Math.max(tMs, range.fromMs), value]);
       }
     }

@@ -1,6 +1,6 @@
 import type { Recording } from '../../cluster/recording/recording.ts';
 import { faultKinds } from '../../faults/faults.ts';
-import type { ClusterEvent } from '../../model/event.ts';
+import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
@@ -50,13 +50,7 @@ export function listFaultRanges({
   return ranges.finish(endMs);
 }
 
-/** The events that end the process of a node, and the words for its state afterwards. */
-const endings: Readonly<Record<string, string>> = {
-  killed: 'killed',
-  stopped: 'stopped',
-  exited: 'crashed',
-  'node-removed': 'removed',
-};
+const endings: typeof processEndings = { ...processEndings, 'node-removed': 'removed' };
 
 /**
  * The times in which nodes lead, are paused or are down. Events give the exact times. But a node that leads again after
@@ -96,7 +90,7 @@ class NodeTracker {
       this.spans.end(tMs, (one) => one.node === node && (kind ?? one.kind) === one.kind);
     if (name === 'started') {
       endOwn();
-      // After a reset the process stays, and its answers from before look new. An empty disk leads only after an event.
+      // After a reset the process stays, and its answers from before look new. So only the event `promoted` counts then.
       const isSameProcess = 'pid' in fields && this.#pids.get(node) === fields['pid'];
       this.#pids.set(node, fields['pid']);
       this.#running.set(node, { sinceMs: isSameProcess ? Infinity : tMs, told: new Set() });

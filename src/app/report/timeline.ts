@@ -7,11 +7,12 @@ import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
 import { describeUndecided, listWitnessed } from './contradictions.ts';
 import { describePageEvent, listScenes } from './events.ts';
-import { listSettings, listTotals } from './facts.ts';
+import { countRun, listSettings, listTotals, type RunCounts } from './facts.ts';
 import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
 import { describeTimed, listClientLanes, timeOperations, type TimedOperation } from './operations.ts';
 import { plotGauge, plotOperations } from './plots.ts';
 import { listFaultRanges, listNodeSpans, listSplitBrains } from './spans.ts';
+import { messageMeanings } from './message-words.ts';
 
 export interface TimelineRequest extends TimeRange {
   readonly recording: Recording;
@@ -22,10 +23,11 @@ export interface TimelineRequest extends TimeRange {
   readonly check: CheckRecorded;
 }
 
-/** These classes go on in an idle cluster. */
-const routineClasses: ReadonlySet<string> = new Set(['hello', 'heartbeat', 'have', 'probe', 'ack']);
+export interface CountedTimeline extends Timeline {
+  readonly counts: RunCounts;
+}
 
-export async function buildTimeline(request: TimelineRequest): Promise<Timeline> {
+export async function buildTimeline(request: TimelineRequest): Promise<CountedTimeline> {
   const { recording, load, fromMs, toMs, check } = request;
   const { spec, histories, snapshots } = recording;
   const range = { fromMs, toMs };
@@ -40,17 +42,19 @@ export async function buildTimeline(request: TimelineRequest): Promise<Timeline>
     .filter((one) => one.fromMs >= fromMs && one.fromMs <= toMs)
     .toSorted((a, b) => a.fromMs - b.fromMs);
   const messages = recording.readMessages(fromMs, toMs);
-  const diagram = drawDiagram(request, mode, { judged, operations, messages });
+  const diagram = listDiagramParts(request, mode, { judged, operations, messages });
   const notes = [...judged].flatMap(([index, one]) => [
     ...one.notes,
     ...describeUndecided(histories[index]!.name, one.claims),
   ]);
+  const counts = countRun(operations, [...judged.values()], messages);
   return {
     ...range,
+    counts,
     ...diagram,
     title: spec.name,
     settings: listSettings(spec),
-    totals: listTotals(operations, [...judged.values()], messages),
+    totals: listTotals(counts),
     notes: [...recording.gaps, ...notes, ...diagram.notes],
     plots: [
       ...mode.gauges.flatMap((gauge) => plotGauge(gauge, snapshots, range) ?? []),
@@ -69,7 +73,7 @@ interface Contents {
   readonly messages: readonly RecordedMessage[];
 }
 
-function drawDiagram(request: TimelineRequest, mode: ModePage, contents: Contents) {
+function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Contents) {
   const { recording, fromMs, toMs } = request;
   const { spec } = recording;
   const events = recording.events.filter(({ tMs }) => tMs >= fromMs && tMs <= toMs);
@@ -114,7 +118,11 @@ function drawDiagram(request: TimelineRequest, mode: ModePage, contents: Content
       lane: clients.findLane(one.operation),
       node: findNodeLane(one.operation.node),
     })),
-    messageClasses: classes.map((name) => ({ name, isRoutine: routineClasses.has(name) })),
+    messageClasses: classes.map((name) => ({
+      name,
+      means: messageMeanings[name],
+      isRoutine: 'isRoutine' in messageClasses[name],
+    })),
     messages: drawn.messages.map((one) => ({
       ...one,
       from: findNodeLane(one.from)!,

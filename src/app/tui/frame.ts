@@ -18,7 +18,7 @@ import {
 } from './line.ts';
 import { cellOf, lateWord, roleOf } from './node-words.ts';
 import { findKeys } from './replay/keys.ts';
-import { describeSkip, drawTransport } from './replay/transport-lines.ts';
+import { describeSkip, drawPlayback } from './replay/playback-lines.ts';
 import type { Scene, Size } from './scene.ts';
 import { visibleNodes, windowAround } from './selection.ts';
 import { body, type View } from './view.ts';
@@ -47,7 +47,7 @@ export function frameOf(scene: Scene, size: Size): ScreenFrame {
   const { small, replay } = scene;
   const top = small ? [headline(scene)] : [headline(scene), about(scene, columns)];
   const bottom = [
-    ...(replay === undefined ? [] : drawTransport(scene, replay, columns)),
+    ...(replay === undefined ? [] : drawPlayback(scene, replay, columns)),
     ...(small ? [smallFoot(scene, columns)] : [...saidLines(scene, columns), footer(scene, columns)]),
   ];
   const room: Size = { columns, rows: rows - top.length - bottom.length - (small ? 0 : 1) };

@@ -97,7 +97,7 @@ function withLag(
   // Keeps the largest lag of the bucket, so that no peak is lost between two frames.
   const most = behind === null || newest === null ? (behind ?? newest) : Math.max(newest, behind);
   if (lags.length === 0) return [most];
-  return lags.at(-1) === most ? lags : lags.with(-1, most);
+  return lags.at(-1) === most ? lags : lags.with(lags.length - 1, most);
 }
 
 function seenOf(node: NodeView, tMs: number): readonly (readonly [NodeId, SeenNodeView])[] {

@@ -129,7 +129,7 @@ export class ScreenModel {
 
   /** True if the screen changes although no new data arrive. */
   get isMoving(): boolean {
-    // The time of a replay moves only with its transport.
+    // The time of a replay moves only with its playback.
     if (this.#seen.replay !== undefined) return false;
     return this.#held === null && isMoving(this.#seen.history, this.#seen.nowMs, this.#buckets);
   }

@@ -6,7 +6,7 @@ import type { ReplayedRun } from '../commands/replayed-run.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
 import type { TimelineMark } from './replay/timeline.ts';
-import type { TransportState } from './replay/position-line.ts';
+import type { PlaybackState } from './replay/playback.ts';
 import type { ViewState } from './view-state.ts';
 
 export interface Size {
@@ -44,7 +44,7 @@ export interface SeenCluster {
 export interface ReplayView {
   readonly run: ReplayedRun;
   readonly marks: readonly TimelineMark[];
-  readonly transport: TransportState;
+  readonly playback: PlaybackState;
 }
 
 /** The input of a frame. The same scene always gives the same frame. */

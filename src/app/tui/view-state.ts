@@ -1,6 +1,6 @@
 import type { ViewName } from '../commands/watch.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { TransportMove } from './replay/position-line.ts';
+import type { PlaybackMove } from './replay/playback.ts';
 
 /** The choices of the user, and the last message. */
 export interface ViewState {
@@ -36,7 +36,7 @@ export interface Said {
 /** An action of a key that changes more than the state of the screen. */
 export type KeyEffect =
   | { readonly kind: 'run'; readonly words: readonly string[] }
-  | { readonly kind: 'move'; readonly move: TransportMove }
+  | { readonly kind: 'move'; readonly move: PlaybackMove }
   | { readonly kind: 'leave' }
   | { readonly kind: 'interrupt' }
   | { readonly kind: 'suspend' }

@@ -251,6 +251,11 @@ function verdictOf(claims: readonly CheckedClaim[], byName: boolean): Finding['v
   return standings.includes('valid') ? 'valid' : 'unknown';
 }
 
+/** True if more time might have decided the claim. */
+export function ranOutOfTime({ reason }: CheckedClaim): boolean {
+  return reason === timeIsUp || reason === tookLong;
+}
+
 /** True if the cluster promised none of the checked claims. */
 export function isUnpromised(claims: readonly CheckedClaim[]): boolean {
   return claims.length > 0 && claims.every(({ promise }) => promise?.state === 'allowed');

@@ -7,7 +7,7 @@ const second = ['n2', 'promoted', { at: '2@n2/5', after: '1@n1/4' }] as const;
 const discarded = ['n3', 'discarded', { at: '1@n1/5' }] as const;
 
 function findLosses(events: readonly Told[], ...positions: readonly string[]) {
-  return positions.map(createLeaderPage('entries').findLosses!(tellEvents(...events)));
+  return positions.map(createLeaderPage('entries').createLossFinder!(tellEvents(...events)));
 }
 
 test('a write after the fork is lost, also after a later failover', () => {

@@ -4,6 +4,9 @@ import { plotGauge } from '../../../src/app/report/plots.ts';
 import { writeRepeatScript } from '../../../src/app/report/script.ts';
 import { createGauge } from '../../../src/replication/mode-page.ts';
 import { behind } from '../tui/story.ts';
+import { realEngines } from '../../../src/cluster/engines/engines.ts';
+import { objectShape, scalar, type ValueShape } from '../../../src/lib/shape.ts';
+import { replicationModes } from '../../../src/replication/modes.ts';
 
 test('a diagram that is too large keeps the first rank, and then what is near to a moment of interest', () => {
   const times = Array.from({ length: 100 }, (_, i) => i);
@@ -32,4 +35,21 @@ test('the script of a run keeps its pauses, and commands that ran at the same ti
     'replab kill n1',
     '# More commands ran, which are not listed.',
   ]);
+});
+
+const faces = [
+  ...replicationModes,
+  ...realEngines.flatMap(({ modes }) => Object.values(modes).map(({ face }) => face)),
+];
+
+test.for(faces)('each gauge of $name reads a number that its replicas have', ({ fields }) => {
+  const own = Object.fromEntries(fields.replica.map(({ name, shape }) => [name, shape]));
+  expect(fields.page.gauges).not.toEqual([]);
+  for (const { path } of fields.page.gauges) {
+    const shape = path.reduce<ValueShape | undefined>(
+      (outer, name) => (outer?.kind === 'object' ? outer.fields[name] : undefined),
+      objectShape(own),
+    );
+    expect({ path, shape }).toEqual({ path, shape: scalar('number') });
+  }
 });

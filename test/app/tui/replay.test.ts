@@ -49,9 +49,9 @@ describe('frames of a replay', () => {
     });
     fc.assert(
       fc.property(keys, (names) => {
-        const { press, text, transport, player } = openAt(run, 20_000);
+        const { press, text, playback, player } = openAt(run, 20_000);
         press(...names);
-        const { atMs } = transport();
+        const { atMs } = playback();
         const fresh = openAt(run, atMs);
         // The selection belongs to the user, and not to the time.
         for (const one of [fresh.press, press]) one('g');
@@ -128,17 +128,17 @@ describe('keys of a replay', () => {
     ['[', 3100],
     ['[ [', 1000],
   ] as const)('%s goes from 4100 ms to %d ms', ([keys, atMs]) => {
-    const { press, transport } = openAt(story, 4100);
+    const { press, playback } = openAt(story, 4100);
     press(...keys.split(' '));
-    expect(transport().atMs).toBe(atMs);
+    expect(playback().atMs).toBe(atMs);
   });
 
   test('it plays at its speed in both directions, waits behind the help, and stops at the ends', () => {
-    const { press, transport, player } = openAt(story, 4000);
+    const { press, playback, player } = openAt(story, 4000);
     const playAfter = (...keys: readonly string[]): number => {
       press(...keys);
       player.play(1000);
-      return transport().atMs;
+      return playback().atMs;
     };
     const steps = [
       [],
@@ -150,22 +150,22 @@ describe('keys of a replay', () => {
       ['space', '+', '+', '+', '+'],
     ];
     expect(steps.map((keys) => playAfter(...keys))).toEqual([4000, 5000, 7000, 7000, 6500, 6500, 1000]);
-    expect(transport()).toMatchObject({ isPlaying: false, direction: 1 });
+    expect(playback()).toMatchObject({ isPlaying: false, direction: 1 });
     expect([playAfter('end', 'left', 'space'), playAfter('space')]).toEqual([75_000, 11_000]);
   });
 
   test('a quiet time is skipped in both directions, unless the user wants it', () => {
-    const { press, transport, player, text } = openAt(story, 13_500);
+    const { press, playback, player, text } = openAt(story, 13_500);
     press('space');
     player.play(1000);
-    expect(transport().atMs).toBe(70_000);
+    expect(playback().atMs).toBe(70_000);
     expect(text()).toContain('skipped 55.5s in which nothing happened');
     press('b');
     player.play(1000);
-    expect(transport().atMs).toBe(14_000);
+    expect(playback().atMs).toBe(14_000);
     press('w', 'b');
     player.play(1000);
-    expect(transport().atMs).toBe(15_000);
+    expect(playback().atMs).toBe(15_000);
   });
 
   test('keys that change a cluster do nothing', () => {

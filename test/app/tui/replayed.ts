@@ -62,7 +62,7 @@ export function openAt(run: ReplayedRun, startMs: number, how: TellOptions = {})
   return {
     player,
     text: (): string => player.model.frame().join('\n'),
-    transport: () => player.model.seen.replay!.transport,
+    playback: () => player.model.seen.replay!.playback,
     /** Returns the effects other than moves. */
     press: (...names: readonly string[]): readonly KeyEffect[] =>
       names.flatMap((name) => {

@@ -1,11 +1,11 @@
 import { keyBindings, keysFor, lastKeys, type Key } from '../keys.ts';
 import type { Scene } from '../scene.ts';
-import type { TransportMove } from './position-line.ts';
+import type { PlaybackMove } from './playback.ts';
 
 function bind(
   name: string | readonly string[],
   does: string,
-  move: TransportMove,
+  move: PlaybackMove,
   more: Partial<Key> = {},
 ): Key {
   const press: Key['press'] = ({ state }) => ({ state, effect: { kind: 'move', move } });
@@ -68,7 +68,7 @@ const ofReplay = {
 export function findKeys({ replay, snapshot }: Scene): Readonly<Record<'main' | 'last', readonly Key[]>> {
   if (replay === undefined) return { main: keysFor(snapshot.mode), last: lastKeys };
   const { main, last } = ofReplay;
-  return replay.transport.isPlaying
+  return replay.playback.isPlaying
     ? { main: main.with(0, { ...main[0]!, footer: 'pause' }), last }
     : ofReplay;
 }

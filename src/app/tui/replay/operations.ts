@@ -6,7 +6,7 @@ import { passes } from '../selection.ts';
 import { tableLines, type Column } from '../table.ts';
 import { body, type ViewBody } from '../view.ts';
 
-const outcomePaints = { ok: 'good', failed: 'bad', unknown: 'caution', waits: 'caution' } as const;
+const outcomePaints = { ok: 'good', refused: 'bad', unknown: 'caution', waits: 'caution' } as const;
 
 /** The view `keys` of a replay. A recording does not have the contents of nodes, so it lists what clients did. */
 export function listOperations(scene: Scene, { run }: ReplayView, { columns, rows }: Size): ViewBody {

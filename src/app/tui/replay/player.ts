@@ -3,47 +3,47 @@ import type { ViewName } from '../../commands/watch.ts';
 import { ScreenModel, type ModelOptions } from '../model.ts';
 import { ReplayTimeline } from './timeline.ts';
 import {
-  moveTransport,
-  playTransport,
-  startTransport,
-  type TransportState,
-  type TransportMove,
-} from './position-line.ts';
+  movePlayback,
+  playPlayback,
+  startPlayback,
+  type PlaybackState,
+  type PlaybackMove,
+} from './playback.ts';
 
-/** Keeps the model of a screen at the position of the transport. The elapsed time is always an argument. */
+/** Keeps the model of a screen at the position of the playback. The elapsed time is always an argument. */
 export class Player {
   readonly model: ScreenModel;
   readonly #timeline: ReplayTimeline;
-  #transport: TransportState;
+  #playback: PlaybackState;
 
   constructor(
     { run, startMs, plays, options }: Omit<ReplayResult, 'kind' | 'stream'>,
     screen: Pick<ModelOptions, 'called' | 'painter' | 'size'>,
   ) {
     this.#timeline = new ReplayTimeline(run);
-    this.#transport = startTransport(startMs, plays);
+    this.#playback = startPlayback(startMs, plays);
     const snapshot = this.#timeline.snapshotAt(startMs);
     const view = options.view as ViewName;
     this.model = new ScreenModel({ ...screen, snapshot, view, ascii: options.ascii, nowMs: startMs });
-    this.#show(this.#transport);
+    this.#show(this.#playback);
   }
 
   /** The replay waits while the help hides it. */
   get isPlaying(): boolean {
-    return this.#transport.isPlaying && this.model.state.input.kind !== 'help';
+    return this.#playback.isPlaying && this.model.state.input.kind !== 'help';
   }
 
-  move(move: TransportMove): void {
-    this.#show(moveTransport(this.#transport, move, this.#timeline));
+  move(move: PlaybackMove): void {
+    this.#show(movePlayback(this.#playback, move, this.#timeline));
   }
 
   play(elapsedMs: number): void {
-    if (this.isPlaying) this.#show(playTransport(this.#transport, elapsedMs, this.#timeline));
+    if (this.isPlaying) this.#show(playPlayback(this.#playback, elapsedMs, this.#timeline));
   }
 
-  #show(transport: TransportState): void {
+  #show(playback: PlaybackState): void {
     const { run, marks } = this.#timeline;
-    this.#transport = transport;
-    this.model.replace({ ...this.#timeline.seenAt(transport.atMs), replay: { run, marks, transport } });
+    this.#playback = playback;
+    this.model.replace({ ...this.#timeline.seenAt(playback.atMs), replay: { run, marks, playback } });
   }
 }

@@ -1,6 +1,6 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
 import { faultKinds } from '../../../faults/faults.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
+import { processEndings, type ClusterEvent } from '../../../model/event.ts';
 import { eachShard, ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { countUntil, type ReplayedRun } from '../../commands/replayed-run.ts';
@@ -76,7 +76,7 @@ export class ReplayTimeline {
 }
 
 function findMark({ name, tMs }: ClusterEvent): readonly TimelineMark[] {
-  if (Object.hasOwn(faultKinds, name) || ['killed', 'paused', 'exited'].includes(name))
+  if (Object.hasOwn(faultKinds, name) || Object.hasOwn(processEndings, name) || name === 'paused')
     return [{ tMs, kind: 'fault' }];
   if (name === 'promoted') return [{ tMs, kind: 'promotion' }];
   return ['healed', 'expired', 'resumed'].includes(name) ? [{ tMs, kind: 'repair' }] : [];

@@ -20,21 +20,21 @@ export function createLeaderPage(unit: string): ModePage {
     ],
     isLeading: ({ role }) => role === 'leader',
     hasOneLead: true,
-    findLosses,
+    createLossFinder,
   };
 }
 
 /** A write is lost if the newest epoch went on without it. A discarded write is not, if another node has kept it. */
-function findLosses(events: readonly SeenEvent[]): (at: string) => string | null {
+function createLossFinder(events: readonly SeenEvent[]): (at: string) => string | null {
   const byShard = Map.groupBy(events, ({ fields }) => String(fields['shard'] ?? 0));
-  const finders = new Map([...byShard].map(([shard, own]) => [shard, findLossesOfShard(own)]));
+  const finders = new Map([...byShard].map(([shard, own]) => [shard, createShardFinder(own)]));
   return (at) => {
     const [shard = '', [position] = []] = Object.entries(parseShards(at) ?? {})[0] ?? [];
     return position === undefined ? null : (finders.get(shard)?.(position) ?? null);
   };
 }
 
-function findLossesOfShard(events: readonly SeenEvent[]): (position: Position) => string | null {
+function createShardFinder(events: readonly SeenEvent[]): (position: Position) => string | null {
   const newest = traceNewestLog(events);
   const discards = Map.groupBy(
     events.filter(({ name }) => name === 'discarded'),

@@ -4,7 +4,7 @@ import type { Moment, ReplayTimeline } from './timeline.ts';
 export type Direction = 1 | -1;
 
 /** The position in a run, and how it moves. */
-export interface TransportState {
+export interface PlaybackState {
   readonly atMs: number;
   readonly isPlaying: boolean;
   readonly direction: Direction;
@@ -14,8 +14,8 @@ export interface TransportState {
   readonly skipped: { readonly ms: number; readonly toMs: number } | null;
 }
 
-/** The effect of a key on the transport. */
-export type TransportMove =
+/** The effect of a key on the playback. */
+export type PlaybackMove =
   | { readonly kind: 'toggle' | 'reverse' | 'quiet' }
   | { readonly kind: 'speed' | 'snapshot' | 'event' | 'mark'; readonly by: Direction }
   | { readonly kind: 'jump'; readonly ms: number };
@@ -24,27 +24,27 @@ const speeds = [0.05, 0.1, 0.25, 0.5, 1, 2, 5, 10, 30, 100];
 /** This much of a quiet time is played at each of its ends, so that the user sees the state before it changes. */
 export const quietEdgeMs = 2000;
 
-export function startTransport(atMs: number, isPlaying: boolean): TransportState {
+export function startPlayback(atMs: number, isPlaying: boolean): PlaybackState {
   return { atMs, isPlaying, direction: 1, speed: 1, skipsQuiet: true, skipped: null };
 }
 
-export function moveTransport(
-  now: TransportState,
-  move: TransportMove,
+export function movePlayback(
+  now: PlaybackState,
+  move: PlaybackMove,
   timeline: ReplayTimeline,
-): TransportState {
+): PlaybackState {
   const { fromMs, toMs, snapshots, events } = timeline.run;
-  const goTo = (ms: number): TransportState => ({
+  const goTo = (ms: number): PlaybackState => ({
     ...now,
     atMs: Math.max(fromMs, Math.min(toMs, ms)),
     skipped: null,
   });
-  const step = (moments: readonly Moment[], by: Direction): TransportState => ({
+  const step = (moments: readonly Moment[], by: Direction): PlaybackState => ({
     ...goTo(findNeighbour(moments, now.atMs, by) ?? by * Infinity),
     isPlaying: false,
   });
   // At the end there is nothing left to play, so the run begins again at the other end.
-  const play = (direction: Direction): TransportState => {
+  const play = (direction: Direction): PlaybackState => {
     const [first, last] = direction === 1 ? [fromMs, toMs] : [toMs, fromMs];
     return { ...goTo(now.atMs === last ? first : now.atMs), direction, isPlaying: true };
   };
@@ -69,11 +69,11 @@ export function moveTransport(
 }
 
 /** Plays for `elapsedMs` of real time. At an end of the run it stops; at the beginning it also turns forwards. */
-export function playTransport(
-  now: TransportState,
+export function playPlayback(
+  now: PlaybackState,
   elapsedMs: number,
   { run, activity }: ReplayTimeline,
-): TransportState {
+): PlaybackState {
   const { direction, speed, skipsQuiet } = now;
   if (!now.isPlaying) return now;
   const played = now.atMs + direction * speed * elapsedMs;

@@ -3,12 +3,12 @@ import { justify, safe, widthOfLine, type Line, type Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
 import type { ReplayView, Scene } from '../scene.ts';
 import type { TimelineMark } from './timeline.ts';
-import { quietEdgeMs } from './position-line.ts';
+import { quietEdgeMs } from './playback.ts';
 
 const leastBar = 8;
 
 /** The first gap of the recording, if it has any, and the line with direction, speed and position. */
-export function drawTransport(scene: Scene, replay: ReplayView, columns: number): readonly Line[] {
+export function drawPlayback(scene: Scene, replay: ReplayView, columns: number): readonly Line[] {
   const { glyphs, ascii, small } = scene;
   const [gap, ...more] = replay.run.gaps;
   const line = drawPosition(scene, replay, columns);
@@ -19,7 +19,7 @@ export function drawTransport(scene: Scene, replay: ReplayView, columns: number)
 }
 
 /** A note that stays for a moment after the replay has skipped a quiet time. */
-export function describeSkip({ transport: { skipped, atMs } }: ReplayView): Line {
+export function describeSkip({ playback: { skipped, atMs } }: ReplayView): Line {
   if (skipped === null || Math.abs(atMs - skipped.toMs) > quietEdgeMs) return [];
   return [
     ['dim', ` skipped ${formatDuration(skipped.ms)} in which nothing happened; w plays such times too`],
@@ -28,7 +28,7 @@ export function describeSkip({ transport: { skipped, atMs } }: ReplayView): Line
 
 function drawPosition(scene: Scene, replay: ReplayView, columns: number): Line {
   const { glyphs } = scene;
-  const { atMs, isPlaying, direction, speed, skipsQuiet } = replay.transport;
+  const { atMs, isPlaying, direction, speed, skipsQuiet } = replay.playback;
   const { toMs } = replay.run;
   const playing = direction === 1 ? `${glyphs.forwards} plays` : `${glyphs.backwards} back`;
   const state = isPlaying ? playing : `${glyphs.paused} ${atMs === toMs ? 'end' : 'paused'}`;
@@ -44,10 +44,10 @@ function drawPosition(scene: Scene, replay: ReplayView, columns: number): Line {
   return width < leastBar ? left : [...left, ...drawBar(scene, replay, width), ...right];
 }
 
-function drawBar({ glyphs }: Scene, { run, marks, transport }: ReplayView, width: number): Line {
+function drawBar({ glyphs }: Scene, { run, marks, playback }: ReplayView, width: number): Line {
   const cellAt = (tMs: number): number =>
     Math.round(((tMs - run.fromMs) / Math.max(1, run.toMs - run.fromMs)) * (width - 1));
-  const now = cellAt(transport.atMs);
+  const now = cellAt(playback.atMs);
   const cells = Array.from({ length: width }, (_, i): Span =>
     i < now ? glyphs.played : ['dim', glyphs.rule],
   );

@@ -1,0 +1,31 @@
+import type { LoggedCommand } from '../../cluster/control/command-log.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import type { PageRun, Timeline } from '../page/page-data.ts';
+import { formatWallTime, listFacts } from './facts.ts';
+import { writeRepeatScript } from './script.ts';
+import type { TimelineRequest } from './timeline.ts';
+
+/** The run of a cluster, or of one of its loads. `lab-page.ts` has the run of a lab. */
+export function describeClusterRun(
+  { recording, load, fromMs, toMs }: Omit<TimelineRequest, 'most' | 'check'>,
+  log: { readonly commands: readonly LoggedCommand[]; readonly isComplete: boolean },
+  timelines: readonly Timeline[],
+): PageRun {
+  const { spec, originMs, version, events } = recording;
+  const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + toMs);
+  const started = events.find(({ name, fields }) => name === 'load-started' && fields['id'] === load)?.fields;
+  return {
+    title: load === null ? `Cluster ${spec.name}` : `Load ${load} on ${spec.name}`,
+    verdict: null,
+    facts: listFacts({
+      began: formatWallTime(originMs + fromMs),
+      lasted: formatDuration(toMs - fromMs),
+      workload: started?.['workload']?.toString() ?? null,
+      seed: started?.['seed']?.toString() ?? null,
+      version,
+    }),
+    again: writeRepeatScript(commands, log.isComplete),
+    timelines,
+    story: [],
+  };
+}
