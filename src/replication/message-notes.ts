@@ -2,7 +2,10 @@ import type { MessageClass } from './message-class.ts';
 import type { NodeId } from './node-id.ts';
 import type { Message } from './protocol.ts';
 
-/** A few values of a message, for JSON. Only the mode that took them knows their meaning. */
+/**
+ * A few values of a message, for JSON. Only the mode that took them knows their meaning. The recording shortens each text
+ * as `shortenForNote` does.
+ */
 export type MessageNote = readonly unknown[];
 
 /** Tells the recording what the messages of a mode are about. */
@@ -39,10 +42,10 @@ export interface CarriedWrite {
 
 /** A note has the keys and values of a message only if the message has at most this many writes. */
 export const fewWrites = 4;
-const mostCharacters = 64;
+export const mostNoteCharacters = 64;
 
 export function shortenForNote<T extends string | null>(text: T): T | string {
-  return text === null || text.length <= mostCharacters ? text : `${text.slice(0, mostCharacters)}…`;
+  return text === null || text.length <= mostNoteCharacters ? text : `${text.slice(0, mostNoteCharacters)}…`;
 }
 
 /** `x = 1`, or `delete x`. */

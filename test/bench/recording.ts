@@ -2,13 +2,16 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import { runClients } from './clients.ts';
 import type { Bench } from './cluster.ts';
 import { load } from './load.ts';
 import { repeat, type Figure } from './measure.ts';
 import { cpuSecondsOf } from './peers.ts';
 
-const forMs = 1000;
+const forMs = 200;
+/** The turns of each cluster in one round. */
+const turns = 12;
 const value = 'v'.repeat(100);
 
 /** Loads a cluster for `forMs`, and returns its operations per second. */
@@ -63,19 +66,24 @@ async function compare(
   { on, off, runs }: { readonly on: string; readonly off: string; readonly runs: number },
   work: Work,
 ): Promise<readonly Figure[]> {
-  const measure = async (name: string) => {
-    const before = readCpuSeconds(bench, name);
-    const perSecond = await work(name);
-    return { perSecond, cpuUs: (1e9 * (readCpuSeconds(bench, name) - before)) / (perSecond * forMs) };
-  };
-  // The order on, off, off, on cancels a steady change of the machine's speed.
+  // Short turns in the order on, off, off, on cancel changes of the machine's speed. The processor time is that of the
+  // whole round, so it includes the work that a cluster does after its turn.
   const measureRound = async () => {
-    const [a, b, c, d] = [await measure(on), await measure(off), await measure(off), await measure(on)];
+    const before = [on, off].map((name) => readCpuSeconds(bench, name));
+    const perSecond = [0, 0];
+    for (let turn = 0; turn < 2 * turns; turn += 1) {
+      const side = [0, 1, 1, 0][turn % 4]!;
+      perSecond[side]! += (await work(side === 0 ? on : off)) / turns;
+    }
+    const [onUs, offUs] = [on, off].map(
+      (name, side) =>
+        (1e9 * (readCpuSeconds(bench, name) - before[side]!)) / (perSecond[side]! * turns * forMs),
+    );
     return {
-      perSecond: (a.perSecond + d.perSecond) / 2,
-      cpuUs: (a.cpuUs + d.cpuUs) / 2,
-      speed: (a.perSecond + d.perSecond) / (b.perSecond + c.perSecond),
-      cpu: (a.cpuUs + d.cpuUs) / (b.cpuUs + c.cpuUs),
+      perSecond: perSecond[0]!,
+      cpuUs: onUs!,
+      speed: perSecond[0]! / perSecond[1]!,
+      cpu: onUs! / offUs!,
     };
   };
   await repeat(2, measureRound);
@@ -97,10 +105,14 @@ function writeAtLeader(bench: Bench, clients: number): Work {
 }
 
 function readAndWrite(bench: Bench, clients: number): Work {
+  const snapshots = new Map<string, Snapshot>();
   return async (name) => {
+    // A `status` before each turn would take longer than the turn.
+    if (!snapshots.has(name)) snapshots.set(name, await bench.snapshot(name));
+    const snapshot = (): Promise<Snapshot> => Promise.resolve(snapshots.get(name)!);
     let beganMs: number | null = null;
     let operations = 0;
-    await runClients(bench, name, clients, async (ask, client) => {
+    await runClients({ ...bench, snapshot }, name, clients, async (ask, client) => {
       beganMs ??= performance.now();
       for (let i = 0; performance.now() < beganMs + forMs; i += 1) {
         const key = `${client}-${i % 100}`;

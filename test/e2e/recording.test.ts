@@ -74,6 +74,21 @@ test('one axis goes on after `reset` and `down --keep`, also if the machine has 
   expect(shown.addresses).toBe(snapshots.at(-2)!.addresses);
 });
 
+test('a healthy cluster loses no message while its nodes start or stop', async () => {
+  const shell = await cluster('--mode', 'leaderless');
+  await shell.ok('reset');
+  await shell.ok('down', '--keep');
+  const recording = readRecording(dirOf(shell));
+  const firstMs = (name: string): number => recording.events.find((one) => one.name === name)!.tMs;
+  // A message that is under way when `reset` begins is really lost, so the test leaves that time out.
+  const starting = allMessages(recording).filter(
+    ({ sentMs }) => sentMs < firstMs('ready') || sentMs > firstMs('reset'),
+  );
+  expect(new Set(starting.map(({ fate }) => fate)).difference(new Set(['unknown']))).toEqual(
+    new Set(['delivered']),
+  );
+});
+
 test('a copy equals the recording and has no secret; damaged files give gaps', async () => {
   const shell = await cluster('--nodes', '2', '--sync', '1');
   await shell.ok('put', 'x', '1');

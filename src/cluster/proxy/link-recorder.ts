@@ -1,5 +1,5 @@
 import type { ActiveFault } from '../../faults/fault.ts';
-import { readSentUs } from '../../node/process/frame.ts';
+import { frameHeaderBytes, readSentUs } from '../../node/process/frame.ts';
 import { BatchJournal } from '../../node/process/recording/batch-journal.ts';
 import type { RecordingPlace } from '../../node/process/recording/journal.ts';
 import { proxyJournals, type FaultsRecord, type LossRecord } from '../../node/process/recording/records.ts';
@@ -23,7 +23,7 @@ export class LinkRecorder {
 
   /** `frame` is the first frame of a message. */
   noteLost(from: NodeId, frame: Buffer): void {
-    const sentUs = readSentUs(frame);
+    const sentUs = readSentUs(frame, frameHeaderBytes);
     if (sentUs !== null) this.#losses.add([from, sentUs], this.#losses.nowUs(), false);
   }
 

@@ -1,4 +1,5 @@
 import type { MessageMeaning, WriteMark } from '../../replication/message-notes.ts';
+import type { NewLife } from './cluster-phases.ts';
 import type { MatchedMessage } from './match-messages.ts';
 import { OperationIndex } from './operation-index.ts';
 import type { OperationPlace, RecordedHistory } from './recording.ts';
@@ -21,13 +22,17 @@ export class OperationLinker {
   readonly #byId = new Map<string, readonly OperationPlace[]>();
   /** By receiver, sender, shard and sequence, in the order of sending. */
   readonly #unconfirmed = new Map<string, Unconfirmed[]>();
+  readonly #livesAhead: NewLife[];
 
-  constructor(histories: readonly RecordedHistory[]) {
+  constructor(histories: readonly RecordedHistory[], lives: readonly NewLife[]) {
+    this.#livesAhead = [...lives];
     this.#index = new OperationIndex(histories);
   }
 
   link(message: MatchedMessage, { id, writes, confirms, serves }: MessageMeaning): readonly OperationPlace[] {
     const { from, to, shard, sentUs, arrivedUs } = message;
+    while ((this.#livesAhead[0]?.startedMs ?? Infinity) * 1000 <= sentUs)
+      this.#beginLife(this.#livesAhead.shift()!);
     const known = id === undefined ? undefined : this.#byId.get(id);
     if (writes === undefined && confirms === undefined && (known !== undefined || serves === undefined))
       return known ?? noOperations;
@@ -48,6 +53,13 @@ export class OperationLinker {
     if (id !== undefined && known === undefined && (serves !== undefined || found.size > 0))
       this.#byId.set(id, places);
     return places;
+  }
+
+  /** After a `reset`, epochs and indexes count from 1 again. */
+  #beginLife({ resetMs }: NewLife): void {
+    this.#byId.clear();
+    this.#unconfirmed.clear();
+    this.#index.forgetBefore(resetMs);
   }
 
   /** If an acknowledgement is dropped, the next one stands for the same writes. */

@@ -33,6 +33,7 @@ export class OperationIndex {
   /** Writes without a position, by key and value. */
   readonly #byContents = new Map<string, Indexed[]>();
   readonly #byKey = new Map<string, KeyOperations>();
+  #sinceMs = -Infinity;
 
   constructor(histories: readonly RecordedHistory[]) {
     const all = histories.flatMap(({ history, beganMs }, i) =>
@@ -49,6 +50,11 @@ export class OperationIndex {
     }
   }
 
+  /** From now on, only a position finds an operation that began before `ms`. A position names its disk, so it cannot err. */
+  forgetBefore(ms: number): void {
+    this.#sinceMs = ms;
+  }
+
   findWrite({ at, key, value }: CarriedWrite, shard: number, sentMs: number): OperationPlace | null {
     // Where positions count for each part of the keys, several keys have the same position.
     const positioned = this.#byPosition.get(shard === 0 ? at : `${shard}=${at}`);
@@ -56,7 +62,8 @@ export class OperationIndex {
     if (found !== undefined) return found.place;
     if (key === undefined || this.#byContents.size === 0) return null;
     const alike = this.#byContents.get(JSON.stringify([key, value])) ?? [];
-    return alike[findBoundary(alike, ({ startMs }) => startMs <= sentMs) - 1]?.place ?? null;
+    const last = alike[findBoundary(alike, ({ startMs }) => startMs <= sentMs) - 1];
+    return last !== undefined && last.startMs >= this.#sinceMs ? last.place : null;
   }
 
   /**
@@ -67,7 +74,7 @@ export class OperationIndex {
     const ofKey = this.#byKey.get(key);
     if (ofKey === undefined) return null;
     while ((ofKey.all[ofKey.next]?.startMs ?? Infinity) <= sentMs) ofKey.open.push(ofKey.all[ofKey.next++]!);
-    ofKey.open = ofKey.open.filter(({ endMs }) => endMs >= sentMs);
+    ofKey.open = ofKey.open.filter(({ startMs, endMs }) => endMs >= sentMs && startMs >= this.#sinceMs);
     const here = ofKey.open.filter(
       ({ operation, forwardedTo }) => (operation.node ?? node) === node || forwardedTo.includes(node),
     );

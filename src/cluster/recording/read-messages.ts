@@ -9,6 +9,7 @@ import {
 import { findMode } from '../../replication/modes.ts';
 import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
+import { createAbsenceCheck, listNewLives } from './cluster-phases.ts';
 import { FateJudge } from './fates.ts';
 import { formatAxisTime } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
@@ -86,16 +87,20 @@ export function openMessages(
 function explainMessages(
   matched: readonly MatchedMessage[],
   fates: FateJudge,
-  { spec, histories }: Known,
+  { spec, histories, events }: Known,
 ): readonly RecordedMessage[] {
   const notes = findMode(spec.mode)?.notes;
-  const linker = new OperationLinker(histories);
+  const linker = new OperationLinker(histories, listNewLives(events));
+  const isAbsent = createAbsenceCheck(events);
   const messages: RecordedMessage[] = [];
   for (const message of matched) {
     const { from, to, note, shard, sentUs, arrivedUs, againUs } = message;
     const meaning = (note && notes?.explain(message.class, note)) ?? { text: '' };
     const text = spec.shards > 1 && note !== null ? `shard ${shard}: ${meaning.text}` : meaning.text;
     const operations = linker.link(message, meaning);
+    // Such messages would show losses in every healthy run.
+    if (arrivedUs === null && message.end === null && operations.length === 0 && isAbsent(to, sentUs / 1000))
+      continue;
     for (const us of againUs === null ? [arrivedUs] : [arrivedUs, ...againUs]) {
       const [arrivedMs, fate] = [us === null ? null : us / 1000, fates.judge(message, us)];
       messages.push({

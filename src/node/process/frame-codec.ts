@@ -10,6 +10,9 @@ import {
   maxBodyBytes,
   maxMessageBytes,
   readFrameHeader,
+  readSentUs,
+  stampBytes,
+  writeSentUs,
   type FrameHeader,
 } from './frame.ts';
 
@@ -29,23 +32,29 @@ export type Decoded =
 /**
  * Encodes a message as frames, to be sent in order on one lane. For the first shard the body is the message. For
  * another it is `{"shard":1,"message":…}`, so that the checksum covers the shard too. A node that records begins
- * the body with `"sent":…`, which identifies the message. Throws a RangeError above `maxMessageBytes`.
+ * the body with `sentUs`, which identifies the message. Throws a RangeError above `maxMessageBytes`.
  */
 export function encodeFrames(message: Message, shard = 0, sentUs: number | null = null): readonly Buffer[] {
   const json = messageText(message);
-  const fields = (sentUs === null ? '' : `"sent":${sentUs},`) + (shard === 0 ? '' : `"shard":${shard},`);
-  const text = fields === '' ? json : `{${fields}"message":${json}}`;
-  const bodyBytes = Buffer.byteLength(text);
+  const text = shard === 0 ? json : `{"shard":${shard},"message":${json}}`;
+  const bodyBytes = (sentUs === null ? 0 : stampBytes) + Buffer.byteLength(text);
   const { number } = messageClasses[message.class];
   if (bodyBytes <= maxBodyBytes) {
     const frame = Buffer.allocUnsafe(frameHeaderBytes + bodyBytes);
-    frame.write(text, frameHeaderBytes, 'utf8');
+    writeBody(frame, frameHeaderBytes, text, sentUs);
     return [sealFrame(frame, number, 0, 1)];
   }
   if (bodyBytes > maxMessageBytes) {
     throw new RangeError(`the ${message.class} has ${bodyBytes} bytes; the limit is ${maxMessageBytes}`);
   }
-  return splitBody(Buffer.from(text), number);
+  const body = Buffer.allocUnsafe(bodyBytes);
+  writeBody(body, 0, text, sentUs);
+  return splitBody(body, number);
+}
+
+function writeBody(bytes: Buffer, offset: number, text: string, sentUs: number | null): void {
+  if (sentUs !== null) writeSentUs(bytes, offset, sentUs);
+  bytes.write(text, sentUs === null ? offset : offset + stampBytes, 'utf8');
 }
 
 const entriesTexts = new WeakMap<readonly Entry[], string>();
@@ -157,27 +166,27 @@ export class FrameDecoder {
 }
 
 function parseBody(body: Buffer, messageClass: MessageClass): Decoded {
+  const sentUs = readSentUs(body, 0);
   let value: unknown;
   try {
-    value = JSON.parse(body.toString('utf8'));
+    value = JSON.parse(body.toString('utf8', sentUs === null ? 0 : stampBytes));
   } catch {
     return fault('frame-body', `a ${messageClass} that is not JSON`);
   }
-  const { shard = 0, sent, message } = unwrap(value);
+  const { shard = 0, message } = unwrap(value);
   if (!isMessage(message, messageClass)) return fault('frame-body', `no ${messageClass} within`);
   if (!Number.isSafeInteger(shard)) return fault('frame-body', `a ${messageClass} of no shard`);
   const bytes = body.length + frameHeaderBytes;
-  return typeof sent === 'number'
-    ? { type: 'message', message, shard: shard as number, bytes, sentUs: sent }
+  return sentUs !== null
+    ? { type: 'message', message, shard: shard as number, bytes, sentUs }
     : { type: 'message', message, shard: shard as number, bytes };
 }
 
 function unwrap(value: unknown): {
   readonly shard?: unknown;
-  readonly sent?: unknown;
   readonly message?: unknown;
 } {
-  const isWrapped = typeof value === 'object' && value !== null && ('shard' in value || 'sent' in value);
+  const isWrapped = typeof value === 'object' && value !== null && 'shard' in value;
   return isWrapped ? value : { message: value };
 }
 

@@ -5,10 +5,14 @@
  *
  * The class is in the header, so that the proxy can count and select frames without parsing bodies. The body is JSON in
  * UTF-8. A body over 1 MiB is split into consecutive frames of one lane; a message has at most 64 MiB.
+ * A node that records puts a stamp before the JSON: u8 1 | f64 time of sending.
  */
 export const frameVersion = 1;
 /** The size of a frame without its body. */
 export const frameHeaderBytes = 14;
+export const stampBytes = 9;
+/** No JSON begins with this byte. */
+const stampMark = 1;
 export const maxBodyBytes = 1024 * 1024;
 export const maxMessageBytes = 64 * 1024 * 1024;
 
@@ -35,10 +39,16 @@ export function readFrameHeader(bytes: Buffer, offset: number): FrameHeader | nu
   };
 }
 
-/** The time of sending at the beginning of the body; null if the sender does not record. */
-export function readSentUs(frame: Buffer): number | null {
-  const match = /^\{"sent":(\d+),/.exec(frame.toString('latin1', frameHeaderBytes, frameHeaderBytes + 32));
-  return match === null ? null : Number(match[1]);
+export function writeSentUs(bytes: Buffer, bodyOffset: number, sentUs: number): void {
+  bytes[bodyOffset] = stampMark;
+  bytes.writeDoubleBE(sentUs, bodyOffset + 1);
+}
+
+/** The time of sending at the beginning of a body; null if the body has no valid stamp. */
+export function readSentUs(bytes: Buffer, bodyOffset: number): number | null {
+  if (bytes[bodyOffset] !== stampMark || bytes.length < bodyOffset + stampBytes) return null;
+  const sentUs = bytes.readDoubleBE(bodyOffset + 1);
+  return Number.isSafeInteger(sentUs) ? sentUs : null;
 }
 
 /** Returns what is wrong with a header, or null. */

@@ -52,7 +52,8 @@ export class RunningNode {
     // Each boot has its own seed, which is the same when a run is repeated.
     const rng = createRng(`${init.cluster}/${init.self}/${init.disk}/${this.#boot}`);
     const nextRequestId = (): RequestId => (this.#requestIds += 1);
-    this.#recorder = init.recording && new MessageRecorder(init.recording, init.self, mode.notes);
+    this.#recorder =
+      init.recording && new MessageRecorder(init.recording, init.self, mode.notes, init.members.length);
     this.#transport = new Transport({
       ...init,
       recorder: this.#recorder,

@@ -4,7 +4,6 @@ import type { MessageClass } from '../message-class.ts';
 import {
   describeKeyWrite,
   fewWrites,
-  shortenForNote,
   type MessageMeaning,
   type MessageNote,
   type MessageNotes,
@@ -17,8 +16,8 @@ import type { LeaderlessMessage } from './message.ts';
 import type { KeyVersions, Sibling } from './siblings.ts';
 
 type VersionNote = readonly [key: string, value: string | null, actor: number, counter: number];
-/** `words` is a key for `fetch` and `forward`, and else a text for people. */
-type Note = readonly [id?: string, words?: string, versions?: readonly VersionNote[]];
+/** `words` is a key for `fetch` and `forward`, and else a text for people, or the parts of one. */
+type Note = readonly [id?: string, words?: string | readonly string[], versions?: readonly VersionNote[]];
 
 export const leaderlessNotes: MessageNotes = { take: takeNote, explain: explainNote };
 
@@ -36,12 +35,12 @@ function takeNote(given: Message, from: NodeId): Note {
     case 'stored':
       return [message.id];
     case 'fetch':
-      return [message.id, shortenForNote(message.key)];
+      return [message.id, message.key];
     case 'fetched':
       return [message.id, describeValues(message.versions.siblings)];
     case 'forward': {
       const { op } = message.request;
-      return [message.id, shortenForNote('key' in op ? op.key : ('keys' in op && op.keys[0]) || '')];
+      return [message.id, 'key' in op ? op.key : ('keys' in op && op.keys[0]) || ''];
     }
     case 'forwarded':
       return [message.id, message.outcome.type];
@@ -55,7 +54,8 @@ function takeNote(given: Message, from: NodeId): Note {
 }
 
 function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
-  const [id, words = '', versions = []] = note as Note;
+  const [id, parts = '', versions = []] = note as Note;
+  const words = typeof parts === 'string' ? parts : parts.join(', ');
   if (id === undefined) return { text: '' };
   if (messageClass === 'fetch' || messageClass === 'forward')
     return { text: words, id, serves: { key: words, isForward: messageClass === 'forward' } };
@@ -85,11 +85,11 @@ function noteRows(rows: readonly (readonly [string, KeyVersions])[]): readonly V
 }
 
 function noteVersion(key: string, { value, actor, counter }: Sibling): VersionNote {
-  return [shortenForNote(key), shortenForNote(value), actor, counter];
+  return [key, value, actor, counter];
 }
 
-function describeValues(siblings: readonly Sibling[]): string {
+function describeValues(siblings: readonly Sibling[]): string | readonly string[] {
   if (siblings.length > fewWrites) return `${siblings.length} versions`;
   if (siblings.length === 0) return 'no value';
-  return siblings.map(({ value }) => shortenForNote(value) ?? 'deleted').join(', ');
+  return siblings.map(({ value }) => value ?? 'deleted');
 }

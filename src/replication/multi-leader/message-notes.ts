@@ -3,7 +3,6 @@ import type { MessageClass } from '../message-class.ts';
 import {
   describeCarried,
   fewWrites,
-  shortenForNote,
   type CarriedWrite,
   type MessageMeaning,
   type MessageNote,
@@ -13,7 +12,7 @@ import {
 import type { NodeId } from '../node-id.ts';
 import { formatPosition } from '../position.ts';
 import type { Message } from '../protocol.ts';
-import { logSequence, singleLeaderNotes } from '../single-leader/message-notes.ts';
+import { markInLog, singleLeaderNotes } from '../single-leader/message-notes.ts';
 import { positionOfDot } from '../version-vector.ts';
 import { changeIn, type Change } from './data/change.ts';
 import { isForLeader } from './message.ts';
@@ -37,7 +36,7 @@ function takeNote(message: Message, from: NodeId): MessageNote {
       const change = changeIn(entry);
       return change === null ? [] : [noteChange(change, entry.at.index, entries.length)];
     });
-    return [entries.length, changes];
+    return [entries.length, changes, entries.at(-1)?.at.epoch.number ?? 0];
   }
   if (!isForLeader(message)) return singleLeaderNotes.take(message, from);
   switch (message.class) {
@@ -51,7 +50,7 @@ function takeNote(message: Message, from: NodeId): MessageNote {
     case 'state':
       return [`part ${message.part + 1} of ${message.parts}`];
     case 'prepare':
-      return [shortenForNote(message.keys[0] ?? ''), message.id];
+      return [message.keys[0] ?? '', message.id];
     case 'prepared':
       return [message.agrees ? 'agrees' : 'sees a conflict', message.id];
     default:
@@ -61,8 +60,8 @@ function takeNote(message: Message, from: NodeId): MessageNote {
 
 function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
   if (messageClass === 'append' || messageClass === 'changes') {
-    const [size, changes] = note as readonly [number, readonly ChangeNote[]];
-    const writes = changes.map(explainChange);
+    const [size, changes, epoch = 0] = note as readonly [number, readonly ChangeNote[], number?];
+    const writes = changes.map((change) => explainChange(change, epoch));
     const several = count(size, messageClass === 'append' ? 'entry' : 'change');
     return { text: size === 1 && writes.length === 1 ? describeCarried(writes) : several, writes };
   }
@@ -81,11 +80,11 @@ function noteChange({ key, version }: Change, index: number, among: number): Cha
   const { actor, counter, value, type } = version;
   if (among > fewWrites) return [actor, counter, index];
   // The value of a counter or a collection has an inner form that no client has written.
-  if (type !== undefined) return [actor, counter, index, shortenForNote(key)];
-  return [actor, counter, index, shortenForNote(key), shortenForNote(value)];
+  if (type !== undefined) return [actor, counter, index, key];
+  return [actor, counter, index, key, value];
 }
 
-function explainChange([actor, counter, index, key, value]: ChangeNote): CarriedWrite {
-  const mark: WriteMark = index === 0 ? [actor, counter] : [logSequence, index];
+function explainChange([actor, counter, index, key, value]: ChangeNote, epoch: number): CarriedWrite {
+  const mark: WriteMark = index === 0 ? [actor, counter] : markInLog(epoch, index);
   return { at: formatPosition(positionOfDot({ actor, counter })), mark, key, value };
 }

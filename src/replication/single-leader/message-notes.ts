@@ -3,11 +3,11 @@ import type { MessageClass } from '../message-class.ts';
 import {
   describeCarried,
   fewWrites,
-  shortenForNote,
   type CarriedWrite,
   type MessageMeaning,
   type MessageNote,
   type MessageNotes,
+  type WriteMark,
 } from '../message-notes.ts';
 import { formatEpoch, sameEpoch, type Epoch, type Position } from '../position.ts';
 import type { Message } from '../protocol.ts';
@@ -18,8 +18,13 @@ import type { SingleLeaderMessage } from './message.ts';
 type Run = [epoch: number, disk: number, first: number, last: number, key?: string, value?: string | null];
 type PositionNote = readonly [epoch: number, disk: number, index: number];
 
-/** The log is the only sequence of writes. */
-export const logSequence = 0;
+/**
+ * A place in the log, for an append or an acknowledgement that ends in that epoch. Another epoch may have another entry
+ * at the same index, so each epoch is a sequence. They are negative, which leaves the other numbers to other modes.
+ */
+export function markInLog(epoch: number, index: number): WriteMark {
+  return [-1 - epoch, index];
+}
 
 export const singleLeaderNotes: MessageNotes = { take: takeNote, explain: explainNote };
 
@@ -52,13 +57,14 @@ function takeNote(given: Message): MessageNote {
 
 function explainNote(messageClass: MessageClass, note: MessageNote): MessageMeaning {
   if (messageClass === 'append') {
-    const writes = (note as readonly Run[]).flatMap(listWrites);
+    const runs = note as readonly Run[];
+    const writes = runs.flatMap((run) => listWrites(run, runs.at(-1)![0]));
     return { text: writes.length === 0 ? 'no entries' : describeCarried(writes), writes };
   }
   if (typeof note[0] !== 'number') return { text: (note[0] as string | undefined) ?? '' };
   const [number, disk, index] = note as PositionNote;
   const at = index === 0 ? 'no entries' : `${formatEpoch({ number, disk })}/${index}`;
-  if (messageClass === 'ack') return { text: `has ${at}`, confirms: [[logSequence, index]] };
+  if (messageClass === 'ack') return { text: `has ${at}`, confirms: [markInLog(number, index)] };
   return { text: index === 0 ? 'empty log' : `log ends at ${at}` };
 }
 
@@ -87,17 +93,19 @@ function listRuns(entries: readonly Entry[]): readonly Run[] {
 
 /** Empty unless the entry shows a write of one key. */
 function noteKey(body: Entry['body']): [key?: string, value?: string | null] {
-  if (body.kind === 'operation' && body.op.kind === 'put')
-    return [shortenForNote(body.op.key), shortenForNote(body.op.value)];
+  if (body.kind === 'operation' && body.op.kind === 'put') return [body.op.key, body.op.value];
   if ((body.kind !== 'rows' && body.kind !== 'changes') || body.changes.length !== 1) return [];
   const change = asKeyChange(body.changes[0]!);
-  return change === null ? [] : [shortenForNote(change.key), shortenForNote(change.new)];
+  return change === null ? [] : [change.key, change.new];
 }
 
-function listWrites([number, disk, first, last, key, value]: Run): readonly CarriedWrite[] {
+function listWrites(
+  [number, disk, first, last, key, value]: Run,
+  lastEpoch: number,
+): readonly CarriedWrite[] {
   const epoch = formatEpoch({ number, disk });
   const writes: CarriedWrite[] = [];
   for (let index = first; index <= last; index += 1)
-    writes.push({ at: `${epoch}/${index}`, mark: [logSequence, index], key, value });
+    writes.push({ at: `${epoch}/${index}`, mark: markInLog(lastEpoch, index), key, value });
   return writes;
 }

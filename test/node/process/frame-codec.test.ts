@@ -60,6 +60,18 @@ function frameOf(message: object): Buffer {
 }
 
 describe('frames', () => {
+  test('the time of sending arrives with a message of any size and shard', () => {
+    for (const [size, shard] of [
+      [0, 0],
+      [10, 3],
+      [maxBodyBytes, 0],
+    ] as const) {
+      const message: Sample = { class: 'append', text: 'x'.repeat(size) };
+      const decoded = decodeAll(new FrameDecoder(), encodeFrames(message, shard, 2 ** 40 + 1));
+      expect(decoded).toMatchObject([{ message, shard, sentUs: 2 ** 40 + 1 }]);
+    }
+  });
+
   test('any messages, cut anywhere, come out as they went in', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 700 }), { minLength: 1, maxLength: 8 });
     fc.assert(

@@ -2,12 +2,16 @@ import { crc32 } from 'node:zlib';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
 import { createAxisClock } from './axis.ts';
 import { LineJournal, type RecordingPlace } from './journal.ts';
+import { JsonBytes } from './json-bytes.ts';
 
-/** A record waits at most this long for its write. */
+/** An urgent record waits at most this long for its write. */
 const waitMs = 100;
 /** Urgent records are written at once, but not more often than this. So a loaded node makes few system calls. */
 const urgentWritesPerS = 3;
 const urgentWritesInRow = 50;
+/** A batch of this size is written at once, so that its memory stays in the cache of the processor. */
+const fullBytes = 64 * 1024;
+const lineEnd = Buffer.from(']]');
 
 /** The first line of a writer is a `begin`, and the last one is an `end` unless the process was killed. */
 export type BatchKind = 'begin' | 'more' | 'end';
@@ -22,17 +26,21 @@ export interface Batch<R> {
 }
 
 /** Collects records, and writes them in batches with a checksum. Times are microseconds on the axis. */
-export class BatchJournal<R> {
+export class BatchJournal<R extends readonly unknown[]> {
   readonly #journal: LineJournal;
   readonly #axisMs: () => number;
   readonly #urgentWrites: TokenBucket;
-  #records: R[] = [];
+  readonly #calmWaitMs: number;
+  readonly #records = new JsonBytes();
   #fromUs: number;
   #timer: NodeJS.Timeout | null = null;
+  #timerMs = Infinity;
   #isWriteQueued = false;
   #isClosed = false;
 
-  constructor(place: RecordingPlace, name: string) {
+  /** `calmWaitMs` lets records that are not urgent wait longer than the others. */
+  constructor(place: RecordingPlace, name: string, calmWaitMs = 0) {
+    this.#calmWaitMs = Math.max(waitMs, calmWaitMs);
     this.#journal = new LineJournal(place, name);
     this.#axisMs = createAxisClock(place.zeroMs);
     this.#fromUs = this.nowUs();
@@ -46,16 +54,17 @@ export class BatchJournal<R> {
 
   /** An urgent record is written before the event loop goes on, unless there have been too many. */
   add(record: R, nowUs: number, isUrgent: boolean): void {
-    this.#records.push(record);
+    this.#records.add(record);
     if (this.#isWriteQueued) return;
-    if (!isUrgent || !this.#urgentWrites.take(nowUs / 1000)) return this.writeSoon();
+    const isDue = this.#records.length >= fullBytes || (isUrgent && this.#urgentWrites.take(nowUs / 1000));
+    if (!isDue) return this.#writeWithin(isUrgent ? waitMs : this.#calmWaitMs);
     this.#isWriteQueued = true;
     queueMicrotask(() => this.#write('more'));
   }
 
   /** Writes a batch even without records, which shows that there were none. */
   writeSoon(): void {
-    this.#timer ??= setTimeout(() => this.#write('more'), waitMs).unref();
+    this.#writeWithin(this.#calmWaitMs);
   }
 
   close(): void {
@@ -64,17 +73,25 @@ export class BatchJournal<R> {
     this.#journal.close();
   }
 
+  #writeWithin(ms: number): void {
+    if (this.#timerMs <= ms) return;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timerMs = ms;
+    this.#timer = setTimeout(() => this.#write('more'), ms).unref();
+  }
+
   #write(kind: BatchKind): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    const [records, fromUs] = [this.#records, this.#fromUs];
+    const [records, fromUs] = [this.#records.take(), this.#fromUs];
     this.#timer = null;
+    this.#timerMs = Infinity;
     this.#isWriteQueued = false;
-    this.#records = [];
     this.#fromUs = this.nowUs();
     if (this.#isClosed) return;
     this.#journal.append(() => {
-      const rest = `"${kind}",${fromUs},${this.#fromUs},${JSON.stringify(records)}]`;
-      return `[${crc32(rest)},${rest}`;
+      const head = `"${kind}",${fromUs},${this.#fromUs},[`;
+      const crc = crc32(lineEnd, crc32(records, crc32(head)));
+      return [Buffer.from(`[${crc},${head}`), records, lineEnd];
     });
   }
 }

@@ -1,4 +1,4 @@
-import { closeSync, openSync, readdirSync, rmSync, statfsSync, statSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, rmSync, statfsSync, statSync, writevSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Tells a process where and how much it records. */
@@ -24,6 +24,7 @@ const spareBytes = 64 * 1024 * 1024;
 const checkEveryBytes = 256 * 1024;
 /** After a failure, the journal drops lines for this long. */
 const retryMs = 1000;
+const newline = Buffer.from('\n');
 
 /** The files of all journals in a folder, by the name of the journal, the oldest first. */
 export function listJournals(dir: string): ReadonlyMap<string, readonly JournalFile[]> {
@@ -55,15 +56,17 @@ export class LineJournal {
   }
 
   /** `createLine` learns whether its line is the first of a file. Returns false if the line was dropped. */
-  append(createLine: (isFirst: boolean) => string): boolean {
+  append(createLine: (isFirst: boolean) => string | readonly Buffer[]): boolean {
     if (this.#file === null && performance.now() < this.#retryAt) return false;
     try {
       if (this.#bytes >= this.#place.mostBytes / parts) this.close();
       if (this.#bytes >= this.#checkAtBytes) this.#requireRoom();
       this.#file ??= this.#openNext();
-      const line = Buffer.from(`${createLine(this.#bytes === 0)}\n`);
-      if (writeSync(this.#file, line) < line.length) throw new Error('the line is torn');
-      this.#bytes += line.length;
+      const line = createLine(this.#bytes === 0);
+      const pieces = typeof line === 'string' ? [Buffer.from(line), newline] : [...line, newline];
+      const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
+      if (writevSync(this.#file, pieces) < bytes) throw new Error('the line is torn');
+      this.#bytes += bytes;
       return true;
     } catch {
       this.close();

@@ -7,6 +7,8 @@ import type { RecordingPlace } from './journal.ts';
 import type { NodeJournalRecord } from './records.ts';
 
 const afterDataUs = 100_000;
+/** Each write wakes a process. So that many idle nodes cost little, the records of their heartbeats wait longer. */
+const calmWaitMsPerNode = 10;
 
 /** Records the messages that one node sends and receives. */
 export class MessageRecorder {
@@ -16,8 +18,8 @@ export class MessageRecorder {
   #lastSentUs = 0;
   #lastDataUs = -Infinity;
 
-  constructor(place: RecordingPlace, self: NodeId, notes: MessageNotes | undefined) {
-    this.#journal = new BatchJournal(place, self);
+  constructor(place: RecordingPlace, self: NodeId, notes: MessageNotes | undefined, nodes = 1) {
+    this.#journal = new BatchJournal(place, self, nodes * calmWaitMsPerNode);
     this.#self = self;
     this.#notes = notes;
   }
