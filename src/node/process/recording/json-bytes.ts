@@ -37,7 +37,8 @@ export class JsonBytes {
   #writeList(list: readonly unknown[], from: number): number {
     let at = from;
     this.#makeRoom(at, plainBytes)[at++] = opening;
-    for (const value of list) {
+    for (let i = 0; i < list.length; i += 1) {
+      const value = list[i];
       if (typeof value === 'string') at = this.#writeText(value, at);
       else if (typeof value === 'number') at = this.#writeNumber(value, at);
       else at = Array.isArray(value) ? this.#writeList(value, at) : this.#writeOther(value, at);
