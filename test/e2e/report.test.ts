@@ -4,9 +4,11 @@ import { describe, expect, test } from 'vitest';
 import { tempDir } from '../support/until.ts';
 import { cluster, shell } from './replab.ts';
 import type { RunCounts } from '../../src/app/report/facts.ts';
+import { openResp } from '../../src/cluster/engines/resp-connection.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 
 interface Reported {
-  readonly clusters: readonly (RunCounts & { readonly contradictions: readonly string[] })[];
+  readonly clusters: readonly (RunCounts & Readonly<Record<'contradictions' | 'notes', readonly string[]>>)[];
 }
 
 describe('report', () => {
@@ -30,13 +32,13 @@ describe('report', () => {
       operations: load.ops,
       acknowledgedWrites: load.writes.ok,
       staleReads: load.staleReads,
-      lostWritesFound: lost.count,
+      lostWrites: lost.count,
     });
     expect(ofLoad!.contradictions.join()).toContain('staleness');
     expect(readFileSync(file, 'utf8')).not.toContain('two words');
 
     const [whole] = (await json<Reported>('report', '-o', file)).clusters;
-    expect(whole).toMatchObject({ operations: load.ops + 2, lostWritesFound: lost.count });
+    expect(whole).toMatchObject({ operations: load.ops + 2, lostWrites: lost.count });
     expect(/<pre>replab up[^<]*/.exec(readFileSync(file, 'utf8'))?.[0]).toMatch(
       /replab up[^]*replab isolate n1[^]*replab load --seed \d+ --json register[^]*replab reset[^]*replab put x \S+two words/,
     );
@@ -49,8 +51,32 @@ describe('report', () => {
     await ok('get', 'x', '--read', 'n3');
     await ok('down', '--keep');
     const [only] = (await json<Reported>('report', 'c1', '-o', join(tempDir(), 'run.html'))).clusters;
-    expect(only).toMatchObject({ operations: 2, staleReads: 1, lostWritesFound: 0 });
+    expect(only).toMatchObject({ operations: 2, staleReads: 1, lostWrites: 0, areLostWritesComplete: false });
     expect(only!.contradictions.join()).not.toContain('lost-writes');
+  });
+
+  test('the writes of other clients are no contradiction, their loss is named, and no password is', async () => {
+    const { ok, json, say } = await cluster('--nodes', '2');
+    const file = join(tempDir(), 'run.html');
+    await ok('load', ...'register --ops 20 --keys 1 --clients 1 --rate max'.split(' '));
+    await ok('get', 'l1/k0');
+    await ok('isolate', 'n1');
+    const n1 = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
+    await n1.ask(['SET', 'mine', 'precious'], 5000).finally(() => n1.close());
+    await ok('get', 'mine');
+    await ok('promote', 'n2', '--force');
+    await ok('expect', 'lost.acknowledged = 1', '--within', '20s');
+    await say(['sink', 'redis://:SECRET@127.0.0.1:1', '--timeout', '1s']);
+    const [only] = (await json<Reported>('report', '-o', file)).clusters;
+    expect(only).toMatchObject({
+      contradictions: [],
+      areStaleReadsComplete: false,
+      areLostWritesComplete: false,
+    });
+    expect(only!.notes.join('\n')).toMatch(/not checked for l1\/k0 mine[^]*1 acknowledged write is lost/);
+    const script = /<pre>replab up[^<]*/.exec(readFileSync(file, 'utf8'))?.[0];
+    expect(script).toContain('replab sink');
+    expect(script).not.toContain('SECRET');
   });
 
   test('refuses what it cannot do, and leaves an existing file as it is', async () => {
@@ -64,6 +90,7 @@ describe('report', () => {
       [['l1', '-o', file], 4, /has no history called l1/],
       [['--from', '1h', '-o', file], 3, /leave no time/],
       [['-o', dir], 3, /is a folder/],
+      [['-o', join(dir, 'notes.md')], 3, /ends in \.html/],
       [['-o', join(dir, 'no/run.html')], 3, /There is no folder/],
     ] as const;
     for (const [words, exit, says] of refusals)

@@ -19,7 +19,7 @@ const readers = ['get', 'wait'];
 
 /**
  * Adds a command line that has ended to the log of its cluster, from which `report` makes the script that repeats a run.
- * `attach` is left out, because its words contain passwords.
+ * `attach` is left out, because its servers are elsewhere.
  */
 export function logEndedLine(
   { command, words, chance, isSeedGiven, beganMs }: RunningLine,
@@ -27,12 +27,14 @@ export function logEndedLine(
   nameCluster: () => string | null,
 ): void {
   const { name } = command;
-  const isLogged = (command.look !== undefined || readers.includes(name)) && command.ofOthers !== true;
+  const isLogged =
+    (command.look !== undefined || readers.includes(name) || words.includes('--restore')) &&
+    command.ofOthers !== true;
   if (!isLogged || name === 'attach') return;
   const isRandom =
     chance.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
-  const line = [name, ...seed, ...words].map(quoteWord).join(' ');
+  const line = [name, ...seed, ...words.map(hidePassword)].map(quoteWord).join(' ');
   try {
     appendToCommandLog(clusterDir(root, nameCluster() ?? onlyCluster(root)), {
       line,
@@ -43,4 +45,11 @@ export function logEndedLine(
     // The line has reported that there is no such cluster, or it has removed the cluster.
     if (!(error instanceof ReplabError)) throw error;
   }
+}
+
+/** People pass a page on, and `sink` takes the URL of their real database. */
+function hidePassword(word: string): string {
+  return word
+    .replace(/(:\/\/[^:/]*):.*@/s, '$1:PASSWORD@')
+    .replaceAll(/([?&]\w*pass\w*=)[^&]*/gi, '$1PASSWORD');
 }

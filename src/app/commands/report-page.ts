@@ -1,12 +1,4 @@
-import {
-  accessSync,
-  constants,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { readCommandLog } from '../../cluster/control/command-log.ts';
@@ -23,6 +15,7 @@ import { checkInThread } from './check-thread.ts';
 import type { Context } from './command.ts';
 import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
 import { describeBytes } from '../../lib/size.ts';
+import { replaceUserFile } from './user-file.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'>;
 
@@ -98,8 +91,11 @@ async function buildTimelines(
 export function requireWritable(command: string, file: string): void {
   if (existsSync(file) && statSync(file).isDirectory())
     throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
+  // A slip such as `-o notes.md` must not replace another kind of file.
+  if (!/\.html?$/i.test(file))
+    throw usageError(command, `The name of a page ends in .html, and ${file} does not.`);
   try {
-    accessSync(existsSync(file) ? file : dirname(file), constants.W_OK);
+    accessSync(dirname(file), constants.W_OK);
   } catch (error) {
     throw userFileError(command, file, error);
   }
@@ -113,11 +109,7 @@ export async function writePageFile(
 ): Promise<number> {
   const title = runs.length === 1 ? runs[0]!.title : `${runs.length} runs`;
   const page = await renderPage({ title, version: packageJson.version, runs });
-  try {
-    writeFileSync(file, page);
-  } catch (error) {
-    throw userFileError(command, file, error);
-  }
+  replaceUserFile(command, file, page);
   return Buffer.byteLength(page);
 }
 

@@ -13,7 +13,10 @@ export const reportCommand = defineCommand({
   ],
   args: { run: completing(runWords, optional('RUN', `${runSummary}; the default is the cluster`)) },
   options: {
-    output: { ...text('FILE', 'the file to write; the default is named after the run'), short: 'o' },
+    output: {
+      ...text('FILE', 'the file to write, which ends in .html; the default is named after the run'),
+      short: 'o',
+    },
     from: duration('leave out the time before this; times count from `up`', 0),
     to: lasting('leave out the time after this'),
   },

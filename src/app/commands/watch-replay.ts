@@ -18,7 +18,7 @@ export function openReplay(
   context.progress('reading the recording');
   const { recording, fromMs, toMs } = openRun(findRun(context, given));
   const run = prepareReplay(recording, fromMs, toMs);
-  const startMs = atMs === null ? (options.once ? run.toMs : run.fromMs) : placeTime(run, atMs);
+  const startMs = atMs === null ? (options.once ? run.toMs : findStart(run)) : placeTime(run, atMs);
   return {
     kind: 'replay',
     run,
@@ -35,6 +35,11 @@ export function openReplay(
       return { kind: 'stream', items, paced: true };
     },
   };
+}
+
+/** Before the cluster is ready, a screen has only question marks. */
+function findStart({ events, fromMs, toMs }: ReplayedRun): number {
+  return Math.min(toMs, Math.max(fromMs, events.find(({ name }) => name === 'ready')?.tMs ?? 0));
 }
 
 function placeTime({ fromMs, toMs }: ReplayedRun, atMs: number): number {

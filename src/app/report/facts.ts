@@ -39,8 +39,9 @@ export interface RunCounts {
   /** A lower bound, unless `areStaleReadsComplete`. */
   readonly staleReads: number;
   readonly areStaleReadsComplete: boolean;
-  /** Always a lower bound: a node that is down may have the only copy of other writes. */
-  readonly lostWritesFound: number;
+  /** A lower bound, unless `areLostWritesComplete`: that needs the final state of all nodes, which only loads record. */
+  readonly lostWrites: number;
+  readonly areLostWritesComplete: boolean;
   readonly messages: Readonly<Record<'all' | MessageFate, number>>;
 }
 
@@ -63,10 +64,17 @@ export function countRun(
     unknown: countOf(({ operation }) => operation.outcome === 'info'),
     finalReads: all.length - operations.length,
     staleReads: countOf(({ isStale }) => isStale),
-    areStaleReadsComplete: judged.every(({ stale }) => stale !== null),
-    lostWritesFound: countOf(({ loss }) => loss !== null),
+    areStaleReadsComplete:
+      judged.length > 0 && judged.every(({ stale, isWhole }) => stale !== null && isWhole),
+    lostWrites: countOf(({ loss }) => loss !== null),
+    areLostWritesComplete: judged.length > 0 && judged.every(knowsAllLosses),
     messages: byFate,
   };
+}
+
+function knowsAllLosses({ claims, isWhole }: JudgedHistory): boolean {
+  const { verdict = 'unknown', figures } = claims.find(({ name }) => name === 'lost-writes') ?? {};
+  return isWhole && verdict !== 'unknown' && !figures?.['undecided'] && !figures?.['neverRead'];
 }
 
 export function listTotals({ staleReads, messages, ...counts }: RunCounts): readonly PageFact[] {
@@ -79,7 +87,7 @@ export function listTotals({ staleReads, messages, ...counts }: RunCounts): read
     'outcome unknown': counts.unknown,
     'final reads': counts.finalReads || null,
     'stale reads': counts.areStaleReadsComplete ? staleReads : someStale,
-    'lost writes': counts.lostWritesFound || 'none found',
+    'lost writes': counts.areLostWritesComplete ? counts.lostWrites : counts.lostWrites || null,
     messages: messages.all || null,
     'held messages': messages.held || null,
     'delayed messages': messages.delayed || null,

@@ -7,6 +7,9 @@ import { partsOf } from '../../verify/checkers/parts.ts';
 import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness.ts';
 import { kinds } from '../../verify/checkers/subject.ts';
 import type { History } from '../../verify/history/operation.ts';
+import { manualHistory } from '../../cluster/control/state-dir.ts';
+import { someOf } from '../../lib/text.ts';
+import { removeForeignKeys } from './foreign-keys.ts';
 
 /** Checks a history as `replab check` does. A string is the reason why it cannot be checked. */
 export type CheckRecorded = (history: RecordedHistory) => Promise<CheckReport | string>;
@@ -18,6 +21,8 @@ export interface JudgedHistory {
   readonly losses: ReadonlyMap<number, string>;
   /** Null: stale reads have no meaning for this history, or there was no time to find them. */
   readonly stale: ReadonlySet<number> | null;
+  /** True if all its keys were checked. */
+  readonly isWhole: boolean;
   readonly notes: readonly string[];
 }
 
@@ -27,12 +32,13 @@ const staleBudgetMs = 10_000;
 
 export async function judgeRecorded(
   recorded: RecordedHistory,
-  { events }: Pick<Recording, 'events'>,
+  { events, histories }: Pick<Recording, 'events' | 'histories'>,
   mode: ModePage,
   check: CheckRecorded,
 ): Promise<JudgedHistory> {
   const { name, history, beganMs } = recorded;
-  const report = await check(recorded);
+  const { own, keys } = removeForeignKeys(recorded, histories);
+  const report = await check(own);
   const isChecked = typeof report !== 'string';
   const hasEnd = (history.logs ?? []).length > 0 || history.operations.some(({ final }) => final);
   const claims = isChecked ? report.claims.filter((claim) => hasEnd || !aboutTheEnd.has(claim.name)) : [];
@@ -48,11 +54,20 @@ export async function judgeRecorded(
     const loss = at === undefined || outcome !== 'ok' ? null : (findLoss?.(at) ?? null);
     if (loss !== null) losses.set(line, loss);
   }
+  const isUnfinished =
+    name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
   return {
     claims,
     losses,
-    stale: isChecked ? findStaleReads(history) : null,
-    notes: isChecked ? [] : [`The history ${name} is not checked: ${report}`],
+    stale: isChecked ? findStaleReads(own.history) : null,
+    isWhole: isChecked && keys.length === 0,
+    notes: [
+      ...(isChecked ? [] : [`The history ${name} is not checked: ${report}`]),
+      ...(keys.length === 0
+        ? []
+        : [`The history ${name} is not checked for ${someOf(keys)}, which other clients have written too.`]),
+      ...(isUnfinished ? [`Load ${name} has not ended, so its open operations count as unknown.`] : []),
+    ],
   };
 }
 

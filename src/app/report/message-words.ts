@@ -26,7 +26,7 @@ export const messageMeanings: Readonly<Record<MessageClass, string>> = {
   repaired: 'carries the data that anti-entropy found missing',
   have: 'says which changes the sender has',
   changes: 'carries changes to another region',
-  probe: 'checks whether a path between regions works',
+  probe: 'names the number of the next message, so that a lost one is noticed',
   state: 'carries all data to a region that is too far behind',
   prepare: 'asks another region whether a write would conflict',
   prepared: 'answers whether a write would conflict',

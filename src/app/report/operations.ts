@@ -6,6 +6,7 @@ import { stepsOf } from '../../verify/history/steps.ts';
 import { isList } from '../../verify/history/value.ts';
 import type { PageOperation } from '../page/page-data.ts';
 import type { JudgedHistory } from './judge-histories.ts';
+import { manualHistory } from '../../cluster/control/state-dir.ts';
 
 /** An operation on the time axis of its recording, with the findings about it. */
 export interface TimedOperation extends Pick<PageOperation, 'fromMs' | 'toMs' | 'kind' | 'loss'> {
@@ -76,7 +77,7 @@ export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane'
   const details = [
     ...(at === undefined ? [] : [`at ${at} in the log`]),
     ...(isStale ? ['stale: it misses a write that was acknowledged before it began'] : []),
-    `line ${line} of the history ${historyName}`,
+    ...(historyName === manualHistory ? [] : [`line ${line} in the history of ${historyName}`]),
   ];
   return {
     fromMs,

@@ -65,7 +65,7 @@ export function plotOperations(operations: readonly TimedOperation[], range: Tim
   const perSlot = `per ${formatDuration(slots.lengthMs)}`;
   const outcomes = { reads, writes, refused: withOutcome('fail'), 'outcome unknown': withOutcome('info') };
   const anomalies = {
-    'stale reads': reads.filter(({ isStale }) => isStale),
+    'stale reads': done.filter(({ isStale }) => isStale),
     'writes that got lost': writes.filter(({ loss }) => loss !== null),
   };
   const plots: readonly Plot[] = [

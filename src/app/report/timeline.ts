@@ -55,7 +55,7 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     title: spec.name,
     settings: listSettings(spec),
     totals: listTotals(counts),
-    notes: [...recording.gaps, ...notes, ...diagram.notes],
+    notes: [...recording.gaps, ...notes, ...describeEnd(request), ...diagram.notes],
     plots: [
       ...mode.gauges.flatMap((gauge) => plotGauge(gauge, snapshots, range) ?? []),
       ...plotOperations(
@@ -64,6 +64,17 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
       ),
     ],
   };
+}
+
+/** The supervisor also knows of the writes of other clients, so its remarks can name losses that the diagram lacks. */
+function describeEnd({ recording, load, toMs }: TimelineRequest): readonly string[] {
+  const remarks = recording.snapshots.findLast(({ tMs }) => tMs <= toMs)?.health.notes ?? [];
+  const onlyOwn =
+    'The page has only the operations of commands such as `put`, `get` and `load`, and not those of other clients.';
+  if (load !== null) return [];
+  if (remarks.length > 0)
+    return [`At the end, the status of the cluster said: ${remarks.join('; ')}. ${onlyOwn}`];
+  return recording.histories.length === 0 ? [onlyOwn] : [];
 }
 
 interface Contents {

@@ -24,8 +24,8 @@ export const loadErrors = {
     notFound,
     (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
     (f) =>
-      `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now, because `down` removes the recording of a cluster.'}`,
-    '`replab ls` lists the clusters. With --keep, `replab lab run` keeps its folder, and prints where it is.',
+      `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now.'}`,
+    '`replab ls` lists the clusters. For a lab, give `replab lab run` the option --report FILE, or --keep.',
   ),
   'several-loads': row(
     usage,

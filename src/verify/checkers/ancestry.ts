@@ -29,8 +29,8 @@ export class Ancestry {
   }
 
   /** The horizons of a value, or of siblings together, by chain. */
-  horizonsOf(key: string, value: Value): ArrayLike<number> {
-    return this.#bySession.get(key)?.horizonsOf(value) ?? [this.#versions.of(key, value).until];
+  horizonsOf(key: string, value: Value, readEnd = Infinity): ArrayLike<number> {
+    return this.#bySession.get(key)?.horizonsOf(value) ?? [this.#versions.findUntil(key, value, readEnd)];
   }
 
   /** Returns a function that says whether this value certainly lacks a write. It does not consider deletions. */

@@ -93,7 +93,7 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
         if (look !== null) looks.push(look);
         continue;
       }
-      const horizons = ancestry.horizonsOf(key, value);
+      const horizons = ancestry.horizonsOf(key, value, operation.end);
       let [missed, first] = [0, Infinity];
       for (const [chain, tree] of ended) {
         const { count, least } = tree.after(horizons[chain]!);

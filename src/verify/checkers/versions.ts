@@ -2,6 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { KeyStep } from '../history/steps.ts';
 import { formatValue, isSiblings, type Siblings, type Value } from '../history/value.ts';
 import type { Subject } from './subject.ts';
+import { countBefore } from '../../lib/sorted.ts';
 
 /** A value of a key, its possible writes and their time. The initial value has the time -1. */
 export interface ValueVersion {
@@ -27,6 +28,8 @@ export function isOlder(a: ValueVersion, b: ValueVersion): boolean {
 export class ValueVersions {
   readonly #byKey = new Map<string, Map<string, ValueVersion>>();
   readonly #writes = new Map<string, Operation[]>();
+  /** For each writer of a version, the latest end among the writers up to it. */
+  readonly #latestEnds = new Map<ValueVersion, readonly number[]>();
   readonly #initial: Value;
 
   constructor({ operations, steps, initial }: Subject) {
@@ -47,6 +50,19 @@ export class ValueVersions {
   of(key: string, value: Value): ValueVersion {
     if (isSiblings(value)) return this.#together(key, value);
     return this.#byKey.get(key)?.get(formatValue(value)) ?? this.#unwritten(key, value);
+  }
+
+  /** The `until` of a value for a read that ended at `readEnd`: a write that began later cannot be the one that it shows. */
+  findUntil(key: string, value: Value, readEnd: number): number {
+    const version = this.of(key, value);
+    const { writers, from, until } = version;
+    if (isSiblings(value) || from > readEnd) return until;
+    const begun = countBefore(writers.length, (i) => writers[i]!.start > readEnd);
+    if (begun === writers.length) return until;
+    let latest = -1;
+    const ends = this.#latestEnds.get(version) ?? writers.map(({ end }) => (latest = Math.max(latest, end)));
+    this.#latestEnds.set(version, ends);
+    return ends[begun - 1] ?? -1;
   }
 
   /** Siblings are older than a version if all of them are, and newer than a version if one of them is. */
