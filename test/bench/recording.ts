@@ -14,8 +14,8 @@ const forMs = 200;
 const turns = 12;
 const value = 'v'.repeat(100);
 
-/** Loads a cluster for `forMs`, and returns its operations per second. */
-type Work = (name: string) => Promise<number>;
+/** Loads a cluster for `forMs`, and then waits for the last answers. */
+type Work = (name: string) => Promise<{ readonly operations: number; readonly ms: number }>;
 
 /** The cost of the recording: two clusters, one of them with `--recording off`, get the same load in turn. */
 export async function recordingCost(bench: Bench, runs: number): Promise<readonly Figure[]> {
@@ -70,20 +70,22 @@ async function compare(
   // whole round, so it includes the work that a cluster does after its turn.
   const measureRound = async () => {
     const before = [on, off].map((name) => readCpuSeconds(bench, name));
-    const perSecond = [0, 0];
+    const sums = [on, off].map(() => ({ operations: 0, ms: 0 }));
     for (let turn = 0; turn < 2 * turns; turn += 1) {
       const side = [0, 1, 1, 0][turn % 4]!;
-      perSecond[side]! += (await work(side === 0 ? on : off)) / turns;
+      const { operations, ms } = await work(side === 0 ? on : off);
+      sums[side]!.operations += operations;
+      sums[side]!.ms += ms;
     }
-    const [onUs, offUs] = [on, off].map(
-      (name, side) =>
-        (1e9 * (readCpuSeconds(bench, name) - before[side]!)) / (perSecond[side]! * turns * forMs),
-    );
+    const [recorded, other] = [on, off].map((name, side) => {
+      const { operations, ms } = sums[side]!;
+      const cpuUs = (1e6 * (readCpuSeconds(bench, name) - before[side]!)) / operations;
+      return { perSecond: (1000 * operations) / ms, cpuUs };
+    });
     return {
-      perSecond: perSecond[0]!,
-      cpuUs: onUs!,
-      speed: perSecond[0]! / perSecond[1]!,
-      cpu: onUs! / offUs!,
+      ...recorded!,
+      speed: recorded!.perSecond / other!.perSecond,
+      cpu: recorded!.cpuUs / other!.cpuUs,
     };
   };
   await repeat(2, measureRound);
@@ -100,7 +102,8 @@ function writeAtLeader(bench: Bench, clients: number): Work {
   const ports = new Map<string, number>();
   return async (name) => {
     if (!ports.has(name)) ports.set(name, (await bench.leader(name)).clientPort);
-    return (await load(ports.get(name)!, { clients, forMs })).perSecond;
+    const { perSecond, latencyMs } = await load(ports.get(name)!, { clients, forMs });
+    return { operations: latencyMs.length, ms: (1000 * latencyMs.length) / perSecond };
   };
 }
 
@@ -121,7 +124,7 @@ function readAndWrite(bench: Bench, clients: number): Work {
         operations += 2;
       }
     });
-    return (1000 * operations) / (performance.now() - beganMs!);
+    return { operations, ms: performance.now() - beganMs! };
   };
 }
 
