@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import type { GradedFile } from '../../src/app/lab/exercises/grade.ts';
+import type { GradedFile } from '../../src/app/lab/exercises/grade-table.ts';
 import { tempDir, until } from '../support/until.ts';
 import { isAlive } from '../../src/cluster/control/process-identity.ts';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
@@ -55,7 +55,7 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
         result: 'false-claim',
         answers: [
           { verdict: 'wrong', claimed: 'right' },
-          { verdict: 'wrong', claimed: 'right', why: 'This is not true: Both nodes run.' },
+          { verdict: 'wrong', claimed: 'right', why: 'The goal is not reached: Both nodes run.' },
         ],
       },
     ]);
@@ -66,7 +66,17 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
   test('a session keeps only the commands that ran, and a wrong prediction ends with exit 10', async () => {
     const own = shell();
     const out = join(tempDir(), 'mine.json');
-    const typed = ['a', 'put z 1', 'undo', 'status', 'reset', 'set sync=1', 'cut n1:n2', 'put a 1', 'incr b'];
+    const typed = [
+      'a)',
+      'put z 1',
+      'undo',
+      'status',
+      'reset',
+      'set sync=1',
+      'cut n1:n2',
+      'put a 1',
+      'incr b',
+    ];
     const words = ['lab', 'solve', 'behind', '--dir', labs, '--student', 'Cy', '--out', out, '--seed', '7'];
     const { exit, stdout } = await own.run(words, { input: typed.join('\n') });
     expect(readJson(out)).toMatchObject({
@@ -77,13 +87,44 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
       tasks: [{ commands: ['cut n1:n2', 'put a 1', 'incr b'], verdict: 'right' }],
     });
     expect(stdout).not.toContain('secret');
+    expect(stdout).toContain('3 of 4 commands used');
+    // `cut` suggests `heal`, which the student must be able to type.
+    expect(stdout.match(/\S+ -c lab-/g)).toEqual(['watch -c lab-', 'watch -c lab-']);
     expect(exit).toBe(10);
     expect(kept(own)).toEqual([]);
     expect((await own.say(words.with(6, 'Di'))).exit).toBe(8);
   });
 });
 
+test('a script without an answer to the question is refused, and does not lose its commands silently', async () => {
+  const dir = tempDir();
+  writeFileSync(join(dir, 'typed'), 'isolate n2\n');
+  const words = ['lab', 'solve', 'behind', '--dir', labs, '--from', join(dir, 'typed')];
+  const { exit, stderr } = await shell().say([...words, '--student', 'Cy', '--out', join(dir, 'out.json')]);
+  expect(stderr).toContain('"isolate n2" is no answer to this question');
+  expect(exit).toBe(3);
+});
+
+test('the example that `help exercises` prints runs when it is copied', async () => {
+  const own = shell();
+  const { stdout: page } = await own.say(['help', 'exercises']);
+  const [copied] = /^---\n.*?`help isolate`\.\n/ms.exec(page)!;
+  const { exit, stdout } = await own.say(['lab', 'run', '--dir', folderOf({ copied }), '--all', '--ci']);
+  expect(stdout).toContain('passed  copied  2 checks of tasks');
+  expect(exit).toBe(0);
+}, 120_000);
+
 describe('lab grade', { timeout: 120_000 }, () => {
+  test('with --dir it also finds the labs that come with replab, and it explains a wrong path', async () => {
+    const own = forge([], { lab: 'exercise-leaderless' });
+    const { files } = await grade(shell(), labs, own, course, join(course, 'none.json'));
+    expect(files.map(({ problem }) => problem)).toEqual([
+      null,
+      expect.stringContaining('It is a folder.'),
+      'There is no such file or folder.',
+    ]);
+  });
+
   test('hostile and broken files are rows, and nothing of them runs', async () => {
     const dir = tempDir();
     const [pipe, text, written] = [join(dir, 'pipe'), join(dir, 'text'), join(dir, 'written')];
@@ -164,6 +205,7 @@ test('lab run fails if an empty answer reaches the goal, or if the solution does
     ['failed'],
     ['passed', 'failed'],
   ]);
+  for (const lab of ran.labs) expect(readdirSync(join(lab.dir!, 'task', 'logs'))).not.toEqual([]);
 }, 120_000);
 
 test('an answer that reaches the goal only without pauses is not called right', async () => {

@@ -39,8 +39,8 @@ function isProgram(path: string): boolean {
 
 /** Replaces `replab` at the start of the command lines in a text. With `called` = '' the word is left out. */
 export function withCommand(text: string, called: string): string {
-  // Three backquotes begin a block of a lab.
-  return text.replaceAll(/(?<!`)`replab /g, called === '' ? '`' : `\`${called} `);
+  // Three backquotes begin a block of a lab, and `replab goal` is the name of one.
+  return text.replaceAll(/(?<!`)`replab (?!(?:goal|solution|wrong)`)/g, called === '' ? '`' : `\`${called} `);
 }
 
 /** Does the same for a command line, or for several that pipes join. */
@@ -51,7 +51,11 @@ export function typedAs(line: string, called: string): string {
 /** Does the same for a page of Markdown, whose blocks of code have command lines too. */
 export function pageTypedAs(markdown: string, called: string): string {
   let isCode = false;
+  let isFile = false;
   const lines = markdown.split('\n').map((line) => {
+    // Four backquotes enclose a Markdown file, which stays as it is.
+    if (line.startsWith('````')) isFile = !isFile;
+    if (isFile || line.startsWith('````')) return line;
     if (line.startsWith('```')) isCode = !isCode;
     return isCode ? typedAs(line, called) : withCommand(line, called);
   });

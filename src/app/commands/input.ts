@@ -3,7 +3,7 @@ import { closeSync, constants, createReadStream, fstatSync, openSync } from 'nod
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { isatty, ReadStream } from 'node:tty';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { explainReadError, ReplabError } from '../../cluster/control/errors.ts';
 import { maxValueBytes } from '../../replication/limits.ts';
 import type { Context } from './command.ts';
 
@@ -35,7 +35,9 @@ export async function readInput(context: Reader, path: string, limit: InputLimit
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     const code = (error as NodeJS.ErrnoException).code ?? 'unknown error';
-    throw new ReplabError('usage', { message: `${path} cannot be read: ${code}.` });
+    throw new ReplabError('usage', {
+      message: `${path} cannot be read: ${code}. ${explainReadError(error)}`,
+    });
   }
 }
 

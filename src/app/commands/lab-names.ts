@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { explainReadError, ReplabError } from '../../cluster/control/errors.ts';
 import { ownFile } from './own-files.ts';
 
 /** The lab with which new users should begin. */
@@ -22,7 +22,7 @@ export function labNames(dir: string): readonly string[] {
       .map((file) => file.slice(0, -'.md'.length))
       .toSorted();
   } catch (error) {
-    throw new ReplabError('no-labs', { dir, detail: (error as NodeJS.ErrnoException).code ?? '' });
+    throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
   }
 }
 

@@ -63,7 +63,7 @@ export const labCommand = defineCommand({
   notes: [
     '`list` lists the labs. `run NAME` goes through a lab with you. `step NAME` runs one command each time you press Enter, and commands of your own in between. `show NAME` prints a lab to read. `new NAME` writes a file for a lab of your own.',
     'A lab first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
-    'In CI, `run` prints a line for each command. Exit code 0: everything was as the lab expects. 1: something was not. 2: it cannot be told, because a fault hit no data or a load was too small. 3: a file is no valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are.',
+    'In CI, `run` prints a line for each command. Exit code 0: everything was as the lab expects. 1: something was not. 2: it cannot be told, because a fault hit no data or a load was too small. 3: a file is no valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are. If the check of a task fails, the files of its cluster are in the folder `task` there.',
     'With --engine, a lab runs on a real database. `run` takes several engines, and prints the measured values side by side. `list --engine NAME` lists the labs for an engine.',
     '`solve NAME` asks the questions of a lab and gives you its tasks, which you answer with your own commands. It writes one file to hand in. Try `replab lab solve exercise-single-leader`. Exit code 10: an answer is wrong or missing. 2: replab cannot tell.',
     '`grade FILE…` runs the answers in such files again, and prints a table: `replab lab grade --dir my-labs handed-in/*.json`. Exit code 1: a file calls a wrong answer right, or cannot be graded. Otherwise 2 or 10, as for `solve`. `replab help exercises` says more.',
@@ -146,6 +146,7 @@ function actionOf(word: string): LabAction {
   const action = labActions.find((one) => one === word);
   if (action !== undefined) return action;
   const { message, words } = notOneOf(labActions);
+  if (word === 'report') throw new UsageError(message, words, 'run NAME --report FILE');
   throw new UsageError(message, words, labNames(ownLabs()).includes(word) ? `run ${word}` : null);
 }
 

@@ -32,7 +32,7 @@ export function openLab(dir: string | null, asked: string): Lab {
   throw new ReplabError('no-such-lab', {
     lab: asked,
     dir: dir === null ? null : fileText(dir),
-    meant: closestWord(asked, names),
+    meant: names.find((name) => name === `exercise-${asked}`) ?? closestWord(asked, names),
   });
 }
 

@@ -11,6 +11,9 @@ export interface CourseSettings extends RunSettings {
   readonly signal: AbortSignal;
 }
 
+/** Makes the settings for a run that ends with `signal`; without one, it ends with the command. */
+export type LabSettingsOf = (signal?: AbortSignal) => CourseSettings;
+
 /** The result of a chapter. */
 export interface ChapterResult {
   readonly verdict: LabVerdict;

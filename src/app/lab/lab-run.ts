@@ -81,7 +81,7 @@ export class LabRun {
     this.place = makeRunDir(root, lab, { lab: lab.name, file: lab.file, seed, again });
   }
 
-  async command(line: CommandLine, mark: BlockMark): Promise<LabStep> {
+  async command(line: CommandLine, mark: BlockMark | null = null): Promise<LabStep> {
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
     const began = performance.now();
     const invoked = await this.#invoke(line.words, true);

@@ -43,8 +43,14 @@ export function endText({ lab, verdict, steps, ms, dir, again }: LabResult, styl
   // Only a file that is not a valid lab takes no time.
   if (ms === 0) return `${word}  ${lab.name}  did not run`;
   const ran = steps.filter(({ kind }) => kind === 'command').length;
+  const proofs = steps.filter(({ kind }) => kind === 'task').length;
+  const figures = [
+    ...(ran === 0 && proofs > 0 ? [] : [count(ran, 'command')]),
+    ...(proofs === 0 ? [] : [`${count(proofs, 'check')} of tasks`]),
+    formatDuration(ms),
+  ];
   const lines = [
-    `${word}  ${labelOfLab(lab)}  ${count(ran, 'command')}, ${formatDuration(ms)}`,
+    `${word}  ${labelOfLab(lab)}  ${figures.join(', ')}`,
     ...(verdict === 'passed' ? [] : [`  again:     ${again}`]),
     ...(dir === null ? [] : [`  artifacts: ${dir}`]),
   ];

@@ -17,8 +17,8 @@ export interface RunDir {
   readonly root: string;
   /** `cluster`, and the other clusters that the lab has started. */
   clusters(): readonly string[];
-  /** Copies the recordings, logs and saved results of the clusters into the folder, while they are up. */
-  collect(): void;
+  /** Copies the recordings, logs and saved results of the clusters into the folder, or into `to`, while they are up. */
+  collect(to?: string): void;
   /** The same for a cluster that the lab is about to remove. Its files go to `clusters/NAME.1`, `clusters/NAME.2` and so on. */
   collectFormer(cluster: string): void;
   write(name: string, text: string): void;
@@ -56,9 +56,9 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
     clusters,
     root: state,
     write: (file, text) => write(dir, file, text),
-    collect() {
+    collect(to = dir) {
       for (const one of clusters())
-        copyCluster(join(state, one), one === cluster ? dir : join(dir, 'clusters', one));
+        copyCluster(join(state, one), one === cluster ? to : join(to, 'clusters', one));
     },
     collectFormer(one) {
       formers += 1;

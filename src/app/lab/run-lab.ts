@@ -118,7 +118,7 @@ class ChapterRun {
     }
     for (const step of await this.#run.missedFaults()) this.add(step);
     if (!this.#isFixLeftOut) await this.#measure();
-    if (!withoutFix) await proveTasks(this.#run.lab, this.#options, this.add);
+    if (!withoutFix) await proveTasks(this.#run, this.#options, this.add);
     return explained;
   }
 

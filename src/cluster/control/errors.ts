@@ -111,10 +111,25 @@ export function stateFileError(path: string, error: unknown): ReplabError {
 export function userFileError(command: string, file: string, error: unknown): ReplabError {
   const { code, message: detail } = error as NodeJS.ErrnoException;
   const message =
-    code === 'ENOENT' ? `There is no folder ${dirname(file)}.` : `${file} cannot be written: ${code}.`;
+    code === 'ENOENT' || code === 'ENOTDIR'
+      ? `There is no folder ${dirname(file)}.`
+      : `${file} cannot be written: ${code}.`;
   return isNoRoom(error)
     ? new ReplabError('not-written', { what: file, detail }, { cause: error })
     : new ReplabError('usage', { command, message }, { cause: error });
+}
+
+const fileErrorTexts: Readonly<Record<string, string>> = {
+  ENOENT: 'There is no such file or folder.',
+  ENOTDIR: 'A file stands where the path needs a folder.',
+  EISDIR: 'It is a folder.',
+  EACCES: 'You have no permission to read it.',
+};
+
+/** Says in a sentence why a file or folder of the user cannot be read. */
+export function explainReadError(error: unknown): string {
+  const { code = 'an unknown error' } = error as NodeJS.ErrnoException;
+  return fileErrorTexts[code] ?? `The system reports ${code}.`;
 }
 
 function isNoRoom(error: unknown): boolean {

@@ -42,3 +42,8 @@ test('in a page, the lines of its blocks of code are command lines too', () => {
     'replab is here: `npx replab up`.\n\n```sh\nnpx replab get x --json | npx replab expect x\n```\nreplab ends.',
   );
 });
+
+test('a Markdown file in a page, and the names of its blocks, stay as they are', () => {
+  const page = '````\n```replab goal\nexpect x\n```\n````\nWrite a `replab goal` block.';
+  expect(pageTypedAs(page, 'npx replab')).toBe(page);
+});

@@ -54,12 +54,14 @@ describe('help', () => {
       expect(general).toContain(`  ${topic.name} `);
       expect(topic.text).toMatch(new RegExp(`^# ${topic.name}: .+\\n`, 'i'));
       const text = readable(topic.text, 80, false);
-      const lines = text.split('\n');
+      expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
+      // Four backquotes enclose a Markdown file to copy, so it must keep every mark.
+      const [, file = ''] = topic.text.split('````\n');
+      expect(text).toContain(file);
+      const own = text.replace(file, '');
       // Commands can be copied: none goes on in the next line.
-      expect(text).not.toMatch(/`replab [^`\n]*\n/);
-      expect(lines.filter((line) => line.length > 80 || /^#+ [A-Z]|^```|\]\(|\*\*|^\|/.test(line))).toEqual(
-        [],
-      );
+      expect(own).not.toMatch(/`replab [^`\n]*\n/);
+      expect(own.split('\n').filter((line) => /^#+ [A-Z]|^```|\]\(|\*\*|^\|/.test(line))).toEqual([]);
     }
   });
 

@@ -133,6 +133,7 @@ test.for([
   ['put x 1 --read n3', 'Did you mean --at?'],
   ['put x 1 --on n3', 'Did you mean --at?'],
   ['lab leader-follower', 'Did you mean run leader-follower?'],
+  ['lab report', 'Did you mean run NAME --report FILE?'],
   ['skew n2 5s', 'Did you mean --offset 5s?'],
   ['cut n1 n2', 'Did you mean n1:n2?'],
   ['partition n1 n2,n3', 'Did you mean n1/n2,n3?'],

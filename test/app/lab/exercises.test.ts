@@ -4,7 +4,7 @@ import { commands } from '../../../src/app/commands/commands.ts';
 import { files } from '../../../src/app/commands/completes.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import {
-  answerCommandNames,
+  answerVocabulary,
   findBrokenLimit,
   readAnswerLine,
 } from '../../../src/app/lab/exercises/answer-lines.ts';
@@ -71,6 +71,7 @@ describe('a line of an answer', () => {
   });
 
   test('can name no file, whatever arguments and options the commands have', async () => {
+    const answerCommandNames = Object.keys(answerVocabulary.acting);
     const rows = Object.entries(commands).filter(([name]) => answerCommandNames.includes(name));
     expect(rows).toHaveLength(answerCommandNames.length);
     for (const [name, row] of rows) {
@@ -86,14 +87,19 @@ describe('a line of an answer', () => {
   });
 });
 
-test('limits count the commands that act, except `wait`', () => {
+test('limits count the commands that act, except `get` and `wait`', () => {
   const broken = (limits: Partial<TaskLimits>, ...lines: readonly string[]): string | null =>
     findBrokenLimit(
       lines.map(readAnswerLine).flatMap((one) => (one.kind === 'acts' ? [one.command] : [])),
       { ...defaultTaskLimits, ...limits },
     );
   expect(broken({ commands: 1, allow: ['get'] }, 'status', 'wait leader', 'get x')).toBeNull();
-  expect(broken({ commands: 1 }, 'get x', 'get x')).toContain('only 1 command');
+  expect(broken({ commands: 1 }, 'put x 1', 'put x 1')).toContain('only 1 command');
+  expect(broken({ commands: 1 }, 'put x 1', 'get x', 'get x')).toBeNull();
+  expect(broken({ forbid: ['get'] }, 'get x')).toContain('`get`');
+  expect(broken({ forbid: ['kill --wipe'] }, 'kill n1')).toBeNull();
+  expect(broken({ forbid: ['kill --wipe'] }, 'kill --wipe n1')).toContain('`kill --wipe`');
+  expect(broken({ forbid: ['get --read'] }, 'get x --read=n2')).toContain('`get --read`');
   expect(broken({ allow: ['get'] }, 'put x 1')).toContain('`put`');
   expect(broken({ forbid: ['kill'] }, 'replab k"ill" n1')).toContain('`kill`');
   expect(broken({}, 'node add', 'node add', 'node add', 'node add')).toContain('at most 3 nodes');
@@ -135,6 +141,7 @@ describe('a lab with a task', () => {
     ['# Both nodes run.', '! get x', 'any refusal'],
     ['# Both nodes run.', "expect 'last.found'", 'the student chooses'],
     ['forbid: [set]', 'forbid: [sett]', 'a list of some of these commands'],
+    ['forbid: [set]', 'forbid: [kill --wip]', 'can have one option'],
     ['commands: 4', 'command: 4', 'no limit command'],
     ['commands: 4', 'seconds: 0', 'from 1 to 600'],
   ])('is a mistake with %j as %j', ([from, to, detail]) => {

@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { userFileError } from '../../../cluster/control/errors.ts';
+import { join } from 'node:path';
+import { explainReadError, userFileError } from '../../../cluster/control/errors.ts';
 import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts, type AnswerVerdict } from './task.ts';
@@ -44,12 +45,14 @@ export function readAnswerFile(path: string): AnswerFile | string {
   let value: unknown;
   try {
     const stats = statSync(path);
+    if (stats.isDirectory())
+      return `It is a folder. Name the files in it: ${makePrintable(join(path, '*.json'))}`;
     if (!stats.isFile()) return 'It is no regular file.';
     if (stats.size > mostBytes) return 'It is larger than 1 MiB.';
     value = JSON.parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''));
   } catch (error) {
     if (error instanceof SyntaxError) return 'It is not JSON.';
-    return `It cannot be read: ${(error as NodeJS.ErrnoException).code}.`;
+    return explainReadError(error);
   }
   if (!isRecord(value) || value['schema'] !== answerSchema) return '`replab lab solve` did not write it.';
   const wrong = Object.entries(fieldChecks).find(([name, isValid]) => !isValid(value[name]));

@@ -78,7 +78,22 @@ const settings = [
 export const answerBounds = { lines: 200, lineLength: 500, addedNodes: 3 } as const;
 const loadBounds = { ops: 1000, clients: 16, keys: 1000 } as const;
 
-export const answerCommandNames: readonly string[] = Object.keys(acting);
+export const answerVocabulary = { acting, looking, settings } as const;
+
+/** These commands are part of an answer, but do not count for its limit. */
+const free: readonly string[] = ['get', 'wait'];
+
+export function countLimitedCommands(commands: readonly CommandLine[]): number {
+  return commands.filter(({ words }) => !free.includes(words[0]!)).length;
+}
+
+/** The commands that the limits of a task can name. */
+export const limitableCommands: readonly string[] = Object.keys(acting).filter((name) => name !== 'wait');
+
+/** Each of these commands with one of its options, such as `kill --wipe`. A task can forbid these too. */
+export const limitableOptions: readonly string[] = limitableCommands.flatMap((name) =>
+  acting[name]!.split(' ').flatMap((option) => (option === '' ? [] : [`${name} --${option}`])),
+);
 
 export type AnswerLine =
   | { readonly kind: 'empty' }
@@ -144,10 +159,16 @@ function findValueFault(words: readonly string[]): string | null {
 export function findBrokenLimit(commands: readonly CommandLine[], limits: TaskLimits): string | null {
   if (commands.length > answerBounds.lines) return `An answer has at most ${answerBounds.lines} lines.`;
   const names = commands.map(({ words }) => words[0]!).filter((name) => name !== 'wait');
+  const withOptions = commands.flatMap(({ words: [name, ...rest] }) =>
+    rest.map((word) => `${name} ${word.split('=')[0]}`),
+  );
   const { allow, forbid } = limits;
-  const wrong = names.find((name) => forbid.includes(name) || (allow !== null && !allow.includes(name)));
+  const wrong =
+    names.find((name) => forbid.includes(name) || (allow !== null && !allow.includes(name))) ??
+    withOptions.find((one) => forbid.includes(one));
   if (wrong !== undefined) return `This task does not allow \`${wrong}\`.`;
-  if (names.length > limits.commands) return `This task allows only ${count(limits.commands, 'command')}.`;
+  if (countLimitedCommands(commands) > limits.commands)
+    return `This task allows only ${count(limits.commands, 'command')}.`;
   const added = commands.filter(({ words }) => words[0] === 'node' && words.includes('add'));
   return added.length > answerBounds.addedNodes
     ? `An answer can add at most ${answerBounds.addedNodes} nodes.`

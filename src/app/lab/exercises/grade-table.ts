@@ -3,8 +3,29 @@ import type { Style } from '../../commands/style.ts';
 import { table, type TableCell } from '../../commands/table.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
-import type { GradedAnswer, GradedFile } from './grade.ts';
-import { answerWords } from './task.ts';
+import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';
+
+export interface GradedAnswer extends JudgedAnswer {
+  readonly kind: 'question' | 'task';
+  /** Counted from 1 for each kind. */
+  readonly number: number;
+  /** The verdict that the file states. */
+  readonly claimed: AnswerVerdict;
+}
+
+/** The result for one file. All texts are safe to print. */
+export interface GradedFile {
+  readonly file: string;
+  /** Null if the file cannot be read. */
+  readonly student: string | null;
+  readonly lab: string | null;
+  readonly seed: number | null;
+  /** The reason why the file was not graded; null if it was. */
+  readonly problem: string | null;
+  readonly answers: readonly GradedAnswer[];
+  /** Facts that the teacher should know, in sentences. */
+  readonly notes: readonly string[];
+}
 
 /** The results of a file. The first ones need the teacher's attention most, so they decide the exit code. */
 const results = {

@@ -1,38 +1,20 @@
 import { resolve } from 'node:path';
 import packageJson from '../../../../package.json' with { type: 'json' };
-import { ownLabs } from '../../commands/lab-names.ts';
+import type { DocumentResult, LabAsked } from '../../commands/command.ts';
+import { labNames, ownLabs } from '../../commands/lab-names.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
+import type { LabAid } from '../aid.ts';
+import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
 import { makePrintable, readAnswerFile, type AnswerFile } from './answer-file.ts';
+import { describeGrades, type GradedAnswer, type GradedFile } from './grade-table.ts';
 import { digestLab } from './handout.ts';
 import { judgeTask } from './judge-task.ts';
-import { findRightAnswers, judgePrediction, listQuestions, type LabSettingsOf } from './questions.ts';
-import type { AnswerVerdict, JudgedAnswer, LabTask } from './task.ts';
+import { findRightAnswers, judgePrediction, listQuestions } from './questions.ts';
+import type { JudgedAnswer, LabTask } from './task.ts';
 
-export interface GradedAnswer extends JudgedAnswer {
-  readonly kind: 'question' | 'task';
-  /** Counted from 1 for each kind. */
-  readonly number: number;
-  /** The verdict that the file states. */
-  readonly claimed: AnswerVerdict;
-}
-
-/** The result for one file. All texts are safe to print. */
-export interface GradedFile {
-  readonly file: string;
-  /** Null if the file cannot be read. */
-  readonly student: string | null;
-  readonly lab: string | null;
-  readonly seed: number | null;
-  /** The reason why the file was not graded; null if it was. */
-  readonly problem: string | null;
-  readonly answers: readonly GradedAnswer[];
-  /** Facts that the teacher should know, in sentences. */
-  readonly notes: readonly string[];
-}
-
-export interface GradingOptions {
-  /** Null: the labs that come with replab. */
+interface GradingOptions {
+  /** The teacher's labs. They come before those of replab with the same name. */
   readonly dir: string | null;
   readonly jobs: number;
   readonly settingsOf: LabSettingsOf;
@@ -41,11 +23,22 @@ export interface GradingOptions {
   onProgress(done: number, all: number): void;
 }
 
+/** Runs `lab grade`. Throws ReplabError. */
+export async function runGradeAction(
+  { names, dir, jobs, csv }: Pick<LabAsked, 'names' | 'dir' | 'jobs' | 'csv'>,
+  aid: Pick<LabAid, 'progress' | 'width'>,
+  labs: Pick<GradingOptions, 'settingsOf' | 'open'>,
+): Promise<DocumentResult> {
+  // A mistyped folder is one error, and not a row for each file.
+  if (dir !== null) labNames(dir);
+  const progress = aid.progress();
+  const onProgress = (done: number, all: number): void => progress.say(`graded ${done} of ${all}`);
+  const graded = await gradeFiles(names, { ...labs, dir, jobs, onProgress }).finally(() => progress.end());
+  return describeGrades(graded, csv, aid.width);
+}
+
 /** Grades each file, and returns the results in the order of the files. Rejects only if it is interrupted, or for a bug. */
-export async function gradeFiles(
-  given: readonly string[],
-  options: GradingOptions,
-): Promise<readonly GradedFile[]> {
+async function gradeFiles(given: readonly string[], options: GradingOptions): Promise<readonly GradedFile[]> {
   const paths = [...new Map(given.map((path) => [resolve(path), path])).values()];
   const grader = new Grader(options);
   const waiting = [...paths.entries()];
@@ -93,14 +86,20 @@ class Grader {
     } catch (error) {
       if (!(error instanceof ReplabError) || this.#options.settingsOf().signal.aborted) throw error;
       const { what, why } = describeError(error);
-      const isMissing = error.code === 'no-such-lab';
-      return { ...head, problem: `${what} ${isMissing ? 'Name the folder of your labs with --dir.' : why}` };
+      const { dir } = this.#options;
+      const advice =
+        dir === null
+          ? 'Name the folder of your labs with --dir.'
+          : `It is not in ${dir}, and does not come with replab.`;
+      return { ...head, problem: `${what} ${error.code === 'no-such-lab' ? advice : why}` };
     }
   }
 
   /** Never looks in the current folder, because a student could have handed in a lab there. */
   #open(name: string): Promise<Lab> {
-    const lab = this.#labs.get(name) ?? this.#options.open(this.#options.dir ?? ownLabs(), name);
+    const { dir } = this.#options;
+    const folder = dir !== null && labNames(dir).includes(name) ? dir : ownLabs();
+    const lab = this.#labs.get(name) ?? this.#options.open(folder, name);
     this.#labs.set(name, lab);
     return lab;
   }

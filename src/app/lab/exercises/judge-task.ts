@@ -7,6 +7,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { CourseSettings } from '../course.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../lab-run.ts';
+import type { RunDir } from '../run-dir.ts';
 import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';
 
@@ -18,11 +19,15 @@ export interface TaskAttempt {
   readonly lines: readonly string[];
   /** The pause after each command. */
   readonly pauseMs?: number;
+  /** Called while the cluster is still up. */
+  readonly onJudged?: (judged: JudgedTask, place: RunDir) => void;
 }
 
 export interface JudgedTask extends JudgedAnswer {
   /** The command of the set-up or the goal that did not pass; null if there is none. */
   readonly step: LabStep | null;
+  /** In a wrong answer: its first command that ended with an error. */
+  readonly refused?: string;
 }
 
 /** If this process stands still for so long, timeouts in the cluster may have fired without a fault. */
@@ -42,7 +47,7 @@ const machineErrors: readonly ErrorCode[] = [
 
 /**
  * Runs the set-up, the answer and the goal on a new cluster. The student's check, `lab grade` and `lab run` all use
- * this function, so they agree. Rejects only if it is interrupted, or for a bug.
+ * this function. Rejects only if it is interrupted, or for a bug.
  */
 export async function judgeTask(attempt: TaskAttempt, settings: CourseSettings): Promise<JudgedTask> {
   const read = attempt.lines.map(readAnswerLine);
@@ -50,22 +55,11 @@ export async function judgeTask(attempt: TaskAttempt, settings: CourseSettings):
   const refusal = read.find((line) => line.kind === 'refused')?.why;
   const why = refusal ?? findBrokenLimit(commands, attempt.task.limits);
   if (why !== null) return { verdict: 'wrong', why, step: null };
-  const delays = monitorEventLoopDelay({ resolution: 50 });
-  delays.enable();
   try {
-    const judged = await runAttempt(attempt, commands, settings);
-    settings.signal.throwIfAborted();
-    const stalledMs = Math.round(delays.max / 1e6);
-    if (judged.verdict !== 'wrong' || stalledMs < stallMs) return judged;
-    return cannotTell(
-      `This machine stood still for ${formatDuration(stalledMs)}. ${judged.why}`,
-      judged.step,
-    );
+    return await judgeOnNewCluster(attempt, commands, settings);
   } catch (error) {
     if (!(error instanceof ReplabError) || settings.signal.aborted) throw error;
     return cannotTell(describeError(error).what);
-  } finally {
-    delays.disable();
   }
 }
 
@@ -82,61 +76,103 @@ export async function runUntilFailure(
 ): Promise<LabStep | null> {
   for (const command of commands) {
     signal.throwIfAborted();
-    const step = await run.command(command, 'set-up');
+    const step = await run.command(command);
     if (step.verdict !== 'passed') return step;
   }
   return null;
 }
 
-async function runAttempt(
+async function judgeOnNewCluster(
   attempt: TaskAttempt,
   commands: readonly CommandLine[],
   settings: CourseSettings,
 ): Promise<JudgedTask> {
-  const { lab, task } = attempt;
   const late = new AbortController();
-  const run = openTaskRun(lab, {
+  const run = openTaskRun(attempt.lab, {
     ...settings,
     invoke: (words, where) => settings.invoke(words, where, late.signal),
   });
   try {
-    const unready = await runUntilFailure(run, task.setUp, settings.signal);
-    if (unready !== null) return cannotTell(`The set-up failed at \`${unready.text}\`.`, unready);
-    const stopped = await runAnswer(run, attempt, commands, late, settings.signal);
-    if (stopped !== null) return stopped;
-    const missed = await runUntilFailure(run, task.goal, settings.signal);
-    return missed === null ? { verdict: 'right', why: null, step: null } : judgeMiss(missed);
+    const judged = await doubtAfterStall(() => runAttempt(run, attempt, commands, late, settings.signal));
+    settings.signal.throwIfAborted();
+    attempt.onJudged?.(judged, run.place);
+    return judged;
   } finally {
     await run.close(false);
   }
 }
 
-/** Null: all commands ran. A command that the cluster refuses does not end an answer, because a student may want that. */
+/** Turns "wrong" into "cannot tell" if this process stood still meanwhile. */
+async function doubtAfterStall(judge: () => Promise<JudgedTask>): Promise<JudgedTask> {
+  const delays = monitorEventLoopDelay({ resolution: 50 });
+  delays.enable();
+  try {
+    const judged = await judge();
+    // The monitor learns of a stall only when timers run again.
+    await wait(1);
+    const stalledMs = Math.round(delays.max / 1e6);
+    if (judged.verdict !== 'wrong' || stalledMs < stallMs) return judged;
+    const why = `This machine stood still for ${formatDuration(stalledMs)}. ${judged.why}`;
+    return cannotTell(why, judged.step);
+  } finally {
+    delays.disable();
+  }
+}
+
+async function runAttempt(
+  run: LabRun,
+  attempt: TaskAttempt,
+  commands: readonly CommandLine[],
+  late: AbortController,
+  signal: AbortSignal,
+): Promise<JudgedTask> {
+  const unready = await runUntilFailure(run, attempt.task.setUp, signal);
+  if (unready !== null) return cannotTell(`The set-up failed at \`${unready.text}\`.`, unready);
+  const answered = await runAnswer(run, attempt, commands, late, signal);
+  if ('verdict' in answered) return answered;
+  const missed = await runUntilFailure(run, attempt.task.goal, signal);
+  if (missed === null) return { verdict: 'right', why: null, step: null };
+  const judged = judgeMiss(missed);
+  const refused = answered.find(isRefusedStep);
+  if (refused === undefined || judged.verdict !== 'wrong') return judged;
+  const why = `${judged.why} The command \`${refused.text}\` failed: ${describeCause(refused)}`;
+  return { ...judged, why, refused: refused.text };
+}
+
+/** Returns the steps if all commands ran. A command that the cluster refuses does not end an answer, because a student may want that. */
 async function runAnswer(
   run: LabRun,
   { task: { limits }, pauseMs = 0 }: TaskAttempt,
   commands: readonly CommandLine[],
   late: AbortController,
   signal: AbortSignal,
-): Promise<JudgedTask | null> {
+): Promise<JudgedTask | readonly LabStep[]> {
   const within = formatDuration(limits.ms);
   const timer = setTimeout(
     () => late.abort(new ReplabError('timeout', { what: 'The answer', within })),
     limits.ms + pauseMs * commands.length,
   );
+  const steps: LabStep[] = [];
   try {
     for (const command of commands) {
       signal.throwIfAborted();
-      const step = await run.command(command, 'set-up');
+      const step = await run.command(command);
+      steps.push(step);
       if (isMachineFailure(step.document)) return cannotTell(describeFailure(step));
       if (pauseMs > 0) await wait(pauseMs);
       if (late.signal.aborted)
         return { verdict: 'wrong', why: `The commands ran for more than ${within}.`, step: null };
     }
-    return null;
+    return steps;
   } finally {
     clearTimeout(timer);
   }
+}
+
+/** The command ended with an error. A result such as "the key has another value" is none. */
+export function isRefusedStep({ document }: LabStep): boolean {
+  const ending: Ending | null = document;
+  return ending?.error !== undefined;
 }
 
 /** The fields of a result that say how it ended. `document`: the result of the command inside `expect-exit`. */
@@ -154,7 +190,7 @@ function judgeMiss(step: LabStep): JudgedTask {
   const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
   if (step.verdict !== 'failed' || isUndecided)
     return cannotTell(`replab cannot find out whether this is true: ${wanted}`, step);
-  return { verdict: 'wrong', why: `This is not true: ${wanted}`, step };
+  return { verdict: 'wrong', why: `The goal is not reached: ${wanted}`, step };
 }
 
 function isMachineFailure(document: Ending | null): boolean {
@@ -162,8 +198,13 @@ function isMachineFailure(document: Ending | null): boolean {
   return exits.includes(document?.exit) || machineErrors.some((code) => code === document?.error?.code);
 }
 
-function describeFailure({ text, said }: LabStep): string {
-  return `replab or this machine failed at \`${text}\`: ${said.split('\n')[0]!.replace(/^replab: /, '')}`;
+function describeFailure(step: LabStep): string {
+  return `replab or this machine failed at \`${step.text}\`: ${describeCause(step)}`;
+}
+
+function describeCause({ said }: LabStep): string {
+  const lines = said.split('\n');
+  return (lines.find((line) => line.startsWith('replab: ')) ?? lines[0]!).replace(/^replab: /, '');
 }
 
 function cannotTell(why: string, step: LabStep | null = null): JudgedTask {

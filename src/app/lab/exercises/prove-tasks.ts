@@ -1,9 +1,9 @@
+import { join } from 'node:path';
 import type { CourseSettings } from '../course.ts';
-import type { Lab } from '../lab.ts';
-import type { LabStep } from '../lab-run.ts';
+import type { LabRun, LabStep } from '../lab-run.ts';
 import { noStep } from '../other-steps.ts';
 import type { LabVerdict } from '../verdict.ts';
-import { judgeTask, type JudgedTask } from './judge-task.ts';
+import { judgeTask, type JudgedTask, type TaskAttempt } from './judge-task.ts';
 import { answerWords, type AnswerVerdict, type LabTask } from './task.ts';
 
 interface Proof {
@@ -15,10 +15,11 @@ interface Proof {
 
 /**
  * Proves for each task that an empty answer is wrong, and that each example gets the verdict that its mark names. Ends at
- * the first step that does not pass. The steps do not contain the commands of the examples.
+ * the first step that does not pass. The artifacts of that step go to `task/` in the folder of the run. The steps do not
+ * contain the commands of the examples.
  */
 export async function proveTasks(
-  lab: Lab,
+  { lab, place }: LabRun,
   settings: CourseSettings,
   add: (step: LabStep) => void,
 ): Promise<void> {
@@ -26,7 +27,10 @@ export async function proveTasks(
     const step = { ...noStep, kind: 'task', line: task.line, text: task.title } as const;
     for (const { line, subject, lines, expected } of listProofs(task)) {
       const began = performance.now();
-      const judged = await judgeTask({ lab, task, lines }, settings);
+      const onJudged: TaskAttempt['onJudged'] = (one, own) => {
+        if (one.verdict !== expected) own.collect(join(place.dir, 'task'));
+      };
+      const judged = await judgeTask({ lab, task, lines, onJudged }, settings);
       const verdict = judgeProof(judged, expected);
       const said =
         verdict === 'passed'

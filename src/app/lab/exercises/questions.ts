@@ -1,4 +1,5 @@
-import { Course, type CourseSettings } from '../course.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
+import { Course, type LabSettingsOf } from '../course.ts';
 import { chaptersOf, explanationsOf, hintsOf, type Chapter, type Lab, type Question } from '../lab.ts';
 import type { LabStep } from '../lab-run.ts';
 import { blankOut } from '../placeholders.ts';
@@ -6,8 +7,6 @@ import { headingPage } from '../show.ts';
 import { answerLetters, type AnswerFile } from './answer-file.ts';
 import type { Talk, Talking } from './talk.ts';
 import type { JudgedAnswer } from './task.ts';
-
-export type LabSettingsOf = (signal?: AbortSignal) => CourseSettings;
 
 export function listQuestions(lab: Lab): readonly Question[] {
   return chaptersOf(lab).flatMap(({ question }) => (question === null ? [] : [question]));
@@ -49,9 +48,11 @@ export async function* askQuestions(
   const course = openQuestions(lab, settingsOf);
   try {
     for (const [i, chapter] of course.chapters.entries()) {
-      if (chapter.question === null) yield* showText(chapter, talk);
-      if (chapter.question === null || earlier[i]!.answer !== null) continue;
+      if (chapter.question !== null && earlier[i]!.answer !== null) continue;
+      yield* talk.pauseAfterVerdict();
+      if (talk.isOver) return;
       yield* showText(chapter, talk);
+      if (chapter.question === null) continue;
       const answer = yield* askLetter(chapter.question, hintsOf(chapter), talk);
       if (talk.isOver) return;
       if (answer !== null) keep(i, { answer, verdict: 'unknown' });
@@ -65,8 +66,10 @@ export async function* askQuestions(
       }
       const judged = judgePrediction(answer, played.verdict === 'passed' ? played.right : null);
       keep(i, { answer, verdict: judged.verdict });
-      yield talk.verdict(judged);
       for (const { heading, text } of played.after) yield talk.text(`${headingPage(heading)}\n\n${text}`);
+      // The verdict comes last, so that it is on the screen of a small terminal.
+      yield { json: null, text: () => '' };
+      yield talk.verdict(judged);
     }
   } finally {
     await course.close();
@@ -111,7 +114,12 @@ async function* askLetter(
     yield talk.text(`Type ${letters.join(', ')}, or \`hint\`, \`skip\`, \`quit\`. Your first answer counts.`);
     const line = (yield* talk.ask())?.toLowerCase() ?? 'skip';
     if (line === 'skip') return null;
-    if (letters.includes(line)) return line;
+    const letter = line.replace(/^\(?(\w)[).]$/, '$1');
+    if (letters.includes(letter)) return letter;
+    const refusal = `${JSON.stringify(line)} is no answer to this question.`;
     if (line === 'hint') yield talk.text(waiting.shift() ?? 'There are no more hints.');
+    else if (talk.isTerminal) yield talk.output(refusal, 'bad');
+    // A script cannot correct itself: the question would swallow all its commands.
+    else throw usageError('lab', `${refusal} Write ${letters.join(', ')} or \`skip\` before this line.`);
   }
 }

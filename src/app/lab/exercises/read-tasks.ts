@@ -4,7 +4,7 @@ import { readCommandLines } from '../command-lines.ts';
 import { hintsOf, type CommandLine, type LabPart, type Section } from '../lab.ts';
 import { mistake } from '../mistake.ts';
 import { putOnEngine } from '../on-engine.ts';
-import { answerBounds, answerCommandNames } from './answer-lines.ts';
+import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
 import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
 
 /** The start of a heading such as `Task: …` or `Task 2: …`. */
@@ -111,9 +111,10 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
     throw wrong(`There is no limit ${other}; expected allow, forbid, commands, seconds.`);
   const names = (field: string, value: unknown): readonly string[] | null => {
     if (value === undefined) return null;
-    const known: readonly unknown[] = answerCommandNames.filter((name) => name !== 'wait');
+    const known: readonly unknown[] = [...limitableCommands, ...(field === 'forbid' ? limitableOptions : [])];
     if (Array.isArray(value) && value.every((name) => known.includes(name))) return value as string[];
-    throw wrong(`\`${field}\` is a list of some of these commands: ${known.join(', ')}.`);
+    const more = field === 'forbid' ? ' A command can have one option, as in `kill --wipe`.' : '';
+    throw wrong(`\`${field}\` is a list of some of these commands: ${limitableCommands.join(', ')}.${more}`);
   };
   const number = (field: string, value: unknown, most: number): number | null => {
     if (value === undefined) return null;

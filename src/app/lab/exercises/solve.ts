@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
 import { inputLimits, readInput } from '../../commands/input.ts';
@@ -6,6 +7,7 @@ import { table } from '../../commands/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/exit-codes.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
+import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
 import {
   answerSchema,
@@ -16,7 +18,7 @@ import {
   type AnswerFile,
 } from './answer-file.ts';
 import { digestLab } from './handout.ts';
-import { askQuestions, listQuestions, type LabSettingsOf } from './questions.ts';
+import { askQuestions, listQuestions } from './questions.ts';
 import { answerPaints, Talk, type Talking } from './talk.ts';
 import { answerWords } from './task.ts';
 import { TaskSession } from './task-session.ts';
@@ -78,9 +80,18 @@ export async function solveLab(
 }
 
 function nameStudent({ student }: LabAsked): string {
-  const name = (student ?? process.env['USER'] ?? '').trim();
+  const name = (student ?? findLoginName()).trim();
   if (name !== '' && name.length <= longestStudentName && name === makePrintable(name)) return name;
   throw usageError('lab', `Give your name with --student, in at most ${longestStudentName} characters.`);
+}
+
+function findLoginName(): string {
+  try {
+    return process.env['USER'] || userInfo().username;
+  } catch {
+    // In a container, the user may have no entry in the system's list.
+    return '';
+  }
 }
 
 function makeEmptyAnswers(lab: Lab, student: string, seed: number): AnswerFile {

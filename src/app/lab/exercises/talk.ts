@@ -24,6 +24,10 @@ export class Talk {
   readonly #signal: AbortSignal;
   /** The student has typed `quit`, or the input has ended. */
   isOver = false;
+  /** The student has typed nothing since the last verdict. */
+  #isVerdictNew = false;
+  /** A line that the student typed during a pause. */
+  #ahead: string | null = null;
 
   constructor(aid: LabAid, typed: TypedLines, signal: AbortSignal) {
     this.#aid = aid;
@@ -31,15 +35,34 @@ export class Talk {
     this.#signal = signal;
   }
 
+  get isTerminal(): boolean {
+    return this.#typed.isTerminal;
+  }
+
+  /** In a terminal, waits for Enter, so that the next text does not push a verdict off the screen. */
+  async *pauseAfterVerdict(): Talking {
+    if (!this.#isVerdictNew || !this.isTerminal || this.isOver) return;
+    this.#isVerdictNew = false;
+    yield this.output('Press Enter to go on.', 'dim');
+    this.#ahead = await this.#readLine();
+  }
+
+  async #readLine(): Promise<string | null> {
+    const line = this.#ahead ?? (await this.#typed.next())?.trim() ?? null;
+    this.#ahead = null;
+    this.#signal.throwIfAborted();
+    this.isOver = line === null || line === 'quit';
+    return line;
+  }
+
   /** The next line that is no comment; null if the session is over. Throws if it is interrupted. */
   async *ask(): Talking<string | null> {
     while (!this.isOver) {
-      const line = (await this.#typed.next())?.trim() ?? null;
-      this.#signal.throwIfAborted();
-      this.isOver = line === null || line === 'quit';
+      const line = await this.#readLine();
+      this.#isVerdictNew = false;
       if (line === null || line === '' || line.startsWith('#')) continue;
       // A terminal has shown the line already.
-      if (!this.#typed.isTerminal) yield this.output(`> ${line}`);
+      if (!this.isTerminal) yield this.output(`> ${line}`);
       if (!this.isOver) return line;
     }
     return null;
@@ -61,6 +84,7 @@ export class Talk {
   }
 
   verdict({ verdict, why }: JudgedAnswer): StreamItem {
+    this.#isVerdictNew = true;
     const word = answerWords[verdict].toUpperCase();
     return this.output(why === null ? word : `${word}. ${why}`, answerPaints[verdict]);
   }

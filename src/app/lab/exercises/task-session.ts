@@ -2,16 +2,16 @@ import { exitCodes } from '../../../cluster/control/exit-codes.ts';
 import { count } from '../../../lib/text.ts';
 import type { CourseSettings } from '../course.ts';
 import type { CommandLine, Lab } from '../lab.ts';
-import type { LabRun } from '../lab-run.ts';
+import type { LabRun, LabStep } from '../lab-run.ts';
 import { headingPage } from '../show.ts';
 import type { AnswerFile } from './answer-file.ts';
-import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
-import { judgeTask, openTaskRun, runUntilFailure } from './judge-task.ts';
+import { countLimitedCommands, findBrokenLimit, readAnswerLine } from './answer-lines.ts';
+import { isRefusedStep, judgeTask, openTaskRun, runUntilFailure } from './judge-task.ts';
 import type { Talk, Talking } from './talk.ts';
 import type { AnswerVerdict, JudgedAnswer, LabTask } from './task.ts';
 
 const sessionHelp = [
-  'Type commands of replab, such as `status`, `put x 1` or `help isolate`. These words have a meaning too:',
+  'Type commands of replab, such as `status` or `help isolate`. These words have a meaning too:',
   '',
   '- `check` judges your commands, and `done` also goes on to the next task.',
   '- `list` lists your commands, `undo` takes back the last one, and `again` all of them.',
@@ -35,6 +35,8 @@ export interface TaskSessionOptions {
 export class TaskSession {
   readonly #options: TaskSessionOptions;
   readonly #hints: string[];
+  /** The commands that ended with an error on the student's cluster. */
+  readonly #refused = new Set<string>();
   #run: LabRun | null = null;
   #commands: readonly CommandLine[];
   /** The verdict on the present commands; null if they were not checked. */
@@ -49,6 +51,8 @@ export class TaskSession {
 
   async *solve(): Talking {
     const { talk } = this.#options;
+    yield* talk.pauseAfterVerdict();
+    if (talk.isOver) return;
     try {
       yield this.#showTask();
       yield talk.text(sessionHelp);
@@ -86,15 +90,35 @@ export class TaskSession {
     const commands = [...this.#commands, read.command];
     const broken = read.kind === 'acts' ? findBrokenLimit(commands, task.limits) : null;
     if (broken !== null) {
-      yield talk.output(`${broken} The command did not run.`, 'bad');
+      const isFull = findBrokenLimit([read.command], task.limits) === null;
+      const advice = isFull ? ' `undo` takes back your last command, and `again` all of them.' : '';
+      yield talk.output(`${broken} The command did not run.${advice}`, 'bad');
       return;
     }
-    const { said, exit } = yield* talk.during('running', this.#run!.command(read.command, 'set-up'));
-    this.#options.settings.signal.throwIfAborted();
-    yield talk.output(said);
+    const { exit } = yield* this.#runCommand(read.command);
     // A mistyped command did nothing, so it does not use up the limit.
-    if (read.kind === 'acts' && exit !== exitCodes.usage && exit !== exitCodes.notFound)
-      this.#change(commands);
+    if (read.kind === 'looks' || exit === exitCodes.usage || exit === exitCodes.notFound) return;
+    this.#change(commands);
+    if (countLimitedCommands([read.command]) > 0) yield this.#showUsed();
+  }
+
+  async *#runCommand(command: CommandLine): Talking<LabStep> {
+    const { talk, settings, called } = this.#options;
+    const run = this.#run!;
+    const step = yield* talk.during('running', run.command(command));
+    settings.signal.throwIfAborted();
+    if (isRefusedStep(step)) this.#refused.add(step.text);
+    // A student must be able to type the commands that an error suggests.
+    yield talk.output(
+      step.said.replaceAll(` -c ${run.place.cluster}`, '').replaceAll(`${called} `, 'replab '),
+    );
+    return step;
+  }
+
+  #showUsed(): ReturnType<Talk['output']> {
+    const { talk, task } = this.#options;
+    const used = countLimitedCommands(this.#commands);
+    return talk.output(`${used} of ${count(task.limits.commands, 'command')} used`, 'dim');
   }
 
   /** Starts a new cluster, and runs the set-up and the student's commands on it. */
@@ -103,6 +127,7 @@ export class TaskSession {
     await this.#run?.close(false);
     const run = openTaskRun(lab, settings);
     this.#run = run;
+    this.#refused.clear();
     const failed = yield* talk.during(
       'starting the cluster',
       runUntilFailure(run, task.setUp, settings.signal),
@@ -115,8 +140,9 @@ export class TaskSession {
     for (const command of failed === null ? this.#commands : []) {
       settings.signal.throwIfAborted();
       yield talk.output(`$ ${command.text}`, 'dim');
-      yield talk.output((yield* talk.during('running', run.command(command, 'set-up'))).said);
+      yield* this.#runCommand(command);
     }
+    if (this.#commands.length > 0) yield this.#showUsed();
     yield talk.text(
       `To watch from another terminal:\n\n\`\`\`\n${called} watch -c ${run.place.cluster}\n\`\`\``,
     );
@@ -130,19 +156,22 @@ export class TaskSession {
     yield talk.verdict(this.#judged);
   }
 
-  /** `lab grade` runs an answer without pauses. The second run, with pauses, finds answers that were right by luck. */
+  /** `lab grade` runs an answer without pauses. The second run, with pauses, finds answers that depend on timing. */
   async #judge(): Promise<JudgedAnswer> {
     const { lab, task, settings } = this.#options;
     const lines = this.#commands.map(({ text }) => text);
     if (lines.length === 0) return { verdict: 'missing', why: null };
     const quick = await judgeTask({ lab, task, lines }, settings);
+    if (quick.verdict === 'unknown') return quick;
+    const judgeSlowly = (): Promise<JudgedAnswer> => judgeTask({ lab, task, lines, pauseMs }, settings);
     if (quick.verdict === 'wrong') {
+      const isNewlyRefused = quick.refused !== undefined && !this.#refused.has(quick.refused);
+      const needsWait = isNewlyRefused || (quick.step !== null && (await judgeSlowly()).verdict === 'right');
       const advice =
         'A check runs your commands without pauses: where you waited for something, add a `wait`.';
-      return { ...quick, why: `${quick.why}\n${advice}` };
+      return needsWait ? { ...quick, why: `${quick.why}\n${advice}` } : quick;
     }
-    if (quick.verdict !== 'right') return quick;
-    const slow = await judgeTask({ lab, task, lines, pauseMs }, settings);
+    const slow = await judgeSlowly();
     if (slow.verdict !== 'wrong') return slow;
     const why =
       'Your commands reach the goal only if they run quickly, so they may fail when they are graded. ' +

@@ -1,4 +1,3 @@
-import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { CommandLine } from '../lab.ts';
 
@@ -21,8 +20,9 @@ export interface LabTask {
 export interface TaskLimits {
   /** Null: every command that an answer may contain. */
   readonly allow: readonly string[] | null;
+  /** Commands, or commands with one option. */
   readonly forbid: readonly string[];
-  /** `wait` and commands that only look do not count. */
+  /** `get`, `wait` and commands that only look do not count. */
   readonly commands: number;
   /** The time that the commands of an answer may take together, without the student's pauses. */
   readonly ms: number;
@@ -59,9 +59,9 @@ export const answerWords = {
 export function describeTaskLimits({ allow, forbid, commands, ms }: TaskLimits): string {
   const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
   return [
-    `You may use ${count(commands, 'command')}, which may run for ${formatDuration(ms)} in all.`,
+    `You may use ${count(commands, 'command')}, and together they may run for ${count(ms / 1000, 'second')}.`,
     ...(allow === null ? [] : [`Use only ${list(allow)}.`]),
     ...(forbid.length === 0 ? [] : [`Do not use ${list(forbid)}.`]),
-    '`wait` and commands that only look, such as `status`, are free.',
+    '`get`, `wait` and commands that only look, such as `status`, do not count.',
   ].join(' ');
 }

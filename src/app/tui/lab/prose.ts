@@ -38,16 +38,20 @@ export function paragraph(
 function blocksOf(markdown: string): readonly string[] {
   const blocks: string[] = [];
   let code: string[] | null = null;
+  let fence = '';
   let open: string[] = [];
   const close = (): void => {
     if (open.length > 0) blocks.push(open.join('\n'));
     open = [];
   };
   for (const line of markdown.split('\n')) {
-    if (line.startsWith('```')) {
-      if (code === null) close();
-      else blocks.push(['```', ...code].join('\n'));
-      code = code === null ? [] : null;
+    if (code === null && line.startsWith('```')) {
+      close();
+      [fence] = /^`+/.exec(line)!;
+      code = [];
+    } else if (code !== null && line.startsWith(fence)) {
+      blocks.push([fence, ...code].join('\n'));
+      code = null;
     } else if (code !== null) code.push(line);
     else if (line.trim() === '') close();
     else open.push(line);
@@ -57,6 +61,12 @@ function blocksOf(markdown: string): readonly string[] {
 }
 
 function blockLines(block: string, width: number, ascii: boolean): readonly Line[] {
+  // A longer fence holds a Markdown file. A reader can copy it only if its lines are not indented or folded.
+  if (block.startsWith('````'))
+    return block
+      .split('\n')
+      .slice(1)
+      .map((line): Line => [['dim', safe(line, ascii)]]);
   if (block.startsWith('```\n')) {
     return block
       .split('\n')
