@@ -92,10 +92,10 @@ describe.skipIf(!hasBrowser())('the page of a real run, in a browser', () => {
       refused: countLines('fail'),
       'outcome unknown': countLines('info'),
     });
-    // The script counts the operations that it has unpacked, with the final reads.
-    const all = lines.filter(({ type }) => type === 'invoke').length;
+    // The script counts the operations that it has unpacked.
+    const finals = lines.filter(({ type, final }) => type === 'invoke' && final).length;
     expect(await page.locator('figcaption').textContent()).toContain(
-      `In view: ${all.toLocaleString('en')} operations`,
+      `In view: ${countLines('invoke').toLocaleString('en')} operations, ${finals} final reads`,
     );
     expect(await page.locator('.diagram .band.down').count()).toBe(1);
     expect(problems).toEqual([]);

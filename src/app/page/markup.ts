@@ -7,7 +7,9 @@ export type MarkupChild = Markup | string | null | false | readonly MarkupChild[
 
 type Attributes = Readonly<Record<string, string | number | boolean | null>>;
 
-const withoutEnd = new Set(['input', 'meta', 'link']);
+/** HTML ends these elements by itself. */
+const withoutEnd = new Set(['input', 'meta', 'link', 'tr', 'td', 'th']);
+const shapes = new Set(['path', 'rect', 'line']);
 
 /** Builds an element. Numbers in attributes are coordinates, and keep one decimal. */
 export function tag(name: string, attributes: Attributes = {}, ...children: MarkupChild[]): Markup {
@@ -17,7 +19,8 @@ export function tag(name: string, attributes: Attributes = {}, ...children: Mark
     else if (typeof value === 'number') start += ` ${key}="${roundPixel(value)}"`;
     else if (typeof value === 'string') start += ` ${key}="${escapeMarkup(value)}"`;
   }
-  return { markup: withoutEnd.has(name) ? `${start}>` : `${start}>${joinMarkup(children)}</${name}>` };
+  if (shapes.has(name)) return { markup: `${start}/>` };
+  return { markup: `${start}>${joinMarkup(children)}${withoutEnd.has(name) ? '' : `</${name}>`}` };
 }
 
 export function joinMarkup(child: MarkupChild): string {
@@ -30,6 +33,6 @@ export function escapeMarkup(text: string): string {
   return text.replaceAll(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }
 
-export function roundPixel(value: number): number {
+function roundPixel(value: number): number {
   return Math.round(value * 10) / 10;
 }

@@ -95,6 +95,9 @@ export interface Timeline extends TimeRange {
   readonly plots: readonly Plot[];
 }
 
+/** The name of the lane with the reads that end a load. The totals and the captions count them apart from the operations. */
+export const finalReadsLane = 'final reads';
+
 export interface PageLane {
   readonly name: string;
   readonly kind: 'node' | 'client';

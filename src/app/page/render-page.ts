@@ -2,13 +2,15 @@ import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { tag, type Markup } from './markup.ts';
 import type { PageData, PageRun } from './page-data.ts';
-import { writeStory } from './story.ts';
-import { writeFacts } from './tables.ts';
+import { writeIdea, writeStory } from './story.ts';
+import { linkSections, writeFacts } from './tables.ts';
 import { writeTimeline } from './timeline-section.ts';
 import { clipText } from './wording.ts';
 
 /** The longest strings that a page keeps. A value can have a megabyte, and occur in thousands of messages. */
 const lengthMax = { inTimeline: 500, elsewhere: 20_000 };
+
+const storyTitle = 'The lab, step by step';
 
 /** Returns one HTML document that needs no other file. */
 export async function renderPage(data: PageData): Promise<string> {
@@ -95,15 +97,28 @@ function writeRun(run: PageRun, id: string): Markup {
     'article',
     { id },
     tag('h1', {}, title, ' ', writeVerdict(run)),
-    writeFacts('facts', facts),
-    again.length === 1 && tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), script),
+    writeIdea(story),
+    tag(
+      'nav',
+      { class: 'sections', 'aria-label': 'Sections' },
+      timelines.length === 1
+        ? linkSections(timelines[0]!, nameFigure(0))
+        : timelines.map((one, i) => tag('a', { href: `#${nameFigure(i)}` }, clipText(one.title, 44))),
+      story.length > 0 && tag('a', { href: `#${id}-story` }, storyTitle),
+    ),
+    tag(
+      'div',
+      { class: 'about' },
+      writeFacts('facts', facts),
+      again.length === 1 && tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), script),
+    ),
     timelines.map((timeline, i) => writeTimeline(timeline, nameFigure(i), timelines.length > 1)),
     again.length > 1 && tag('details', { open: true }, tag('summary', {}, 'Run it again'), script),
     story.length > 0 &&
       tag(
         'section',
-        { class: 'story' },
-        tag('h2', {}, 'The lab, step by step'),
+        { class: 'story', id: `${id}-story` },
+        tag('h2', {}, storyTitle),
         writeStory(story, nameFigure),
       ),
   );

@@ -43,6 +43,29 @@ export function writeStory(
   });
 }
 
+const ideaLengthMax = 450;
+
+/** Joins the first paragraph of a story with those after it that fit into a few lines. */
+export function writeIdea(story: readonly StoryPart[]): MarkupChild {
+  const parts = story.filter(({ kind }) => kind !== 'heading');
+  const end = parts.findIndex(({ kind }) => kind !== 'text');
+  const opening = parts
+    .slice(0, end < 0 ? undefined : end)
+    .flatMap((part) => (part.kind === 'text' ? part.markdown : []));
+  const paragraphs: string[] = [];
+  for (const { type, raw } of markdown.lexer(opening.join('\n\n'))) {
+    if (type === 'space') continue;
+    // A paragraph that ends with a colon needs what follows it.
+    const fits = paragraphs.join('').length + raw.length <= ideaLengthMax && !raw.trimEnd().endsWith(':');
+    if (type !== 'paragraph' || (paragraphs.length > 0 && !fits)) break;
+    paragraphs.push(raw);
+  }
+  return (
+    paragraphs.length > 0 &&
+    tag('div', { class: 'idea' }, convertMarkdown(paragraphs.map((text) => text.trim()).join(' ')))
+  );
+}
+
 function convertMarkdown(text: string): Markup {
   return { markup: markdown.parse(text, { async: false }) };
 }

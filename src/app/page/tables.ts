@@ -1,8 +1,8 @@
-import { contradictionSizeMax } from './draw/cast.ts';
+import { contradictionSizeMax } from './draw/visible.ts';
 import { styleOperation } from './draw/lane-flags.ts';
-import { printSubject, type PageSubject } from './draw/sight.ts';
+import { printSubject, type PageSubject } from './draw/view.ts';
 import { tag, type Markup, type MarkupChild } from './markup.ts';
-import type { PageFact, Timeline } from './page-data.ts';
+import { finalReadsLane, type PageFact, type Timeline } from './page-data.ts';
 import { clipText, nameLane, printAmount, printElapsed, printInstant, wordOutcome } from './wording.ts';
 
 const rowsMax = 60;
@@ -15,13 +15,16 @@ export function writeFacts(style: string, facts: readonly PageFact[]): MarkupChi
 
 /** The contents of a timeline as text. `id` is that of its figure, to which the rows link. */
 export function writeTables(timeline: Timeline, id: string): MarkupChild {
+  const hasFinalReads = timeline.lanes.some(({ name }) => name === finalReadsLane);
+  const meanings = listMeanings(timeline);
   const all = [...timeline.operations.keys()];
   const lost = all.filter((i) => timeline.operations[i]!.loss !== null);
   return [
-    writeList('lost-writes', 'Lost writes', lost.length, rowsMax, lost.length <= 20, () =>
+    writeList(id, 'lost-writes', 'Lost writes', lost.length, rowsMax, lost.length <= 20, () =>
       tabulateOperations(timeline, id, lost.slice(0, rowsMax)),
     ),
     writeList(
+      id,
       'contradictions',
       'Contradictions',
       timeline.contradictions.length,
@@ -29,10 +32,23 @@ export function writeTables(timeline: Timeline, id: string): MarkupChild {
       true,
       () => listContradictions(timeline, id),
     ),
-    writeList('operations', 'Operations', all.length, rowsMax, false, () =>
-      tabulateOperations(timeline, id, all.slice(0, rowsMax)),
+    writeList(
+      id,
+      'operations',
+      hasFinalReads ? 'Operations and final reads' : 'Operations',
+      all.length,
+      rowsMax,
+      false,
+      () => tabulateOperations(timeline, id, all.slice(0, rowsMax)),
     ),
     writeHappenings(timeline, id),
+    meanings.length > 0 &&
+      tag(
+        'details',
+        { id: `${id}-classes` },
+        tag('summary', {}, 'Kinds of messages'),
+        writeFacts('meanings', meanings),
+      ),
     timeline.settings.length > 0 &&
       tag(
         'details',
@@ -43,7 +59,24 @@ export function writeTables(timeline: Timeline, id: string): MarkupChild {
   ];
 }
 
+function listMeanings({ messageClasses }: Timeline): PageFact[] {
+  return messageClasses.flatMap(({ name, means }) => (means === undefined ? [] : { name, value: means }));
+}
+
+/** Links to the figure with this `id`, and to the lists that explain it. */
+export function linkSections(timeline: Timeline, id: string): Markup[] {
+  const { operations, contradictions } = timeline;
+  const links = [
+    [true, id, 'Diagram'],
+    [operations.some(({ loss }) => loss !== null), `${id}-lost-writes`, 'Lost writes'],
+    [contradictions.length > 0, `${id}-contradictions`, 'Contradictions'],
+    [listMeanings(timeline).length > 0, `${id}-classes`, 'Kinds of messages'],
+  ] as const;
+  return links.flatMap(([exists, target, text]) => (exists ? tag('a', { href: `#${target}` }, text) : []));
+}
+
 function writeList(
+  id: string,
   style: string,
   title: string,
   total: number,
@@ -53,7 +86,7 @@ function writeList(
 ): MarkupChild {
   const amount = `${total > limit ? `the first ${limit} of ` : ''}${printAmount(total)}`;
   const summary = tag('summary', {}, `${title} `, tag('small', {}, amount));
-  return total > 0 && tag('details', { class: style, open }, summary, write());
+  return total > 0 && tag('details', { class: style, id: `${id}-${style}`, open }, summary, write());
 }
 
 function linkSubject(id: string, subject: PageSubject, text: string): Markup {
@@ -130,7 +163,7 @@ function writeHappenings(timeline: Timeline, id: string): MarkupChild {
       linkSubject(id, subject, text),
       toMs === null ? '' : printElapsed(toMs - fromMs),
     ]);
-  return writeList('happenings', 'Faults, states and events', all.length, rowsMax, false, () =>
+  return writeList(id, 'happenings', 'Faults, states and events', all.length, rowsMax, false, () =>
     writeTable(['time', 'node', 'what happened', 'lasted'], rows),
   );
 }

@@ -1,16 +1,18 @@
 import { deflateSync } from 'node:zlib';
 import { drawFigure } from './draw/figure.ts';
-import { buildFirstSight } from './draw/sight.ts';
+import { buildFirstView } from './draw/view.ts';
 import { buildStretchedAxis } from './draw/time-axis.ts';
 import { writeLegend } from './legend.ts';
 import { tag, type Markup, type MarkupChild } from './markup.ts';
 import { packTimeline } from './packing.ts';
 import type { Timeline } from './page-data.ts';
-import { writeFacts, writeTables } from './tables.ts';
+import { linkSections, writeFacts, writeTables } from './tables.ts';
 
 const staticWidth = 1200;
 /** A run with more scenes is drawn as a whole for readers without scripts. */
 const staticScenesMax = 8;
+/** A reader without scripts cannot zoom in, so more lines would only hide each other and enlarge the file. */
+const staticSingleMax = { operations: 120, messages: 300, events: 100 };
 
 export function writeTimeline(timeline: Timeline, id: string, hasTitle: boolean): Markup {
   const packed = deflateSync(JSON.stringify(packTimeline(timeline))).toString('base64');
@@ -18,6 +20,7 @@ export function writeTimeline(timeline: Timeline, id: string, hasTitle: boolean)
     'section',
     { class: 'timeline' },
     hasTitle && tag('h2', {}, timeline.title),
+    hasTitle && tag('nav', { class: 'sections', 'aria-label': timeline.title }, linkSections(timeline, id)),
     writeFacts('totals', timeline.totals),
     timeline.notes.map((note) => tag('p', { class: 'note' }, note)),
     tag(
@@ -39,8 +42,8 @@ function drawStills(timeline: Timeline): MarkupChild {
   );
   const whole = { ...timeline, title: 'Whole run' };
   return (hasScenes ? [...scenes, ...(showAll ? [] : [whole])] : [whole]).map((range) => {
-    const sight = buildFirstSight(timeline, buildStretchedAxis(timeline, range), staticWidth);
-    const { sheets, caption } = drawFigure(sight);
+    const view = buildFirstView(timeline, buildStretchedAxis(timeline, range), staticWidth);
+    const { sheets, caption } = drawFigure({ ...view, singleMax: staticSingleMax });
     return tag(
       'figure',
       {},

@@ -71,9 +71,8 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(await page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
   });
 
-  test('keys zoom, move and follow', async () => {
+  test('keys zoom, move and follow, without a click before them', async () => {
     const page = await open();
-    await page.locator('.surface').focus();
     const press = async (selector: string, ...keys: string[]): Promise<string> => {
       for (const key of keys) await page.keyboard.press(key);
       return await read(page, selector);
@@ -125,6 +124,20 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     expect(await readView()).toEqual(moved);
   });
 
+  test('the panel of a selection covers no lane, and no tip repeats it', async () => {
+    const page = await open({ viewport: { width: 1366, height: 600 } });
+    const label = page.locator('[data-lane=alice] .flag.gone');
+    await label.click();
+    await waitForDrawing(page);
+    const [diagram, panel] = await Promise.all(
+      ['.diagram', '.details'].map((one) => page.locator(one).boundingBox()),
+    );
+    expect(diagram!.y).toBeGreaterThan(0);
+    expect(diagram!.y + diagram!.height).toBeLessThanOrEqual(panel!.y);
+    await label.hover();
+    expect(await page.locator('.tip').isVisible()).toBe(false);
+  });
+
   test('two fingers zoom, also while the figure is drawn again', async () => {
     const page = await open({ hasTouch: true });
     const [x, y] = await findCentre(page, '.diagram');
@@ -155,6 +168,8 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
       'get seat → at-5000 #1',
       'put seat at-5006 #1',
     ]);
+    await page.getByRole('link', { name: 'Kinds of messages' }).click();
+    expect(await page.getByText('It carries writes.').isVisible()).toBe(true);
     await page.locator('.command a').click();
     expect(await read(page, '[data-lane=alice] .flag')).toBe('put y at-9000');
   });
@@ -182,7 +197,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
       '**bold** [web](https://example.org/"onclick="alert(1))',
     ].join('\n\n');
     const free =
-      /^(title|text|name|value|loss|detail|claim|standing|unit|comment|output|result|version|\d+)$/;
+      /^(title|text|name|value|loss|detail|means|claim|standing|unit|comment|output|result|version|\d+)$/;
     const data = JSON.parse(JSON.stringify(makePage(sampleTimeline)), (name, value: unknown) =>
       typeof value === 'string' && free.test(name) ? attack + '漢'.repeat(name === 'text' ? 1e6 : 1) : value,
     ) as PageData;

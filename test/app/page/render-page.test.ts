@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { drawFigure } from '../../../src/app/page/draw/figure.ts';
-import { buildFirstSight, type Sight } from '../../../src/app/page/draw/sight.ts';
+import { PathText } from '../../../src/app/page/draw/path-text.ts';
+import { buildFirstView, type FigureView } from '../../../src/app/page/draw/view.ts';
 import { buildEvenAxis, buildStretchedAxis } from '../../../src/app/page/draw/time-axis.ts';
 import { packTimeline, unpackTimeline, type PackedTimeline } from '../../../src/app/page/packing.ts';
 import type { Timeline } from '../../../src/app/page/page-data.ts';
@@ -25,6 +26,44 @@ test('a page carries the licences of the code in it', async () => {
   expect(await renderPage(makePage(sampleTimeline))).toMatch(/d3-zoom \S+ \(ISC\)\s+Copyright/);
 });
 
+test('a page begins with the idea of its lab, and with links to its sections', async () => {
+  const html = await renderPage(makePage(sampleTimeline));
+  const top = html.slice(html.indexOf('<h1'), html.indexOf('<section'));
+  expect(top).toContain('<p>Two nodes <em>lead</em>. Both take writes.</p>');
+  const targets = [...top.matchAll(/href="#(.*?)"/g)].map(([, id]) => id);
+  expect(targets).toHaveLength(5);
+  for (const id of targets) expect(html).toContain(` id="${id}"`);
+});
+
+test('the scale of a plot of times names seconds', async () => {
+  const plot = {
+    title: 'Latency',
+    unit: 'ms',
+    shape: 'steps',
+    series: [{ name: 'p99', points: [[0, 1000]] }],
+  } as const;
+  const html = await renderPage(makePage({ ...emptyTimeline, plots: [plot] }));
+  expect(html).toMatch(/>500 ms<\/text><text[^>]*>1 s</);
+});
+
+test('a diagram with ten busy clients fits on a screen, and still has labels for each', () => {
+  const load = makeLoad(1200, 3, 10);
+  const { markup } = drawFigure(buildFirstView(load, buildEvenAxis({ fromMs: 0, toMs: 600_000 }), 1200)).svg;
+  expect(Number(/viewBox="0 0 1200 (\d+)"/.exec(markup)![1])).toBeLessThanOrEqual(560);
+  expect(markup.match(/data-lane="c\d+"><g class="flag/g)).toHaveLength(10);
+});
+
+test('a path has whole pixels, and its rounding does not add up', () => {
+  const path = new PathText();
+  path.addLine([0.4, 0.8, 1.2, 1.6].map((x) => [x, -x]));
+  path.addShape([10, 10], 'h7v7', [-3.5, 0]);
+  path.addLine([
+    [10, 10],
+    [20, 10],
+  ]);
+  expect(path.text).toBe('m0 0 1-1 0 0 1-1m4.5 12h7v7zm3.5 0 10 0');
+});
+
 describe('the stretched axis', () => {
   test('gives a burst room, and keeps the order of all times', () => {
     const axis = buildStretchedAxis(sampleTimeline, sampleTimeline);
@@ -43,7 +82,7 @@ describe('the stretched axis', () => {
 
 describe('a view of 100,000 events', () => {
   const load = makeLoad(100_000);
-  const whole = buildFirstSight(load, buildEvenAxis(load), 1200);
+  const whole = buildFirstView(load, buildEvenAxis(load), 1200);
 
   test('is no larger than one of 20,000, counts all, and still shows lost writes', () => {
     const { sheets, caption } = drawFigure(whole);
@@ -57,9 +96,9 @@ describe('a view of 100,000 events', () => {
     const contradictions = [
       { claim: 'sequential', standing: '', why: [], operations: [...load.operations.keys()] },
     ];
-    const sight = { ...whole, timeline: { ...load, contradictions } };
-    const isDrawn = (selected: Sight['selected']): boolean =>
-      drawFigure({ ...sight, selected }).sheets.markup.includes('class="contradiction"');
+    const view = { ...whole, timeline: { ...load, contradictions } };
+    const isDrawn = (selected: FigureView['selected']): boolean =>
+      drawFigure({ ...view, selected }).sheets.markup.includes('class="contradiction"');
     expect([isDrawn(null), isDrawn({ list: 'contradictions', index: 0 })]).toEqual([false, true]);
   });
 

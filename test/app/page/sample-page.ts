@@ -59,7 +59,7 @@ export const sampleTimeline: Timeline = {
     makeMessage(9001, { operations: [6], from: 2, to: 3, fate: 'unknown', arrivedMs: null }),
   ],
   messageClasses: [
-    { name: 'log', isRoutine: false },
+    { name: 'log', means: 'It carries writes.', isRoutine: false },
     { name: 'heartbeat', isRoutine: true },
   ],
   contradictions: [{ claim: 'linearizable', standing: '', why: ['The read is stale.'], operations: [2, 3] }],
@@ -91,6 +91,8 @@ export function makePage(timeline: Timeline, more: Partial<PageData['runs'][numb
     again: ['replab lab run sample --seed 7'],
     timelines: [timeline],
     story: [
+      { kind: 'text', markdown: 'Two nodes *lead*.' },
+      { kind: 'text', markdown: 'Both take writes.\n\nFirst, run this:' },
       { kind: 'commands', commands: [{ ...command, during: { timeline: 0, fromMs: 8990, toMs: 9010 } }] },
     ],
     ...more,

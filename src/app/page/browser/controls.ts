@@ -1,4 +1,4 @@
-import { parseSubject } from '../draw/sight.ts';
+import { parseSubject } from '../draw/view.ts';
 import { joinMarkup, tag, type Markup, type MarkupChild } from '../markup.ts';
 import type { Timeline } from '../page-data.ts';
 import { clipText } from '../wording.ts';
@@ -13,12 +13,12 @@ export function connectControls(viewer: Viewer): void {
   const { root, timeline } = viewer;
   const keys = [...new Set(timeline.operations.flatMap((operation) => operation.keys))].toSorted();
   root.insertAdjacentHTML('afterbegin', joinMarkup(writeControls(timeline, keys, `${root.id}-keys`)));
-  viewer.surface.insertAdjacentHTML('afterend', writeKeyList(timeline).markup);
+  root.querySelector('.legend')!.insertAdjacentHTML('beforebegin', writeKeyList(timeline).markup);
 
   viewer.onDrawn = () => {
     for (const button of root.querySelectorAll<HTMLElement>('[data-scene]'))
       button.ariaPressed = String(Number(button.dataset['scene']) === viewer.scene);
-    root.querySelector('[data-key=t]')!.ariaPressed = String(!viewer.sight.axis.isStretched);
+    root.querySelector('[data-key=t]')!.ariaPressed = String(!viewer.view.axis.isStretched);
   };
   root.addEventListener('click', ({ target }) => {
     const { key, scene } = (target as Element).closest('button')?.dataset ?? {};
@@ -26,11 +26,6 @@ export function connectControls(viewer: Viewer): void {
     if (key !== undefined) pressViewerKey(viewer, key);
     // The button that closes the panel is gone now, and the focus must not be lost with it.
     if (key === 'Escape') viewer.surface.focus({ preventScroll: true });
-  });
-  root.addEventListener('keydown', (event) => {
-    const isTyping = (event.target as Element).matches('[type=search]');
-    if (isTyping || event.ctrlKey || event.metaKey || event.altKey) return;
-    if (pressViewerKey(viewer, event.key)) event.preventDefault();
   });
   root.addEventListener('input', () => {
     const { value } = root.querySelector<HTMLInputElement>('[type=search]')!;
@@ -47,6 +42,11 @@ export function connectControls(viewer: Viewer): void {
 function followLink(viewer: Viewer, event: MouseEvent): void {
   const link = (event.target as Element).closest('a');
   if (link === null) return;
+  const section = document.getElementById(link.hash.slice(1));
+  if (section instanceof HTMLDetailsElement) {
+    section.open = true;
+    return;
+  }
   const isInside = viewer.root.contains(link);
   if (!isInside && link.getAttribute('href') !== `#${viewer.root.id}`) return;
   const { subject, during } = link.dataset;
@@ -64,12 +64,21 @@ function followLink(viewer: Viewer, event: MouseEvent): void {
 function writeControls(timeline: Timeline, keys: readonly string[], listId: string): MarkupChild {
   const { scenes, messageClasses } = timeline;
   const writeButton = (key: string, text: string, name: string): Markup =>
-    tag('button', { 'data-key': key, 'aria-label': name, title: name }, text);
+    tag(
+      'button',
+      { 'data-key': key, 'aria-label': name, title: `${name} (key ${keyNames[key] ?? key})` },
+      text,
+    );
   const sceneButtons = [{ title: 'Whole run' }, ...scenes].map(({ title }, i) =>
     tag('button', { 'data-scene': i - 1, title }, clipText(title, 44)),
   );
-  const boxes = messageClasses.map(({ name, isRoutine }, value) =>
-    tag('label', {}, tag('input', { type: 'checkbox', value, checked: !isRoutine }), name),
+  const boxes = messageClasses.map(({ name, means, isRoutine }, value) =>
+    tag(
+      'label',
+      { title: means ?? null },
+      tag('input', { type: 'checkbox', value, checked: !isRoutine }),
+      name,
+    ),
   );
   const suggestions = keys.slice(0, suggestionsMax).map((value) => tag('option', { value }));
   return [
@@ -82,8 +91,8 @@ function writeControls(timeline: Timeline, keys: readonly string[], listId: stri
       writeButton('-', '−', 'Zoom out'),
       writeButton('ArrowLeft', '←', 'Earlier'),
       writeButton('ArrowRight', '→', 'Later'),
-      tag('button', { 'data-key': '0' }, 'Fit'),
-      tag('button', { 'data-key': 't' }, 'Time to scale'),
+      writeButton('0', 'Fit', 'Fit'),
+      writeButton('t', 'Time to scale', 'Time to scale'),
       tag('input', {
         type: 'search',
         list: listId,
@@ -99,10 +108,10 @@ function writeControls(timeline: Timeline, keys: readonly string[], listId: stri
 
 function writeKeyList(timeline: Timeline): Markup {
   const items = viewerKeys
-    .filter(({ applies }) => applies?.(timeline) ?? true)
+    .filter(({ applies, hasButton }) => hasButton !== true && (applies?.(timeline) ?? true))
     .map(({ keys, does }) =>
       tag('li', {}, ...Object.keys(keys).map((key) => tag('kbd', {}, keyNames[key] ?? key)), does),
     );
-  const pointer = tag('li', {}, 'Click to follow, drag to move, Ctrl + wheel to zoom. In the diagram:');
+  const pointer = tag('li', {}, 'Click to follow, drag to move, Ctrl + wheel to zoom.');
   return tag('ul', { class: 'keys', 'aria-label': 'Keys' }, pointer, items);
 }

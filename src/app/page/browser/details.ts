@@ -1,5 +1,5 @@
 import { max, min } from 'd3-array';
-import { findFollowed, printSubject, type PageSubject } from '../draw/sight.ts';
+import { findFollowed, printSubject, type PageSubject } from '../draw/view.ts';
 import { tag, type MarkupChild } from '../markup.ts';
 import type { PageMessage, TimeRange, Timeline } from '../page-data.ts';
 import { nameLane, printCount, printElapsed, printInstant, wordFate, wordOutcome } from '../wording.ts';

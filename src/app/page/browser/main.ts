@@ -1,16 +1,20 @@
 import { unpackTimeline, type PackedTimeline } from '../packing.ts';
 import type { Timeline } from '../page-data.ts';
 import { connectControls } from './controls.ts';
+import { listenForKeys } from './keys.ts';
 import { connectPointer } from './pointer.ts';
 import { Viewer } from './viewer.ts';
 
 addThemeSwitch();
 openListsForPrint();
+const viewers: Viewer[] = [];
+listenForKeys(viewers);
 for (const section of document.querySelectorAll<HTMLElement>('.timeline')) {
   const viewer = new Viewer(section.querySelector('.viewer')!, await readTimeline(section));
   connectControls(viewer);
   connectPointer(viewer);
   viewer.start();
+  viewers.push(viewer);
 }
 
 async function readTimeline(section: HTMLElement): Promise<Timeline> {

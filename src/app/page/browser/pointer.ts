@@ -1,7 +1,7 @@
 import { least } from 'd3-array';
 import type { PointerTarget } from '../draw/pen.ts';
 import { findPlotValue } from '../draw/plots.ts';
-import { buildStage, parseSubject, type PageSubject } from '../draw/sight.ts';
+import { buildViewport, parseSubject, type PageSubject } from '../draw/view.ts';
 import { joinMarkup } from '../markup.ts';
 import { printAmount, printInstant } from '../wording.ts';
 import { describeSubject, writeLines } from './details.ts';
@@ -21,20 +21,25 @@ export function connectPointer(viewer: Viewer): void {
     tip.hidden = true;
     hair.hidden = true;
   };
-  surface.addEventListener('click', (event) => viewer.choose(findSubject(viewer, event)));
+  surface.addEventListener('click', (event) => {
+    viewer.choose(findSubject(viewer, event));
+    hide();
+  });
   surface.addEventListener('pointerleave', hide);
-  surface.addEventListener('keydown', hide);
+  document.addEventListener('keydown', hide);
   surface.addEventListener('pointermove', (event) => {
-    const stage = buildStage(viewer.sight);
+    const viewport = buildViewport(viewer.view);
     const x = event.clientX - surface.getBoundingClientRect().left;
-    if (event.buttons !== 0 || x < stage.left - reach || x > stage.right) return hide();
+    if (event.buttons !== 0 || x < viewport.left - reach || x > viewport.right) return hide();
     const subject = findSubject(viewer, event);
     const lines = subject
       ? describeSubject(viewer.timeline, subject)
-      : readPlot(viewer, event, stage.toTime(x));
+      : readPlot(viewer, event, viewport.toTime(x));
     surface.classList.toggle('points', subject !== null);
     tip.innerHTML = joinMarkup(writeLines(lines));
-    tip.hidden = false;
+    // The panel already describes the selected thing.
+    const { selected } = viewer.view;
+    tip.hidden = subject !== null && subject.list === selected?.list && subject.index === selected.index;
     hair.hidden = false;
     const { clientWidth, clientHeight } = document.documentElement;
     const isLow = event.clientY + tip.offsetHeight + 24 > clientHeight;

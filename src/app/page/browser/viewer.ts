@@ -1,9 +1,10 @@
 import { select } from 'd3-selection';
 import { zoom, zoomIdentity, type D3ZoomEvent } from 'd3-zoom';
-import { drawDiagram, type DiagramRows } from '../draw/diagram.ts';
+import { drawDiagram } from '../draw/diagram.ts';
 import { drawFigure } from '../draw/figure.ts';
+import type { DiagramRows } from '../draw/lane-heights.ts';
 import type { PointerTarget } from '../draw/pen.ts';
-import { buildFirstSight, buildStage, type Sight, type PageSubject } from '../draw/sight.ts';
+import { buildFirstView, buildViewport, type FigureView, type PageSubject } from '../draw/view.ts';
 import { buildEvenAxis, buildStretchedAxis } from '../draw/time-axis.ts';
 import { joinMarkup, tag } from '../markup.ts';
 import type { TimeRange, Timeline } from '../page-data.ts';
@@ -16,7 +17,7 @@ export class Viewer {
   readonly figure = document.createElement('figure');
   /** Takes the keys and the pointer. Its contents are replaced for each view. */
   readonly surface: HTMLElement;
-  sight: Sight;
+  view: FigureView;
   targets: readonly PointerTarget[] = [];
   /** An index into the scenes; -1 for the whole timeline. */
   scene = -1;
@@ -26,11 +27,12 @@ export class Viewer {
   readonly #zoom = zoom<HTMLElement, unknown>();
   #rows: DiagramRows | null = null;
   #isDue = false;
+  #hasNewSelection = false;
 
   constructor(root: HTMLElement, timeline: Timeline) {
     this.root = root;
     this.timeline = timeline;
-    this.sight = buildFirstSight(timeline, buildEvenAxis(timeline), root.clientWidth);
+    this.view = buildFirstView(timeline, buildEvenAxis(timeline), root.clientWidth);
     this.figure.innerHTML = joinMarkup([
       tag('figcaption'),
       tag('div', { class: 'surface', tabindex: 0, role: 'application', 'aria-label': 'Diagram and plots' }),
@@ -44,7 +46,7 @@ export class Viewer {
       )
       .clickDistance(4)
       .on('zoom', ({ transform }: D3ZoomEvent<HTMLElement, unknown>) => {
-        const { left, right } = buildStage(this.sight);
+        const { left, right } = buildViewport(this.view);
         const toShare = (x: number): number => (transform.invertX(x) - left) / (right - left);
         this.#change({ shares: [toShare(left), toShare(right)] });
       });
@@ -53,13 +55,13 @@ export class Viewer {
   start(): void {
     this.root.querySelector('.still')!.replaceWith(this.figure);
     select(this.surface).call(this.#zoom).on('dblclick.zoom', null);
-    this.showScene(chooseFirstScene(this.sight));
+    this.showScene(chooseFirstScene(this.view));
     this.#draw();
     new ResizeObserver(() => {
       const width = this.root.clientWidth;
-      if (width === this.sight.width || width === 0) return;
+      if (width === this.view.width || width === 0) return;
       this.filter({ width });
-      this.#showShares(...this.sight.shares);
+      this.#showShares(...this.view.shares);
     }).observe(this.root);
   }
 
@@ -73,14 +75,14 @@ export class Viewer {
   }
 
   toggleStretch(): void {
-    const { fromMs, toMs } = buildStage(this.sight);
+    const { fromMs, toMs } = buildViewport(this.view);
     this.wantsStretch = !this.wantsStretch;
     this.showScene(this.scene);
-    this.#showShares(this.sight.axis.toShare(fromMs), this.sight.axis.toShare(toMs));
+    this.#showShares(this.view.axis.toShare(fromMs), this.view.axis.toShare(toMs));
   }
 
   /** Changes something that can change the height of the lanes. */
-  filter(change: Partial<Sight>): void {
+  filter(change: Partial<FigureView>): void {
     this.#rows = null;
     this.#change(change);
   }
@@ -91,12 +93,13 @@ export class Viewer {
 
   /** Moves the view by a part of its width. */
   panBy(part: number): void {
-    const [from, to] = this.sight.shares;
+    const [from, to] = this.view.shares;
     this.#showShares(from + part * (to - from), to + part * (to - from));
   }
 
   choose(selected: PageSubject | null): void {
     this.#change({ selected });
+    this.#hasNewSelection = selected !== null;
     this.figure.querySelector('.details')!.innerHTML = joinMarkup(
       selected && writeDetails(this.timeline, selected),
     );
@@ -107,9 +110,9 @@ export class Viewer {
     this.choose(subject);
     const range = findSubjectRange(this.timeline, subject);
     if (range === null) return;
-    const stage = buildStage(this.sight);
-    const isInView = range.fromMs >= stage.fromMs && range.toMs <= stage.toMs;
-    const isTiny = !this.sight.axis.isStretched && stage.toX(range.toMs) - stage.toX(range.fromMs) < 12;
+    const viewport = buildViewport(this.view);
+    const isInView = range.fromMs >= viewport.fromMs && range.toMs <= viewport.toMs;
+    const isTiny = !this.view.axis.isStretched && viewport.toX(range.toMs) - viewport.toX(range.fromMs) < 12;
     if (!isInView || isTiny) this.showRange(range);
   }
 
@@ -117,7 +120,7 @@ export class Viewer {
     const holds = (scene: TimeRange): boolean => scene.fromMs <= fromMs && toMs <= scene.toMs;
     const { scenes } = this.timeline;
     if (this.scene >= 0 && !holds(scenes[this.scene]!)) this.showScene(scenes.findIndex(holds));
-    const { axis } = this.sight;
+    const { axis } = this.view;
     const marginMs = Math.max(5, (toMs - fromMs) * 0.4);
     const [from, to] = [axis.toShare(fromMs), axis.toShare(toMs)];
     const margin = Math.max((to - from) * 0.4, (axis.toShare(toMs + marginMs) - to) / 2);
@@ -125,8 +128,8 @@ export class Viewer {
   }
 
   #showShares(from: number, to: number): void {
-    const { left, right } = buildStage(this.sight);
-    const { axis } = this.sight;
+    const { left, right } = buildViewport(this.view);
+    const { axis } = this.view;
     // The narrowest view is about a tenth of a millisecond.
     const scaleMax = Math.max(10, (axis.toMs(1) - axis.toMs(0)) * 10);
     const scale = Math.max(1, Math.min(scaleMax, 1 / (to - from)));
@@ -140,8 +143,8 @@ export class Viewer {
     this.#zoom.transform(select(this.surface), zoomIdentity.translate(shift, 0).scale(scale));
   }
 
-  #change(change: Partial<Sight>): void {
-    this.sight = { ...this.sight, ...change };
+  #change(change: Partial<FigureView>): void {
+    this.view = { ...this.view, ...change };
     if (this.#isDue) return;
     this.#isDue = true;
     this.surface.ariaBusy = 'true';
@@ -153,20 +156,33 @@ export class Viewer {
   #draw(): void {
     this.#isDue = false;
     if (this.#rows === null) {
-      const whole: Sight = { ...this.sight, shares: [0, 1], selected: null };
-      this.#rows = drawDiagram(whole, buildStage(whole)).rows;
+      const whole: FigureView = { ...this.view, shares: [0, 1], selected: null };
+      this.#rows = drawDiagram(whole, buildViewport(whole)).rows;
     }
-    const { sheets, caption, targets } = drawFigure(this.sight, this.#rows);
+    const { sheets, caption, targets } = drawFigure(this.view, this.#rows);
     this.surface.innerHTML = sheets.markup;
     this.surface.ariaBusy = 'false';
     this.figure.querySelector('figcaption')!.textContent = caption;
     this.targets = targets;
     this.onDrawn();
+    if (this.#hasNewSelection) this.#uncoverLanes();
+    this.#hasNewSelection = false;
+  }
+
+  /** Scrolls until the lanes are between the axis and the panel. If they are too high for that, the selected label stays in view. */
+  #uncoverLanes(): void {
+    const measure = (selector: string): DOMRect | undefined =>
+      this.figure.querySelector(selector)?.getBoundingClientRect();
+    const [diagram, ruler, panel] = [measure('.diagram')!, measure('.ruler')!, measure('.details')!];
+    const covered = diagram.bottom + panel.height + 8 - document.documentElement.clientHeight;
+    const distance = Math.max(covered, Math.min(0, diagram.top - ruler.height));
+    const labelTop = measure('.flag.followed')?.top ?? Infinity;
+    scrollBy(0, Math.ceil(Math.min(distance, labelTop - ruler.height - 4)));
   }
 }
 
 /** A short run fits into one view. A longer one opens with its first scene that has operations. */
-function chooseFirstScene({ timeline: { scenes, operations }, width }: Sight): number {
+function chooseFirstScene({ timeline: { scenes, operations }, width }: FigureView): number {
   if (operations.length <= Math.max(8, width / 55) || scenes.length < 2) return -1;
   return scenes.findIndex(({ toMs }) => operations[0]!.fromMs < toMs);
 }

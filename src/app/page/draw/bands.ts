@@ -2,7 +2,7 @@ import { tag, type Markup } from '../markup.ts';
 import type { TimeRange, Timeline } from '../page-data.ts';
 import { fitLabel, measureLabel } from './flags.ts';
 import { Pen } from './pen.ts';
-import { clampToStage, printSubject, type Stage, type PageSubject } from './sight.ts';
+import { clampToViewport, printSubject, type Viewport, type PageSubject } from './view.ts';
 
 export const bandHeight = 17;
 const rowsMax = 8;
@@ -16,13 +16,13 @@ interface Band {
 }
 
 /** Returns the spans in view. Among very many, the widest stay. */
-function findBands(timeline: Timeline, list: 'faults' | 'alarms' | 'states', stage: Stage): Band[] {
+function findBands(timeline: Timeline, list: 'faults' | 'alarms' | 'states', viewport: Viewport): Band[] {
   const spans: readonly (TimeRange & { readonly text: string })[] = timeline[list];
   return spans
     .flatMap(({ fromMs, toMs, text }, index) => {
-      if (fromMs >= stage.toMs || toMs <= stage.fromMs) return [];
-      const left = clampToStage(stage, stage.toX(fromMs));
-      const width = Math.max(2, clampToStage(stage, stage.toX(toMs)) - left);
+      if (fromMs >= viewport.toMs || toMs <= viewport.fromMs) return [];
+      const left = clampToViewport(viewport, viewport.toX(fromMs));
+      const width = Math.max(2, clampToViewport(viewport, viewport.toX(toMs)) - left);
       return [{ left, width, text, subject: { list, index } }];
     })
     .toSorted((a, b) => b.width - a.width)
@@ -31,26 +31,26 @@ function findBands(timeline: Timeline, list: 'faults' | 'alarms' | 'states', sta
 }
 
 /** Tints the times of faults and alarms behind a diagram or a plot, and divides the scenes. */
-export function tintTroubles(timeline: Timeline, stage: Stage, top: number, bottom: number): Markup[] {
-  const pen = new Pen(stage);
+export function tintTroubles(timeline: Timeline, viewport: Viewport, top: number, bottom: number): Markup[] {
+  const pen = new Pen(viewport);
   for (const list of ['faults', 'alarms'] as const) {
-    for (const { left, width } of findBands(timeline, list, stage))
+    for (const { left, width } of findBands(timeline, list, viewport))
       pen.box(`tint ${list}`, [left, top], width, bottom - top);
   }
   for (const { fromMs } of timeline.scenes.slice(1, bandsMax))
-    pen.line('divider', [stage.toX(fromMs), top], [stage.toX(fromMs), bottom]);
+    pen.line('divider', [viewport.toX(fromMs), top], [viewport.toX(fromMs), bottom]);
   return pen.finish();
 }
 
 /** Draws faults and alarms as named bars. A name that is longer than its bar continues beside it. */
-export function drawTroubles(timeline: Timeline, stage: Stage): { bars: Markup[]; rows: number } {
+export function drawTroubles(timeline: Timeline, viewport: Viewport): { bars: Markup[]; rows: number } {
   const rows: (readonly [number, number])[][] = [];
-  const bands = [...findBands(timeline, 'faults', stage), ...findBands(timeline, 'alarms', stage)];
+  const bands = [...findBands(timeline, 'faults', viewport), ...findBands(timeline, 'alarms', viewport)];
   const bars = bands.map((band) => {
     const sign = band.subject.list === 'alarms' ? '! ' : '';
-    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(300, stage.right - 16)));
+    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(300, viewport.right - 16)));
     const textWidth = measureLabel(text) + 8;
-    const textLeft = Math.min(band.left, stage.right - textWidth);
+    const textLeft = Math.min(band.left, viewport.right - textWidth);
     const end = Math.max(band.left + band.width, textLeft + textWidth);
     let row = 0;
     while (row < rowsMax && rows[row]?.some(([from, to]) => textLeft < to - 0.5 && from < end - 0.5))
@@ -66,10 +66,10 @@ export function drawTroubles(timeline: Timeline, stage: Stage): { bars: Markup[]
 /** Draws the states of the nodes under the lines of their lanes. The words are separate, to stand above the messages. */
 export function drawStates(
   timeline: Timeline,
-  stage: Stage,
+  viewport: Viewport,
   laneYs: readonly number[],
 ): { bar: Markup; words: Markup }[] {
-  const bands = findBands(timeline, 'states', stage).map((band) => ({
+  const bands = findBands(timeline, 'states', viewport).map((band) => ({
     ...band,
     state: timeline.states[band.subject.index]!,
   }));

@@ -1,12 +1,22 @@
 import { tag, type Markup } from '../markup.ts';
+import { finalReadsLane } from '../page-data.ts';
 import { printCount } from '../wording.ts';
-import { bandHeight, drawStates, drawTroubles, tintTroubles } from './bands.ts';
-import { chooseCast, type Cast } from './cast.ts';
-import { drawFlag, findFlagTop, fitLabel, flagRowHeight, placeFlags, type PlacedFlag } from './flags.ts';
+import { drawStates, drawTroubles, tintTroubles } from './bands.ts';
+import { chooseVisible, type VisibleItems } from './visible.ts';
+import {
+  drawFlag,
+  findFlagTop,
+  fitLabel,
+  flagPriorities,
+  placeFlags,
+  type LaneFlag,
+  type PlacedFlag,
+} from './flags.ts';
 import { collectFlags } from './lane-flags.ts';
+import { fitRows, laneRowsMax, stackLanes, type DiagramRows } from './lane-heights.ts';
 import { Pen, type PointerTarget } from './pen.ts';
 import { drawSheet } from './ruler.ts';
-import type { Sight, Stage } from './sight.ts';
+import type { FigureView, Viewport } from './view.ts';
 import {
   drawContradictionLines,
   drawCrowds,
@@ -16,12 +26,6 @@ import {
   type Easel,
 } from './traffic.ts';
 
-/** The rows that the labels take. A zoomed diagram keeps those of the whole, so that its lanes do not jump. */
-export interface DiagramRows {
-  readonly troubles: number;
-  readonly lanes: readonly number[];
-}
-
 export interface DrawnDiagram {
   readonly svg: Markup;
   readonly rows: DiagramRows;
@@ -30,41 +34,31 @@ export interface DrawnDiagram {
   readonly caption: string;
 }
 
-export function drawDiagram(sight: Sight, stage: Stage, keptRows?: DiagramRows): DrawnDiagram {
-  const { timeline } = sight;
-  const cast = chooseCast(sight, stage);
-  const isCrowded = cast.operations.crowd.length > 0;
-  const rowsMax = isCrowded || timeline.lanes.length > 16 ? 2 : timeline.lanes.length > 9 ? 5 : 9;
-  const wanted = collectFlags(sight, stage, cast);
-  const flags = wanted.map((ofLane, lane) => placeFlags(ofLane, stage, keptRows?.lanes[lane] ?? rowsMax));
-  const troubles = drawTroubles(timeline, stage);
-  const rows = {
-    troubles: Math.max(troubles.rows, keptRows?.troubles ?? 0),
-    lanes:
-      keptRows?.lanes ??
-      flags.map((ofLane, lane) =>
-        Math.max(
-          isCrowded && timeline.lanes[lane]?.kind === 'node' ? 2 : 1,
-          ...ofLane.map(({ row }) => row + 1),
-        ),
-      ),
-  };
-  const { laneYs, height } = stackLanes(sight, rows);
+export function drawDiagram(view: FigureView, viewport: Viewport, keptRows?: DiagramRows): DrawnDiagram {
+  const { timeline } = view;
+  const visible = chooseVisible(view, viewport);
+  const wanted = collectFlags(view, viewport, visible);
+  const troubles = drawTroubles(timeline, viewport);
+  const rows = keptRows
+    ? { ...keptRows, troubles: Math.max(troubles.rows, keptRows.troubles) }
+    : fitRows(timeline, troubles.rows, countRows(view, viewport, visible, wanted));
+  const flags = wanted.map((ofLane, lane) => placeFlags(ofLane, viewport, rows.lanes[lane]!));
+  const { laneYs, flagYs, height } = stackLanes(timeline, rows);
 
-  const easel = { timeline, stage, cast, laneYs, pen: new Pen(stage), frontPen: new Pen(stage) };
+  const easel = { timeline, viewport, visible, laneYs, pen: new Pen(viewport), frontPen: new Pen(viewport) };
   drawCrowds(easel);
   drawMessageLines(easel);
   drawContradictionLines(easel);
   drawOperationLines(easel);
   drawEventMarks(easel);
-  for (const [lane, ofLane] of flags.entries()) drawPoles(easel.pen, ofLane, laneYs[lane]!);
+  for (const [lane, ofLane] of flags.entries()) drawPoles(easel.pen, ofLane, laneYs[lane]!, flagYs[lane]!);
 
-  const states = drawStates(timeline, stage, laneYs);
-  const isFollowing = cast.followedOperations.size + cast.followedMessages.size > 0;
+  const states = drawStates(timeline, viewport, laneYs);
+  const isFollowing = visible.followedOperations.size + visible.followedMessages.size > 0;
   const svg = drawSheet(
     { style: `diagram${isFollowing ? ' following' : ''}`, title: 'Space-time diagram', height },
-    sight,
-    tintTroubles(timeline, stage, 0, height),
+    view,
+    tintTroubles(timeline, viewport, 0, height),
     troubles.bars,
     states.map(({ bar }) => bar),
     drawLanes(easel),
@@ -75,66 +69,68 @@ export function drawDiagram(sight: Sight, stage: Stage, keptRows?: DiagramRows):
       tag(
         'g',
         { 'data-lane': timeline.lanes[lane]?.name ?? null },
-        ofLane.map((flag) => drawFlag(flag, laneYs[lane]!)),
+        ofLane.map((flag) => drawFlag(flag, flagYs[lane]!)),
       ),
     ),
   );
-  const [asked, placed] = [wanted, flags].map((all) => all.flat().filter(({ rank }) => rank > 0).length);
+  const [asked, placed] = [wanted, flags].map(
+    (all) => all.flat().filter(({ priority }) => priority > flagPriorities.filler).length,
+  );
   const targets = [...easel.frontPen.targets, ...easel.pen.targets];
-  return { svg, rows, targets, caption: writeCaption(sight, cast, asked! - placed!) };
+  return { svg, rows, targets, caption: writeCaption(view, visible, asked! - placed!) };
 }
 
-function stackLanes({ timeline }: Sight, rows: DiagramRows): { laneYs: number[]; height: number } {
-  const { lanes, events } = timeline;
-  const isRoomy = lanes.length <= 12;
-  let y = rows.troubles * (bandHeight + 2) + 2;
-  // The lane of the whole cluster is the top one, if it has events.
-  const hasClusterLane = events.some(({ lane }) => lane === null);
-  if (hasClusterLane) y += rows.lanes.at(-1)! * flagRowHeight + 10;
-  const clusterY = hasClusterLane ? y : -100;
-  if (hasClusterLane) y += 8;
-  const laneYs = lanes.map(({ kind }, lane) => {
-    const isFirstOfKind = lane > 0 && lanes[lane - 1]!.kind !== kind;
-    y += rows.lanes[lane]! * flagRowHeight + 10 + (isFirstOfKind ? 16 : 0);
-    const lineY = y;
-    y += (kind === 'node' ? bandHeight : 2) + (isRoomy ? (kind === 'node' ? 20 : 8) : 0);
-    return lineY;
-  });
-  return { laneYs: [...laneYs, clusterY], height: y + 6 };
+/** Returns the rows that each lane would take. A crowd has few labels, but its nodes need rows for them after a zoom. */
+function countRows(
+  { timeline }: FigureView,
+  viewport: Viewport,
+  visible: VisibleItems,
+  flags: readonly LaneFlag[][],
+): number[] {
+  const isCrowded = visible.operations.crowd.length > 0;
+  return flags.map((ofLane, lane) =>
+    Math.max(
+      isCrowded && timeline.lanes[lane]?.kind === 'node' ? 2 : 1,
+      ...placeFlags(ofLane, viewport, isCrowded ? 2 : laneRowsMax).map(({ row }) => row + 1),
+    ),
+  );
 }
 
-function drawLanes({ timeline, stage, laneYs }: Easel): Markup[] {
+function drawLanes({ timeline, viewport, laneYs }: Easel): Markup[] {
   return [...timeline.lanes, { name: 'cluster', kind: 'cluster' }].flatMap(({ name, kind }, lane) => {
     const y = laneYs[lane]!;
     if (y < 0) return [];
     return tag(
       'g',
       { class: `lane ${kind}` },
-      tag('line', { x1: stage.left, x2: stage.right, y1: y, y2: y }),
-      tag('text', { x: stage.left - 10, y: y + 4 }, fitLabel(name, (stage.left - 13) * 0.92)),
+      tag('line', { x1: viewport.left, x2: viewport.right, y1: y, y2: y }),
+      tag('text', { x: viewport.left - 10, y: y + 4 }, fitLabel(name, (viewport.left - 13) * 0.92)),
     );
   });
 }
 
-function drawPoles(pen: Pen, flags: readonly PlacedFlag[], laneY: number): void {
-  for (const flag of flags) pen.line('pole', [flag.x, laneY - 4], [flag.x, findFlagTop(flag, laneY) + 8]);
+function drawPoles(pen: Pen, flags: readonly PlacedFlag[], laneY: number, flagY: number): void {
+  for (const flag of flags) pen.line('pole', [flag.x, laneY - 4], [flag.x, findFlagTop(flag, flagY) + 8]);
 }
 
 function writeCaption(
-  { timeline, hiddenClasses }: Sight,
-  { operations, messages, events }: Cast,
+  { timeline, hiddenClasses }: FigureView,
+  { operations, messages, events }: VisibleItems,
   unlabelled: number,
 ): string {
-  const [ofOperations, ofMessages] = [operations, messages].map(
-    ({ single, crowd }) => crowd.length || single.length,
+  const [ofOperations, ofMessages] = [operations, messages].map(({ single, crowd }) =>
+    crowd.length > 0 ? crowd : single,
   );
+  const finalLane = timeline.lanes.findIndex(({ name }) => name === finalReadsLane);
+  const finals = ofOperations!.filter((i) => timeline.operations[i]!.lane === finalLane).length;
+  const andFinals = finals === 0 ? '' : `, ${printCount(finals, 'final read')}`;
   const crowds = [operations.crowd.length > 0 && 'operations', messages.crowd.length > 0 && 'sent messages'];
   const hidden = timeline.messageClasses.filter((_, i) => hiddenClasses.has(i)).map(({ name }) => name);
   const counted = crowds.filter(Boolean).join(' and ');
   return [
-    `In view: ${printCount(ofOperations!, 'operation')} and ${printCount(ofMessages!, 'message')}.`,
+    `In view: ${printCount(ofOperations!.length - finals, 'operation')}${andFinals} and ${printCount(ofMessages!.length, 'message')}.`,
     counted !== '' &&
-      `They are too many to draw one by one, so the bars on a lane count its ${counted}, with lost ones at the foot. Marks show only a sample.`,
+      `They are too many to draw one by one, so the bars on a lane count its ${counted}: from the foot, lost ones (red), refused, unknown or late ones (amber) and the rest. Marks show only a sample.`,
     hidden.length > 0 && `Hidden messages: ${hidden.join(', ')}.`,
     events.crowd.length > 0 &&
       `${printCount(events.crowd.length - events.single.length, 'event')} not drawn.`,

@@ -1,5 +1,5 @@
 import { tag, type Markup } from '../markup.ts';
-import { printSubject, type Stage, type PageSubject } from './sight.ts';
+import { printSubject, type Viewport, type PageSubject } from './view.ts';
 
 /** A label above a lane, on a pole that stands at its time. */
 export interface LaneFlag {
@@ -8,8 +8,8 @@ export interface LaneFlag {
   /** A second part, which is never struck through. */
   readonly remark: string;
   readonly style: string;
-  /** If room is short, a higher rank gets it first. Rank 1 stands above the higher ones, and rank 0 only fills rows that exist anyway. */
-  readonly rank: number;
+  /** One of `flagPriorities`. */
+  readonly priority: number;
   readonly subject: PageSubject;
 }
 
@@ -18,6 +18,19 @@ export interface PlacedFlag extends LaneFlag {
   readonly width: number;
   readonly row: number;
 }
+
+/** If room is short, the flag with the higher priority gets it. */
+export const flagPriorities = {
+  /** Takes a free place in the rows of other flags, and never adds a row. */
+  filler: 0,
+  /** Is placed after all higher ones, so that those stay next to the lane. */
+  event: 1,
+  read: 2,
+  write: 3,
+  crash: 4,
+  finding: 5,
+  selected: 6,
+} as const;
 
 export const flagRowHeight = 18;
 
@@ -35,14 +48,17 @@ export function fitLabel(text: string, width: number): string {
 }
 
 /** Stacks the flags of one lane so that none overlaps another, and leaves out those without room. */
-export function placeFlags(flags: readonly LaneFlag[], stage: Stage, rowsMax: number): PlacedFlag[] {
+export function placeFlags(flags: readonly LaneFlag[], viewport: Viewport, rowsMax: number): PlacedFlag[] {
   // From right to left, a burst becomes a staircase that reads downwards, and whose poles cross no label.
   const byTime = flags.toSorted((a, b) => b.x - a.x);
-  const needed = [...byTime.filter(({ rank }) => rank > 1), ...byTime.filter(({ rank }) => rank === 1)];
+  const needed = [
+    ...byTime.filter(({ priority }) => priority > flagPriorities.event),
+    ...byTime.filter(({ priority }) => priority === flagPriorities.event),
+  ];
   let rows: PlacedFlag[][] = [];
   const place = (flag: LaneFlag, limit: number): boolean => {
     const width = measureLabel(flag.text + flag.remark) + 8;
-    const left = Math.max(0, Math.min(flag.x, stage.right - width));
+    const left = Math.max(0, Math.min(flag.x, viewport.right - width));
     for (let row = 0; row < limit; row += 1) {
       const others = (rows[row] ??= []);
       if (others.some((other) => left < other.left + other.width + 3 && other.left < left + width + 3))
@@ -54,10 +70,10 @@ export function placeFlags(flags: readonly LaneFlag[], stage: Stage, rowsMax: nu
   };
   if (!needed.every((flag) => place(flag, rowsMax))) {
     rows = [];
-    for (const flag of needed.toSorted((a, b) => b.rank - a.rank)) place(flag, rowsMax);
+    for (const flag of needed.toSorted((a, b) => b.priority - a.priority)) place(flag, rowsMax);
   }
   const rowsUsed = Math.min(rowsMax, Math.max(1, rows.length));
-  for (const flag of byTime) if (flag.rank === 0) place(flag, rowsUsed);
+  for (const flag of byTime) if (flag.priority === flagPriorities.filler) place(flag, rowsUsed);
   return rows.flat();
 }
 
@@ -66,15 +82,15 @@ export function findFlagTop({ row }: PlacedFlag, laneY: number): number {
 }
 
 export function drawFlag(flag: PlacedFlag, laneY: number): Markup {
-  const y = findFlagTop(flag, laneY);
+  const [x, y] = [Math.round(flag.left), findFlagTop(flag, laneY)];
   return tag(
     'g',
     { class: `flag ${flag.style}`, 'data-subject': printSubject(flag.subject) },
-    tag('rect', { x: flag.left, y, width: flag.width, height: flagRowHeight - 2, rx: 3 }),
+    tag('rect', { x, y, width: Math.round(flag.width), height: flagRowHeight - 2 }),
     tag(
       'text',
-      { x: flag.left + 4, y: y + 12 },
-      tag('tspan', {}, flag.text),
+      { x: x + 4, y: y + 12 },
+      flag.remark === '' ? flag.text : tag('tspan', {}, flag.text),
       flag.remark !== '' && tag('tspan', { class: 'remark' }, flag.remark),
     ),
   );

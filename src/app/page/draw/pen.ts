@@ -1,7 +1,6 @@
-import { roundPixel, tag, type Markup } from '../markup.ts';
-import type { Stage, PageSubject } from './sight.ts';
-
-export type PixelPoint = readonly [x: number, y: number];
+import { tag, type Markup } from '../markup.ts';
+import { PathText, type PixelPoint } from './path-text.ts';
+import type { Viewport, PageSubject } from './view.ts';
 
 /** A line that the pointer can find. */
 export interface PointerTarget {
@@ -10,35 +9,36 @@ export interface PointerTarget {
   readonly subject: PageSubject;
 }
 
+/** Each mark is a closed path, and the place of its start from the centre. */
 const marks = {
-  dot: 'm-3.5 0a3.5 3.5 0 1 0 7 0a3.5 3.5 0 1 0-7 0',
-  square: 'm-3.5-3.5h7v7h-7z',
-  smallDot: 'm-2 0a2 2 0 1 0 4 0a2 2 0 1 0-4 0',
-  smallSquare: 'm-2-2h4v4h-4z',
-  plus: 'm-4.5 0h9m-4.5-4.5v9',
-  diamond: 'm0-5l5 5l-5 5l-5-5z',
-  cross: 'm-3.5-3.5l7 7m0-7l-7 7',
-  bigCross: 'm-5-5l10 10m0-10l-10 10',
-  pause: 'm-2-3.5v7m4-7v7',
-  ring: 'm-9 0a9 9 0 1 0 18 0a9 9 0 1 0-18 0',
-  tick: 'm0-4v8',
-};
+  dot: ['a3.5 3.5 0 1 0 .1 0', [0, -3.5]],
+  square: ['h7v7h-7', [-3.5, -3.5]],
+  smallDot: ['a2 2 0 1 0 .1 0', [0, -2]],
+  smallSquare: ['h4v4h-4', [-2, -2]],
+  plus: ['h4.5h-9h4.5v4.5v-9', [0, 0]],
+  diamond: ['l5 5-5 5-5-5', [0, -5]],
+  cross: ['l3.5 3.5-7-7 3.5 3.5 3.5-3.5-7 7', [0, 0]],
+  bigCross: ['l5 5-10-10 5 5 5-5-10 10', [0, 0]],
+  pause: ['v7zm4 0v7zm-4 0', [-2, -3.5]],
+  ring: ['a9 9 0 1 0 .1 0', [0, -9]],
+  tick: ['v8', [0, -4]],
+} as const;
 
 export type PenMark = keyof typeof marks;
 
 /** Collects all shapes of one style in one path, so that thousands of lines are a few elements. */
 export class Pen {
   readonly targets: PointerTarget[] = [];
-  readonly #paths = new Map<string, string>();
-  readonly #stage: Pick<Stage, 'left' | 'right'>;
+  readonly #paths = new Map<string, PathText>();
+  readonly #viewport: Pick<Viewport, 'left' | 'right'>;
 
-  constructor(stage: Pick<Stage, 'left' | 'right'>) {
-    this.#stage = stage;
+  constructor(viewport: Pick<Viewport, 'left' | 'right'>) {
+    this.#viewport = viewport;
   }
 
-  /** Draws only the part on the stage: a browser is slow with dashes on a line of a million pixels. */
+  /** Draws only the part in the viewport: a browser is slow with dashes on a line of a million pixels. */
   line(style: string, from: PixelPoint, to: PixelPoint, subject?: PageSubject): void {
-    const { left, right } = this.#stage;
+    const { left, right } = this.#viewport;
     if (Math.max(from[0], to[0]) < left - 0.5 || Math.min(from[0], to[0]) > right + 0.5) return;
     const cut = ([x, y]: PixelPoint): PixelPoint => {
       const inside = Math.max(left, Math.min(right, x));
@@ -47,7 +47,7 @@ export class Pen {
         : [inside, y + ((inside - x) * (to[1] - from[1])) / (to[0] - from[0])];
     };
     const [start, end] = [cut(from), cut(to)];
-    this.#add(style, `M${printPoint(start)}L${printPoint(end)}`);
+    this.#findPath(style).addLine([start, end]);
     if (subject) this.targets.push({ from: start, to: end, subject });
   }
 
@@ -55,35 +55,35 @@ export class Pen {
     this.line(style, from, to, subject);
     if (!this.#has(to)) return;
     const angle = Math.atan2(from[1] - to[1], from[0] - to[0]);
-    const corner = (turn: number): string =>
-      printPoint([to[0] + 7 * Math.cos(angle + turn), to[1] + 7 * Math.sin(angle + turn)]);
-    this.#add(`${style} solid`, `M${printPoint(to)}L${corner(0.36)} ${corner(-0.36)}z`);
+    const findCorner = (turn: number): PixelPoint => [
+      to[0] + 7 * Math.cos(angle + turn),
+      to[1] + 7 * Math.sin(angle + turn),
+    ];
+    this.#findPath(`${style} solid`).addLine([findCorner(0.36), to, findCorner(-0.36)]);
   }
 
   mark(style: string, mark: PenMark, at: PixelPoint, subject?: PageSubject): void {
     if (!this.#has(at)) return;
-    this.#add(style, `M${printPoint(at)}${marks[mark]}`);
+    const [outline, offset] = marks[mark];
+    this.#findPath(style).addShape(at, outline, offset);
     if (subject) this.targets.push({ from: at, to: at, subject });
   }
 
   box(style: string, [x, y]: PixelPoint, width: number, height: number): void {
-    const across = roundPixel(width);
-    this.#add(style, `M${printPoint([x, y])}h${across}v${roundPixel(height)}h${-across}z`);
+    const across = Math.max(1, Math.round(x + width) - Math.round(x));
+    this.#findPath(style).addShape([x, y], `h${across}v${Math.round(height)}h${-across}`);
   }
 
   finish(): Markup[] {
-    return [...this.#paths].map(([style, d]) => tag('path', { class: style, d }));
+    return [...this.#paths].map(([style, { text }]) => tag('path', { class: style, d: text }));
   }
 
   #has([x]: PixelPoint): boolean {
-    return x >= this.#stage.left - 0.5 && x <= this.#stage.right + 0.5;
+    return x >= this.#viewport.left - 0.5 && x <= this.#viewport.right + 0.5;
   }
 
-  #add(style: string, shape: string): void {
-    this.#paths.set(style, (this.#paths.get(style) ?? '') + shape);
+  #findPath(style: string): PathText {
+    if (!this.#paths.has(style)) this.#paths.set(style, new PathText());
+    return this.#paths.get(style)!;
   }
-}
-
-export function printPoint([x, y]: PixelPoint): string {
-  return `${roundPixel(x)} ${roundPixel(y)}`;
 }

@@ -2,9 +2,10 @@ import { bisector, max, nice } from 'd3-array';
 import { tag, type Markup } from '../markup.ts';
 import type { Plot } from '../page-data.ts';
 import { tintTroubles } from './bands.ts';
-import { Pen, printPoint, type PixelPoint } from './pen.ts';
+import { PathText, type PixelPoint } from './path-text.ts';
+import { Pen } from './pen.ts';
 import { drawSheet } from './ruler.ts';
-import { clampToStage, type Sight, type Stage } from './sight.ts';
+import { clampToViewport, type FigureView, type Viewport } from './view.ts';
 
 type Points = Plot['series'][number]['points'];
 
@@ -20,27 +21,34 @@ export function findPlotValue(points: Points, ms: number): number | null {
   return points[byTime.right(points, ms) - 1]?.[1] ?? null;
 }
 
-export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
+export function drawPlot(plot: Plot, view: FigureView, viewport: Viewport): Markup {
   const known = plot.series.flatMap(({ points }) => max(points, ([, value]) => value) ?? []);
   if (max(known) === 0)
     return tag('div', { class: 'plot' }, tag('p', {}, tag('b', {}, plot.title), tag('span', {}, 'always 0')));
-  const visible = plot.series.map(({ points }) =>
-    points.slice(Math.max(0, byTime.right(points, stage.fromMs) - 1), byTime.left(points, stage.toMs) + 1),
+  const inView = plot.series.map(({ points }) =>
+    points.slice(
+      Math.max(0, byTime.right(points, viewport.fromMs) - 1),
+      byTime.left(points, viewport.toMs) + 1,
+    ),
   );
   const isBars = plot.shape === 'bars';
-  const drawn = isBars ? stackSeries(visible) : visible;
+  const drawn = isBars ? stackSeries(inView) : inView;
   const highest = nice(0, max(drawn, (points) => max(points, ([, value]) => value)) || 1, 2)[1];
   const toY = (value: number): number => bottom - (value / highest) * (bottom - top);
-  const pen = new Pen(stage);
+  const pen = new Pen(viewport);
   const scale = [0, highest / 2, highest].map((value) => {
-    pen.line('grid', [stage.left, toY(value)], [stage.right, toY(value)]);
-    return tag('text', { x: stage.left - 10, y: toY(value) + 4 }, compact.format(value));
+    pen.line('grid', [viewport.left, toY(value)], [viewport.right, toY(value)]);
+    return tag(
+      'text',
+      { x: viewport.left - 10, y: toY(value) + 4 },
+      isTime(plot) ? printSpan(value) : compact.format(value),
+    );
   });
   // With many series the columns are wider, so that the size of the drawing stays bounded.
   const column = Math.ceil(drawn.length / 6);
-  const dots = new Pen(stage);
+  const dots = new Pen(viewport);
   const paths = drawn.map((points, i) => {
-    const runs = traceRuns(points, plot.shape, stage, toY).map((run) => thinOut(run, column));
+    const runs = traceRuns(points, plot.shape, viewport, toY).map((run) => thinOut(run, column));
     // A value between two gaps has no line.
     for (const run of runs)
       if (plot.shape === 'lines' && run.length === 1)
@@ -48,8 +56,9 @@ export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
     const closed = runs.map((run): PixelPoint[] =>
       isBars ? [[run[0]![0], bottom], ...run, [run.at(-1)![0], bottom]] : run,
     );
-    const d = closed.map((run) => `M${run.map(printPoint).join(' ')}`).join('');
-    return tag('path', { class: styleSeries(plot, i), d });
+    const path = new PathText();
+    for (const run of closed) path.addLine(run);
+    return tag('path', { class: styleSeries(plot, i), d: path.text });
   });
   return tag(
     'div',
@@ -57,14 +66,24 @@ export function drawPlot(plot: Plot, sight: Sight, stage: Stage): Markup {
     drawHeading(plot),
     drawSheet(
       { style: 'chart', title: plot.title, height: bottom + 8 },
-      sight,
-      tintTroubles(sight.timeline, stage, top, bottom),
+      view,
+      tintTroubles(view.timeline, viewport, top, bottom),
       pen.finish(),
       scale,
       paths.toReversed(),
       dots.finish(),
     ),
   );
+}
+
+/** The scale of such a plot names its own units. */
+function isTime({ unit }: Plot): boolean {
+  return unit === 'ms';
+}
+
+function printSpan(ms: number): string {
+  if (ms === 0) return '0';
+  return ms < 1000 ? `${compact.format(ms)} ms` : `${compact.format(ms / 1000)} s`;
 }
 
 function styleSeries({ shape }: Plot, i: number): string {
@@ -85,7 +104,7 @@ function drawHeading(plot: Plot): Markup {
     'p',
     {},
     tag('b', {}, plot.title),
-    tag('span', {}, plot.unit),
+    !isTime(plot) && tag('span', {}, plot.unit),
     names,
     others > 0 && tag('span', {}, `and ${others} more`),
   );
@@ -107,7 +126,7 @@ function stackSeries(series: readonly Points[]): Points[] {
 function traceRuns(
   points: Points,
   shape: Plot['shape'],
-  stage: Stage,
+  viewport: Viewport,
   toY: (value: number) => number,
 ): PixelPoint[][] {
   const runs: PixelPoint[][] = [[]];
@@ -116,17 +135,17 @@ function traceRuns(
       runs.push([]);
       continue;
     }
-    const x = stage.toX(ms);
-    const inside = clampToStage(stage, x);
+    const x = viewport.toX(ms);
+    const inside = clampToViewport(viewport, x);
     if (shape === 'lines') {
       // A point outside moves along its line to the edge.
       const [otherMs, other] = points[x < inside ? i + 1 : i - 1] ?? [ms, null];
-      const part = x === inside || other === null ? 0 : (inside - x) / (stage.toX(otherMs) - x || 1);
+      const part = x === inside || other === null ? 0 : (inside - x) / (viewport.toX(otherMs) - x || 1);
       if (x === inside || other !== null)
         runs.at(-1)!.push([inside, toY(value + part * ((other ?? 0) - value))]);
-    } else if (x <= stage.right) {
-      const lastEndMs = shape === 'bars' ? 2 * ms - (points[i - 1]?.[0] ?? ms) : stage.toMs;
-      const end = clampToStage(stage, stage.toX(points[i + 1]?.[0] ?? lastEndMs));
+    } else if (x <= viewport.right) {
+      const lastEndMs = shape === 'bars' ? 2 * ms - (points[i - 1]?.[0] ?? ms) : viewport.toMs;
+      const end = clampToViewport(viewport, viewport.toX(points[i + 1]?.[0] ?? lastEndMs));
       runs.at(-1)!.push([inside, toY(value)], [end, toY(value)]);
     }
   }

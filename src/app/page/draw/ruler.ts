@@ -3,14 +3,14 @@ import { tag, type Markup, type MarkupChild } from '../markup.ts';
 import { printElapsed } from '../wording.ts';
 import { fitLabel, measureLabel } from './flags.ts';
 import { Pen } from './pen.ts';
-import { clampToStage, type Sight, type Stage } from './sight.ts';
+import { clampToViewport, type FigureView, type Viewport } from './view.ts';
 
 const markCount = 120;
 
-/** One SVG as wide as the sight. */
+/** One SVG as wide as the view. */
 export function drawSheet(
   { style, title, height }: { style: string; title: string; height: number },
-  { width }: Pick<Sight, 'width'>,
+  { width }: Pick<FigureView, 'width'>,
   ...children: MarkupChild[]
 ): Markup {
   const viewBox = `0 0 ${width} ${height}`;
@@ -18,54 +18,58 @@ export function drawSheet(
 }
 
 /** Names the scenes above the axis, if several are in view. */
-export function drawSceneTitles(sight: Sight, stage: Stage): Markup | null {
-  const { axis, timeline } = sight;
+export function drawSceneTitles(view: FigureView, viewport: Viewport): Markup | null {
+  const { axis, timeline } = view;
   const scenes = timeline.scenes.filter(
     ({ fromMs, toMs }) => toMs > axis.toMs(0) + 1 && fromMs < axis.toMs(1) - 1,
   );
   if (scenes.length < 2) return null;
-  const pen = new Pen(stage);
+  const pen = new Pen(viewport);
   const titles = scenes.map(({ title, fromMs, toMs }) => {
-    const [left, right] = [clampToStage(stage, stage.toX(fromMs)), clampToStage(stage, stage.toX(toMs))];
+    const [left, right] = [
+      clampToViewport(viewport, viewport.toX(fromMs)),
+      clampToViewport(viewport, viewport.toX(toMs)),
+    ];
     if (right - left < 4) return null;
     pen.box('scene', [left + 1, 1], right - left - 2, 18);
     return tag('text', { x: left + 6, y: 14 }, fitLabel(title, right - left - 10));
   });
-  return drawSheet({ style: 'scenes', title: 'Scenes', height: 21 }, sight, pen.finish(), titles);
+  return drawSheet({ style: 'scenes', title: 'Scenes', height: 21 }, view, pen.finish(), titles);
 }
 
 /** Draws the time axis. Its small marks are equal steps of time, so they crowd where time is compressed. */
-export function drawRuler(sight: Sight, stage: Stage): Markup {
-  const pen = new Pen(stage);
-  pen.line('rule', [stage.left, 27], [stage.right, 27]);
-  for (const ms of ticks(stage.fromMs, stage.toMs, markCount))
-    pen.line('rule', [stage.toX(ms), 22], [stage.toX(ms), 27]);
-  const labels = chooseTimes(sight, stage).map(({ x, text }) => {
+export function drawRuler(view: FigureView, viewport: Viewport): Markup {
+  const pen = new Pen(viewport);
+  pen.line('rule', [viewport.left, 27], [viewport.right, 27]);
+  for (const ms of ticks(viewport.fromMs, viewport.toMs, markCount))
+    pen.line('rule', [viewport.toX(ms), 22], [viewport.toX(ms), 27]);
+  const labels = chooseTimes(view, viewport).map(({ x, text }) => {
     pen.line('rule major', [x, 17], [x, 27]);
     return tag('text', { x, y: 13 }, text);
   });
-  return drawSheet({ style: 'ruler', title: 'Time axis', height: 28 }, sight, pen.finish(), labels);
+  return drawSheet({ style: 'ruler', title: 'Time axis', height: 28 }, view, pen.finish(), labels);
 }
 
-export function explainRuler({ axis }: Sight, { fromMs, toMs }: Stage): string {
+export function explainRuler({ axis }: FigureView, { fromMs, toMs }: Viewport): string {
   if (!axis.isStretched) return '';
   const step = printElapsed(tickStep(fromMs, toMs, markCount));
   return `Time is not to scale: the marks of the axis are ${step} apart, and crowd where quiet time is compressed.`;
 }
 
 /** Round times get a label first. On a stretched axis, finer ones fill the wide places. */
-function chooseTimes({ axis, width }: Sight, stage: Stage): { x: number; text: string }[] {
+function chooseTimes({ axis, width }: FigureView, viewport: Viewport): { x: number; text: string }[] {
   const chosen: { x: number; text: string }[] = [];
   const offer = (ms: number): void => {
-    const [x, text] = [stage.toX(ms), `${Number((ms / 1000).toFixed(6))} s`];
+    const [x, text] = [viewport.toX(ms), `${Number((ms / 1000).toFixed(6))} s`];
     const half = measureLabel(text) / 2;
     const isFree = chosen.every((other) => Math.abs(other.x - x) > half + measureLabel(other.text) / 2 + 22);
-    if (isFree && x >= stage.left - 0.5 && x + half <= width) chosen.push({ x, text });
+    if (isFree && x >= viewport.left - 0.5 && x + half <= width) chosen.push({ x, text });
   };
-  ticks(stage.fromMs, stage.toMs, (stage.right - stage.left) / 110).forEach(offer);
+  ticks(viewport.fromMs, viewport.toMs, (viewport.right - viewport.left) / 110).forEach(offer);
   if (!axis.isStretched) return chosen;
-  for (let step = 10 ** Math.floor(Math.log10(stage.toMs - stage.fromMs)); step >= 1; step /= 10) {
-    for (let x = stage.left; x < stage.right; x += 20) offer(Math.round(stage.toTime(x) / step) * step);
+  for (let step = 10 ** Math.floor(Math.log10(viewport.toMs - viewport.fromMs)); step >= 1; step /= 10) {
+    for (let x = viewport.left; x < viewport.right; x += 20)
+      offer(Math.round(viewport.toTime(x) / step) * step);
   }
   return chosen;
 }

@@ -1,15 +1,16 @@
 import { quantile, sum } from 'd3-array';
 import type { PageMessage, Timeline } from '../page-data.ts';
-import type { Cast } from './cast.ts';
+import type { VisibleItems } from './visible.ts';
 import { findTurn, styleOperation } from './lane-flags.ts';
-import type { Pen, PixelPoint } from './pen.ts';
-import { clampToStage, type Stage } from './sight.ts';
+import type { PixelPoint } from './path-text.ts';
+import type { Pen } from './pen.ts';
+import { clampToViewport, type Viewport } from './view.ts';
 
 /** The parts of a diagram share this while they are drawn. */
 export interface Easel {
   readonly timeline: Timeline;
-  readonly stage: Stage;
-  readonly cast: Cast;
+  readonly viewport: Viewport;
+  readonly visible: VisibleItems;
   /** The height of each lane's line; the last is that of the whole cluster. */
   readonly laneYs: readonly number[];
   readonly pen: Pen;
@@ -17,18 +18,18 @@ export interface Easel {
   readonly frontPen: Pen;
 }
 
-export function drawMessageLines({ timeline, stage, cast, laneYs, pen, frontPen }: Easel): void {
-  for (const index of cast.messages.single) {
+export function drawMessageLines({ timeline, viewport, visible, laneYs, pen, frontPen }: Easel): void {
+  for (const index of visible.messages.single) {
     const message = timeline.messages[index]!;
-    const from: PixelPoint = [stage.toX(message.sentMs), laneYs[message.from]!];
+    const from: PixelPoint = [viewport.toX(message.sentMs), laneYs[message.from]!];
     // Messages that carry an operation matter most, so the others are paler.
     const isPale = message.operations.length === 0 && message.fate !== 'lost';
     const style = `message ${message.fate}${isPale ? ' pale' : ''}`;
     const subject = { list: 'messages', index } as const;
-    const own = cast.followedMessages.has(index) ? frontPen : pen;
+    const own = visible.followedMessages.has(index) ? frontPen : pen;
     const toY = laneYs[message.to]!;
     if (message.arrivedMs !== null) {
-      own.arrow(style, from, [stage.toX(message.arrivedMs), toY], subject);
+      own.arrow(style, from, [viewport.toX(message.arrivedMs), toY], subject);
       continue;
     }
     // The line stops early, so that it cannot seem to reach a lane in between.
@@ -43,20 +44,20 @@ function chooseEndMark({ fate }: PageMessage): 'cross' | 'pause' | 'dot' {
   return fate === 'held' ? 'pause' : 'dot';
 }
 
-export function drawOperationLines({ timeline, stage, cast, laneYs, pen, frontPen }: Easel): void {
-  for (const index of cast.operations.single) {
+export function drawOperationLines({ timeline, viewport, visible, laneYs, pen, frontPen }: Easel): void {
+  for (const index of visible.operations.single) {
     const operation = timeline.operations[index]!;
     const { lane, node, fromMs, toMs, kind, loss } = operation;
-    const isFollowed = cast.followedOperations.has(index);
+    const isFollowed = visible.followedOperations.has(index);
     const own = isFollowed ? frontPen : pen;
     const style = styleOperation(operation);
     const subject = { list: 'operations', index } as const;
-    const start: PixelPoint = [stage.toX(fromMs), laneYs[lane]!];
-    const end: PixelPoint = [stage.toX(toMs ?? fromMs), start[1]];
+    const start: PixelPoint = [viewport.toX(fromMs), laneYs[lane]!];
+    const end: PixelPoint = [viewport.toX(toMs ?? fromMs), start[1]];
     if (node !== null) {
-      const [arrives, leaves] = findTurn(operation, stage);
+      const [arrives, leaves] = findTurn(operation, viewport);
       const y = laneYs[node]!;
-      if (isFollowed || cast.operations.crowd.length === 0) {
+      if (isFollowed || visible.operations.crowd.length === 0) {
         own.arrow(`request ${style}`, start, [arrives, y], subject);
         if (toMs !== null) own.arrow(`request reply ${style}`, [leaves, y], end, subject);
       }
@@ -69,15 +70,15 @@ export function drawOperationLines({ timeline, stage, cast, laneYs, pen, frontPe
 }
 
 /** Rings the operations of each contradiction, and joins them. */
-export function drawContradictionLines({ timeline, stage, cast, laneYs, pen, frontPen }: Easel): void {
-  const drawn = new Set(cast.operations.single);
+export function drawContradictionLines({ timeline, viewport, visible, laneYs, pen, frontPen }: Easel): void {
+  const drawn = new Set(visible.operations.single);
   for (const [index, { operations }] of timeline.contradictions.entries()) {
-    const own = operations.every((i) => cast.followedOperations.has(i)) ? frontPen : pen;
+    const own = operations.every((i) => visible.followedOperations.has(i)) ? frontPen : pen;
     const points = operations
-      .filter((i) => drawn.has(i) && cast.contradicting.get(i)?.includes(index))
+      .filter((i) => drawn.has(i) && visible.contradicting.get(i)?.includes(index))
       .map((i): PixelPoint => {
         const { fromMs, lane } = timeline.operations[i]!;
-        return [stage.toX(fromMs), laneYs[lane]!];
+        return [viewport.toX(fromMs), laneYs[lane]!];
       })
       .toSorted((a, b) => a[0] - b[0]);
     for (const [i, point] of points.entries()) {
@@ -87,10 +88,10 @@ export function drawContradictionLines({ timeline, stage, cast, laneYs, pen, fro
   }
 }
 
-export function drawEventMarks({ timeline, stage, cast, laneYs, pen }: Easel): void {
-  for (const index of cast.events.single) {
+export function drawEventMarks({ timeline, viewport, visible, laneYs, pen }: Easel): void {
+  for (const index of visible.events.single) {
     const { lane, atMs, kind } = timeline.events[index]!;
-    const at: PixelPoint = [stage.toX(atMs), laneYs.at(lane ?? -1)!];
+    const at: PixelPoint = [viewport.toX(atMs), laneYs.at(lane ?? -1)!];
     pen.mark(`mark event ${kind}`, kind === 'detail' ? 'tick' : 'diamond', at, { list: 'events', index });
   }
 }
@@ -100,19 +101,19 @@ const barHeightMax = 18;
 
 /** Draws things that are too many as bars on their lanes. Troubled ones are at the foot of a bar. */
 export function drawCrowds(easel: Easel): void {
-  const { timeline, cast } = easel;
-  drawCrowd(easel, cast.operations.crowd, ['gone', 'unknown', 'write'], (i) => {
+  const { timeline, visible } = easel;
+  drawCrowd(easel, visible.operations.crowd, ['gone', 'unknown', 'write'], (i) => {
     const { lane, fromMs, loss, outcome } = timeline.operations[i]!;
     return [lane, fromMs, loss === null ? (outcome === 'ok' ? 2 : 1) : 0];
   });
-  drawCrowd(easel, cast.messages.crowd, ['lost', 'held', 'delivered'], (i) => {
+  drawCrowd(easel, visible.messages.crowd, ['lost', 'held', 'delivered'], (i) => {
     const { from, sentMs, fate } = timeline.messages[i]!;
     return [from, sentMs, fate === 'lost' ? 0 : fate === 'held' || fate === 'delayed' ? 1 : 2];
   });
 }
 
 function drawCrowd(
-  { stage, laneYs, pen }: Easel,
+  { viewport, laneYs, pen }: Easel,
   indexes: readonly number[],
   styles: readonly string[],
   locate: (i: number) => readonly [lane: number, ms: number, layer: number],
@@ -120,11 +121,14 @@ function drawCrowd(
   if (indexes.length === 0) return;
   // With many lanes the bars are wider, so that their number stays bounded.
   const width = binWidth * Math.ceil(laneYs.length / 24);
-  const bins = Math.ceil((stage.right - stage.left) / width);
+  const bins = Math.ceil((viewport.right - viewport.left) / width);
   const counts = new Map<number, number[]>();
   for (const i of indexes) {
     const [lane, ms, layer] = locate(i);
-    const bin = Math.min(bins - 1, Math.floor((clampToStage(stage, stage.toX(ms)) - stage.left) / width));
+    const bin = Math.min(
+      bins - 1,
+      Math.floor((clampToViewport(viewport, viewport.toX(ms)) - viewport.left) / width),
+    );
     let layers = counts.get(lane * bins + bin);
     if (layers === undefined) counts.set(lane * bins + bin, (layers = [0, 0, 0]));
     layers[layer]! += 1;
@@ -140,7 +144,7 @@ function drawCrowd(
       if (amount === 0) continue;
       const height = Math.max(2, Math.round((amount / Math.max(most, sum(layers))) * barHeightMax));
       y -= height;
-      pen.box(`crowd ${styles[layer]}`, [stage.left + (place % bins) * width, y], width - 1, height);
+      pen.box(`crowd ${styles[layer]}`, [viewport.left + (place % bins) * width, y], width - 1, height);
     }
   }
 }

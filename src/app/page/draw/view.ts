@@ -8,7 +8,7 @@ export interface PageSubject {
 }
 
 /** Everything that decides how a timeline is drawn. */
-export interface Sight {
+export interface FigureView {
   readonly timeline: Timeline;
   readonly axis: TimeAxis;
   /** The visible part of the axis, as shares from 0 to 1. */
@@ -18,10 +18,12 @@ export interface Sight {
   readonly keys: ReadonlySet<string> | null;
   readonly hiddenClasses: ReadonlySet<number>;
   readonly selected: PageSubject | null;
+  /** Above these numbers, bars count the things in view. That bounds the size of a drawing, however long the run was. */
+  readonly singleMax: Readonly<Record<'operations' | 'messages' | 'events', number>>;
 }
 
 /** The visible time, and its place in pixels. The diagram and the plots share it. */
-export interface Stage extends TimeRange {
+export interface Viewport extends TimeRange {
   readonly left: number;
   readonly right: number;
   toX(ms: number): number;
@@ -29,13 +31,14 @@ export interface Stage extends TimeRange {
   shows(fromMs: number, toMs: number | null): boolean;
 }
 
-export function buildFirstSight(timeline: Timeline, axis: TimeAxis, width: number): Sight {
+export function buildFirstView(timeline: Timeline, axis: TimeAxis, width: number): FigureView {
   const routine = timeline.messageClasses.flatMap(({ isRoutine }, i) => (isRoutine ? [i] : []));
   const hiddenClasses = new Set(routine);
-  return { timeline, axis, shares: [0, 1], width, keys: null, hiddenClasses, selected: null };
+  const singleMax = { operations: 250, messages: 900, events: 300 };
+  return { timeline, axis, shares: [0, 1], width, keys: null, hiddenClasses, selected: null, singleMax };
 }
 
-export function buildStage({ timeline, axis, shares: [from, to], width }: Sight): Stage {
+export function buildViewport({ timeline, axis, shares: [from, to], width }: FigureView): Viewport {
   const longestName = Math.max(7, ...timeline.lanes.map(({ name }) => name.length));
   const left = Math.min(longestName, width < 600 ? 7 : 14) * 7.3 + 14;
   const right = width - 10;
@@ -52,7 +55,7 @@ export function buildStage({ timeline, axis, shares: [from, to], width }: Sight)
   };
 }
 
-export function clampToStage({ left, right }: Stage, x: number): number {
+export function clampToViewport({ left, right }: Viewport, x: number): number {
   return Math.max(left, Math.min(right, x));
 }
 

@@ -1,16 +1,17 @@
 import type { PageOperation } from '../page-data.ts';
-import { findFollowed, type Sight, type Stage } from './sight.ts';
+import { findFollowed, type FigureView, type Viewport } from './view.ts';
 
 /** The things in view, as indexes. `single` things are drawn one by one, `crowd` things as counts over time. */
-export interface CastPart {
+export interface VisibleIndexes {
   readonly single: readonly number[];
   readonly crowd: readonly number[];
 }
 
-export interface Cast {
-  readonly operations: CastPart;
-  readonly messages: CastPart;
-  readonly events: CastPart;
+/** The operations, messages and events that pass the filters and lie in the viewport. */
+export interface VisibleItems {
+  readonly operations: VisibleIndexes;
+  readonly messages: VisibleIndexes;
+  readonly events: VisibleIndexes;
   readonly followedOperations: ReadonlySet<number>;
   readonly followedMessages: ReadonlySet<number>;
   /** The contradictions of each operation that is in one. */
@@ -18,14 +19,15 @@ export interface Cast {
   isOnQuietLane(operation: number): boolean;
 }
 
-/** These limits bound the size of a drawing, however long the run was. */
-const singleMax = { operations: 250, messages: 900, events: 300 };
 const notableMax = 60;
 /** A contradiction with more operations would cover the diagram, so it is drawn only while it is selected. */
 export const contradictionSizeMax = 12;
 
 /** Applies the filters, and decides which things are drawn one by one. */
-export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, stage: Stage): Cast {
+export function chooseVisible(
+  { timeline, keys, hiddenClasses, selected, singleMax }: FigureView,
+  viewport: Viewport,
+): VisibleItems {
   const followedOperations = new Set(findFollowed(timeline, selected));
   const followedMessages = new Set<number>();
   const contradicting = new Map<number, number[]>();
@@ -39,11 +41,11 @@ export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, s
   const operations = findIndexes(
     timeline.operations,
     (operation, i) =>
-      stage.shows(operation.fromMs, operation.toMs) &&
+      viewport.shows(operation.fromMs, operation.toMs) &&
       (keys === null || hasKey(operation) || followedOperations.has(i)),
   );
   const messages = findIndexes(timeline.messages, (message, i) => {
-    if (!stage.shows(message.sentMs, message.arrivedMs)) return false;
+    if (!viewport.shows(message.sentMs, message.arrivedMs)) return false;
     const isFollowed =
       selected?.list === 'messages'
         ? selected.index === i
@@ -54,7 +56,7 @@ export function chooseCast({ timeline, keys, hiddenClasses, selected }: Sight, s
   });
   const events = findIndexes(
     timeline.events,
-    ({ atMs, key }) => stage.shows(atMs, null) && (keys === null || key === null || keys.has(key)),
+    ({ atMs, key }) => viewport.shows(atMs, null) && (keys === null || key === null || keys.has(key)),
   );
   // Operations that a person typed beside a load must not vanish in it.
   const byLane = Map.groupBy(operations, (i) => timeline.operations[i]!.lane);
@@ -84,7 +86,11 @@ function findIndexes<Item>(items: readonly Item[], test: (item: Item, i: number)
 }
 
 /** In a crowd, an even sample of each notable kind is also drawn one by one. */
-function divide(indexes: number[], limit: number, notable: readonly ((i: number) => boolean)[]): CastPart {
+function divide(
+  indexes: number[],
+  limit: number,
+  notable: readonly ((i: number) => boolean)[],
+): VisibleIndexes {
   if (indexes.length <= limit) return { single: indexes, crowd: [] };
   const single = notable.flatMap((isNotable) => {
     const found = indexes.filter(isNotable);
