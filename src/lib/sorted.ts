@@ -9,3 +9,8 @@ export function countBefore(count: number, isPast: (index: number) => boolean): 
   }
   return low;
 }
+
+/** The index of the first item that is not `isBefore`, in a list in which those come first. */
+export function findBoundary<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  return countBefore(items.length, (i) => !isBefore(items[i]!));
+}

@@ -1,5 +1,6 @@
 import {
   appendFileSync,
+  truncateSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -106,10 +107,7 @@ test('a copy equals the recording and has no secret; damaged files give gaps', a
   const copy = createCopy();
   const original = readRecording(dir);
   expect(whole(readRecording(copy))).toEqual(whole(original));
-  expect(original.histories.map(({ name, report }) => [name, report !== null])).toEqual([
-    ['manual', false],
-    ['l1', true],
-  ]);
+  expect(original.histories.map(({ name }) => name)).toEqual(['manual', 'l1']);
   const { token } = JSON.parse(readFileSync(join(dir, 'cluster.json'), 'utf8')) as { token: string };
   const files = readdirSync(copy, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('json'),
@@ -133,6 +131,9 @@ test('a copy equals the recording and has no secret; damaged files give gaps', a
     writeFileSync(path, lines.with(1, lines[1]!.slice(0, -2)).join('\n'));
   };
   expect(damage('events.ndjson', spoilLine).gaps).toEqual(['The file of events lacks 1 event.']);
+  expect(damage('events.ndjson', (path) => truncateSync(path, 1000)).gaps).toContainEqual(
+    expect.stringMatching(/^The last events are missing/),
+  );
   expect(damage('history/l1.ndjson', spoilLine).gaps).toEqual([
     expect.stringMatching(/^The history l1 is left out, because line 2/),
   ]);

@@ -32,7 +32,7 @@ export interface ReplayedOperation {
 export function prepareReplay(recording: Recording, fromMs: number, toMs: number): ReplayedRun {
   const { snapshots, events, histories } = recording;
   // A replay shows no messages, so it does not miss them.
-  const gaps = recording.gaps.filter((gap) => !/\bmessages\b/i.test(gap) || /\bsnapshots\b/i.test(gap));
+  const gaps = recording.gaps.filter((gap) => !recording.messageGaps.includes(gap));
   const [first] = snapshots;
   if (first === undefined || first.tMs > toMs)
     throw usageError('watch', ['This run has no snapshots, so there is nothing to play.', ...gaps].join(' '));

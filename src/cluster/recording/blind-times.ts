@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../model/event.ts';
+import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { Batch } from '../../node/process/recording/batch-journal.ts';
 
 /** A time in which a node may have run, but from which its journal has nothing. */
@@ -47,7 +47,7 @@ function findStandstillUs(events: readonly ClusterEvent[], latestUs: number): nu
   for (const { name, tMs } of events) {
     if (name === 'paused') pausedUs ??= tMs * 1000;
     else if (name === 'resumed') pausedUs = null;
-    else if (['killed', 'exited', 'stopped', 'up'].includes(name)) return pausedUs ?? tMs * 1000;
+    else if (Object.hasOwn(processEndings, name) || name === 'up') return pausedUs ?? tMs * 1000;
   }
   return latestUs;
 }

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { findBoundary } from './link-times.ts';
+import { findBoundary } from '../../lib/sorted.ts';
 
 /** A `reset`, which begins a new life of the data. */
 export interface NewLife {

@@ -2,7 +2,8 @@ import type { ClusterEvent } from '../../model/event.ts';
 import type { FaultsRecord } from '../../node/process/recording/records.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { BlindTime } from './blind-times.ts';
-import { findBoundary, LinkTimes } from './link-times.ts';
+import { findBoundary } from '../../lib/sorted.ts';
+import { LinkTimes } from './link-times.ts';
 import type { MatchedMessage } from './match-messages.ts';
 import type { MessageFate } from './recording.ts';
 

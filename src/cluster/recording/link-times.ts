@@ -3,17 +3,7 @@ import { isFor } from '../../faults/shape.ts';
 import type { FaultsRecord } from '../../node/process/recording/records.ts';
 import type { MessageClass } from '../../replication/message-class.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-
-/** The index of the first item that is not `isBefore`, in a list in which those come first. */
-export function findBoundary<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isBefore(items[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+import { findBoundary } from '../../lib/sorted.ts';
 
 interface Period {
   readonly fromUs: number;

@@ -3,7 +3,7 @@ import type { LossRecord, NodeJournalRecord } from '../../node/process/recording
 import type { Lane, MessageClass } from '../../replication/message-class.ts';
 import type { MessageNote } from '../../replication/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { findBoundary } from './link-times.ts';
+import { findBoundary } from '../../lib/sorted.ts';
 
 /** All records about one message. */
 export interface MatchedMessage {

@@ -1,7 +1,7 @@
 import { shortenForNote, type CarriedWrite } from '../../replication/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Operation } from '../../verify/history/operation.ts';
-import { findBoundary } from './link-times.ts';
+import { findBoundary } from '../../lib/sorted.ts';
 import type { OperationPlace, RecordedHistory } from './recording.ts';
 
 interface Indexed {

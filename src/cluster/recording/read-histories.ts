@@ -5,7 +5,7 @@ import { readHistory } from '../../verify/history/read-history.ts';
 import { listNames, parseOrNull, readTextOrNull } from './files.ts';
 import type { RecordedHistory } from './recording.ts';
 
-/** Reads the histories of all lives of the data, and adds to `gaps`. */
+/** Reads all histories, also those from before a reset, and adds to `gaps`. */
 export function readRecordedHistories(dir: string, gaps: string[]): readonly RecordedHistory[] {
   const files = [
     ...listHistories(paths.formerHistories(dir)).map((path) => ({ path, name: manualHistory })),
@@ -18,8 +18,7 @@ export function readRecordedHistories(dir: string, gaps: string[]): readonly Rec
         gaps.push(`The history ${name} is left out, because ${read}.`);
         return [];
       }
-      const report = parseOrNull(readTextOrNull(paths.loadReport(dir, name)) ?? '');
-      return [{ ...read, report: typeof report === 'object' ? report : null }];
+      return [read];
     })
     .toSorted((a, b) => a.beganMs - b.beganMs);
 }
@@ -29,7 +28,7 @@ function listHistories(dir: string): readonly string[] {
 }
 
 /** Returns the reason if the history is of no use. */
-function readOne(path: string, name: string): Omit<RecordedHistory, 'report'> | string {
+function readOne(path: string, name: string): RecordedHistory | string {
   const whole = readTextOrNull(path);
   if (whole === null) return 'its file cannot be read';
   // A command may be writing the last line just now.

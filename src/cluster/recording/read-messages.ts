@@ -13,7 +13,7 @@ import { createAbsenceCheck, listNewLives } from './cluster-phases.ts';
 import { FateJudge } from './fates.ts';
 import { formatAxisTime } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
-import { findBoundary } from './link-times.ts';
+import { findBoundary } from '../../lib/sorted.ts';
 import { matchMessages, type MatchedMessage } from './match-messages.ts';
 import { readBatches, type Batches } from './read-batches.ts';
 import type { RecordedMessage, Recording } from './recording.ts';

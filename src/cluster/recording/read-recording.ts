@@ -1,7 +1,7 @@
 import { chmodSync, copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterEvent } from '../../model/event.ts';
-import { builtInEngine, type ClusterSpec } from '../../model/spec.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import { isSpec, readRecord } from '../control/cluster-record.ts';
 import { ReplabError, stateFileError } from '../control/errors.ts';
 import { snapshotJournal } from '../control/recording-facts.ts';
@@ -35,13 +35,18 @@ export function readRecording(dir: string): Recording {
   const snapshots = readRecordedSnapshots(journals.get(snapshotJournal) ?? [], gaps);
   const histories = readRecordedHistories(dir, gaps);
   const events = readRecordedEvents(dir, gaps);
-  gaps.push(...describeUnrecorded(spec, events, snapshots.length));
+  gaps.push(...describeUnrecorded(events, snapshots.length));
   const endMs = Math.max(events.at(-1)?.tMs ?? 0, snapshots.at(-1)?.tMs ?? 0, ...histories.map(findEndMs));
-  const known = { spec, version, originMs, endMs, events, snapshots, histories, gaps };
-  return {
-    ...known,
-    ...(spec.engine === builtInEngine ? openMessages(journals, known, gaps) : { readMessages: () => [] }),
-  };
+  if ((snapshots.at(-1)?.events ?? 0) > (events.at(-1)?.seq ?? Infinity))
+    gaps.push('The last events are missing, so lost writes and the states of nodes may be missing too.');
+  const known = { spec, version, originMs, endMs, events, snapshots, histories };
+  if (spec.engine !== builtInEngine) {
+    const gap = `Messages between the nodes are not recorded, because ${spec.engine} has its own protocol.`;
+    return { ...known, gaps: [...gaps, gap], messageGaps: [gap], readMessages: () => [] };
+  }
+  const messageGaps: string[] = [];
+  const messages = openMessages(journals, known, messageGaps);
+  return { ...known, ...messages, gaps: [...gaps, ...messageGaps], messageGaps };
 }
 
 /**
@@ -99,7 +104,7 @@ function copyIfThere(from: string, to: string): void {
   }
 }
 
-function describeUnrecorded(spec: ClusterSpec, events: readonly ClusterEvent[], snapshots: number): string[] {
+function describeUnrecorded(events: readonly ClusterEvent[], snapshots: number): string[] {
   const ups = events.filter(({ name }) => name === 'up');
   const gaps = ups.flatMap(({ tMs, fields }, i) => {
     if (fields['recorded'] !== false) return [];
@@ -112,8 +117,6 @@ function describeUnrecorded(spec: ClusterSpec, events: readonly ClusterEvent[], 
   });
   if (gaps.length === 0 && snapshots === 0)
     gaps.push('No snapshot was recorded. The disk may have been nearly full.');
-  if (spec.engine !== builtInEngine)
-    gaps.push(`Messages between the nodes are not recorded, because ${spec.engine} has its own protocol.`);
   return gaps;
 }
 

@@ -24,20 +24,20 @@ export interface Recording {
   readonly histories: readonly RecordedHistory[];
   /** The parts that are missing and the reasons, one sentence each. */
   readonly gaps: readonly string[];
+  /** The sentences among `gaps` that are only about messages. */
+  readonly messageGaps: readonly string[];
   /** The messages between nodes that were sent or under way in this time, in the order in which they were sent. */
   readMessages(fromMs: number, toMs: number): readonly RecordedMessage[];
 }
 
 export interface RecordedHistory {
-  /** The id of a load, or `manual`. There is one `manual` for each life of the data. */
+  /** The id of a load, or `manual`. Each reset begins another `manual`. */
   readonly name: string;
   /** The contents of its file, for checkers. */
   readonly text: string;
   /** The times of its operations count from `beganMs`. */
   readonly history: History;
   readonly beganMs: number;
-  /** The report of a load that has ended (`replab.load/1`); else null. */
-  readonly report: object | null;
 }
 
 /**

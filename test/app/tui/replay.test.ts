@@ -102,12 +102,15 @@ describe('frames of a replay', () => {
       'Snapshots are missing.',
       'A history is left out.',
     ];
-    const { press, text } = openAt(recordStory({ gaps }), 1000);
+    const messageGaps = gaps.slice(0, 1);
+    const { press, text } = openAt(recordStory({ gaps, messageGaps }), 1000);
     expect(text()).toMatch(/▲ Snapshots are missing\. +\? has more/);
     press('?');
     expect(text()).toContain('A history is left out.');
     expect(text()).not.toContain('Messages');
-    expect(() => recordStory({ gaps, snapshots: [] })).toThrow('nothing to play. Snapshots are missing.');
+    expect(() => recordStory({ gaps, messageGaps, snapshots: [] })).toThrow(
+      'nothing to play. Snapshots are missing.',
+    );
   });
 });
 

@@ -40,11 +40,11 @@ export function recordStory(over: Partial<Recording> = {}): ReplayedRun {
         name: 'l1',
         text: '',
         beganMs: 1000,
-        report: null,
         history: { header: {}, keyed: false, operations },
       },
     ],
     gaps: [],
+    messageGaps: [],
     endMs: 75_000,
     ...over,
   } as Recording;
