@@ -1,6 +1,5 @@
 import {
   appendFileSync,
-  truncateSync,
   readdirSync,
   readFileSync,
   rmSync,

@@ -1,9 +1,10 @@
-import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { explainReadError, userFileError } from '../../../cluster/control/errors.ts';
+import { explainReadError } from '../../../cluster/control/errors.ts';
 import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts, type AnswerVerdict } from './task.ts';
+import { replaceUserFile } from '../../commands/user-file.ts';
 
 export const answerSchema = 'replab.answers/1';
 
@@ -28,16 +29,8 @@ export const longestStudentName = 60;
 const mostBytes = 1024 * 1024;
 const mostAnswers = 100;
 
-/** Replaces the file in one step, so that an interruption cannot leave half of it. */
 export function writeAnswerFile(path: string, answers: AnswerFile): void {
-  const unfinished = `${path}.${process.pid}.tmp`;
-  try {
-    writeFileSync(unfinished, `${JSON.stringify(answers, null, 2)}\n`, { mode: 0o600 });
-    renameSync(unfinished, path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOTDIR') rmSync(unfinished, { force: true });
-    throw userFileError('lab', path, error);
-  }
+  replaceUserFile('lab', path, `${JSON.stringify(answers, null, 2)}\n`, 0o600);
 }
 
 /** Reads a file that may be hostile. A string says why it is no answer file, and quotes nothing of it. */

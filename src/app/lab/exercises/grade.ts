@@ -128,8 +128,7 @@ class Grader {
     const judge = (): Promise<JudgedAnswer> =>
       judgeTask({ lab, task, lines: given.commands }, this.#seeded(seed)());
     const first = await judge();
-    const isSettled = first.verdict === 'wrong' && given.verdict !== 'right';
-    if (isSettled || (first.verdict === 'right' && given.verdict === 'right')) return first;
+    if (first.verdict !== 'unknown' && first.verdict === given.verdict) return first;
     const second = await judge();
     if (first.verdict === 'unknown' || second.verdict === 'unknown' || first.verdict === second.verdict)
       return second;
