@@ -4,7 +4,7 @@ import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf } from '../../verify/history/steps.ts';
 import { isList } from '../../verify/history/value.ts';
-import type { PageOperation } from '../page/page-data.ts';
+import { finalReadsLane, type PageOperation } from '../page/page-data.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 
@@ -47,7 +47,7 @@ const otherClients = 'other clients';
 
 /** Commands without `--as` share a lane, and so do the final reads of a load. */
 function nameClient({ session, process, final }: Operation): string {
-  if (final) return 'final reads';
+  if (final) return finalReadsLane;
   return session === String(process) ? 'client' : session;
 }
 
