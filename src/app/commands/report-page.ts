@@ -19,7 +19,7 @@ import { replaceUserFile } from './user-file.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'>;
 
-/** The most operations in a diagram, and as many messages. A lab's page is handed out, so it has to stay small. */
+/** The most operations in the diagrams of a run, and as many messages. A lab's page is handed out, so it has to stay small. */
 const mostDrawn = { lab: 6000, other: 100_000 };
 /** The time for each claim. */
 const budgetMs = 3000;
@@ -82,8 +82,9 @@ async function buildTimelines(
       return `${String(error.facts['detail'])}.`;
     }
   };
+  const most = Math.floor(mostDrawn[kind] / clusters.length);
   const timelines: CountedTimeline[] = [];
-  for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most: mostDrawn[kind] }));
+  for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most }));
   return timelines;
 }
 
