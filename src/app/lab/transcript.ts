@@ -67,7 +67,7 @@ export class LabTranscript {
     const failed = failures.map(({ line, said }) => ({ name: `line ${line}`, value: said.slice(0, 300) }));
     return {
       schema: 'replab.lab-page/1',
-      title: lab.front.title,
+      title: lab.engine === null ? lab.front.title : `${lab.front.title} (${lab.engine})`,
       verdict: { text: verdict, tone: toneOf(verdict) },
       facts: [...facts, ...failed],
       again: [again],

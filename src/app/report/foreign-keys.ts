@@ -30,7 +30,8 @@ export function removeForeignKeys(
   const keys = new Set(writes.flatMap(({ key }) => (key !== null && used.has(key) ? [key] : [])));
   let own = removeKeys(recorded, keys);
   // The keys of a load are its own, so a value that it has not written is a real finding there.
-  for (let i = 0; name === manualHistory && i < mostSearches; i += 1) {
+  if (name !== manualHistory) return { own, keys: [...keys] };
+  for (let i = 0; i < mostSearches; i += 1) {
     const key = findKeyFromElsewhere(own.history);
     if (key === null) break;
     own = removeKeys(recorded, keys.add(key));

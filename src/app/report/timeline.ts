@@ -55,7 +55,9 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     title: spec.name,
     settings: listSettings(spec),
     totals: listTotals(counts),
-    notes: [...recording.gaps, ...notes, ...describeEnd(request), ...diagram.notes],
+    notes: [...recording.gaps, ...notes, ...describeEnd(request), ...diagram.notes].map((note) =>
+      note.replaceAll('`', ''),
+    ),
     plots: [
       ...mode.gauges.flatMap((gauge) => plotGauge(gauge, snapshots, range) ?? []),
       ...plotOperations(

@@ -44,11 +44,12 @@ const faces = [
 
 test.for(faces)('each gauge of $name reads a number that its replicas have', ({ fields }) => {
   const own = Object.fromEntries(fields.replica.map(({ name, shape }) => [name, shape]));
+  // All modes have `behind`.
   expect(fields.page.gauges).not.toEqual([]);
   for (const { path } of fields.page.gauges) {
     const shape = path.reduce<ValueShape | undefined>(
       (outer, name) => (outer?.kind === 'object' ? outer.fields[name] : undefined),
-      objectShape(own),
+      objectShape({ behind: scalar('number'), ...own }),
     );
     expect({ path, shape }).toEqual({ path, shape: scalar('number') });
   }

@@ -15,7 +15,8 @@ import { parseShards } from '../../token.ts';
 export function createLeaderPage(unit: string): ModePage {
   return {
     gauges: [
-      createGauge('Lag of each follower', unit, ['lag', 'entries']),
+      // Not `lag.entries`, which is null where a log counts bytes.
+      createGauge('Lag of each follower', unit, ['behind']),
       createGauge('Time for which each follower has been behind', 'ms', ['lag', 'appliedMs']),
     ],
     isLeading: ({ role }) => role === 'leader',
