@@ -25,7 +25,7 @@ export const loadErrors = {
     (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
     (f) =>
       `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now.'}`,
-    '`replab ls` lists the clusters. For a lab, give `replab lab run` the option --report FILE, or --keep.',
+    '`replab ls` lists the clusters. For a lab, add --report FILE or --keep to the command that runs it.',
   ),
   'several-loads': row(
     usage,

@@ -55,7 +55,7 @@ async function startLimited({ ok, shell }: User): Promise<void> {
 export const loadAdvice: Readonly<Record<keyof typeof loadErrors, Advice>> = {
   'several-histories': [{ before: [brief, brief], line: 'check', then: ['check l1'] }],
   'no-such-history': [{ line: 'check l9', then: ['check l1'] }],
-  'no-such-run': { forPeople: 'which run is meant' },
+  'no-such-run': [{ line: 'watch --once --replay c9', then: ['watch --once --replay c1'] }],
   'several-loads': [{ before: [background, background], line: 'load stop' }],
   'no-such-load': [{ before: [brief], line: 'load stop l9', then: ['load stop l1'] }],
   'load-running': [{ restarts: true, before: ['down', 'up -q --nodes 1', background], line: 'check' }],
