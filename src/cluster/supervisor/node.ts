@@ -25,6 +25,8 @@ export class ManagedNode {
   readonly id: NodeId;
   readonly storage: NodeDisk;
   readonly #world: NodeDependencies;
+  /** Otherwise `wait caught-up` would skip a follower that restarts for a copy, as if it were down. */
+  #comesBack = false;
   readonly #life: NodeLife;
   readonly #turns: SerialQueue;
   /** The times at which pauses end, by process. */
@@ -59,9 +61,10 @@ export class ManagedNode {
     return this.#life.ready;
   }
 
-  /** The state that the operating system shows now. */
+  /** The state that the operating system shows now. Between two processes of the supervisor's own restart, `starting`. */
   get state(): NodeState {
-    return this.#life.state;
+    const { state } = this.#life;
+    return this.#comesBack && (state === 'stopped' || state === 'killed') ? 'starting' : state;
   }
 
   get endedBy(): string | null {
@@ -117,7 +120,9 @@ export class ManagedNode {
   restart(only?: NodeProcess): Promise<Acted> {
     return this.#turns.run(async () => {
       if (only !== undefined && (this.process !== only || this.state !== 'running')) return unchanged;
-      const first = this.process === null ? null : await this.#life.stop(this.process);
+      this.#comesBack = only !== undefined;
+      const stopping = this.process === null ? Promise.resolve(null) : this.#life.stop(this.process);
+      const first = await stopping.finally(() => (this.#comesBack = false));
       const { event } = await this.#life.start();
       return { ...unchanged, changed: true, event: first?.event ?? event };
     });
