@@ -9,6 +9,8 @@ import type { LabEnding } from './transcript.ts';
 
 export interface CourseSettings extends RunSettings {
   readonly signal: AbortSignal;
+  /** Measures the longest stall of this process while a task is judged, in nanoseconds. The default is that of Node.js. */
+  readonly delays?: { readonly max: number; enable(): unknown; disable(): unknown };
 }
 
 /** Makes the settings for a run that ends with `signal`; without one, it ends with the command. */

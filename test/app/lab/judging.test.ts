@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { plain } from '../../../src/app/commands/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
 import type { CourseSettings } from '../../../src/app/lab/course.ts';
@@ -12,11 +12,7 @@ import { readLab } from '../../../src/app/lab/read-lab.ts';
 import { tempDir } from '../../support/until.ts';
 
 /** The longest stall of this process, in nanoseconds. The tests set it, so that a busy machine changes no verdict. */
-const delays = vi.hoisted(() => ({ max: 0, enable() {}, disable() {} }));
-vi.mock('node:perf_hooks', async (original) => ({
-  ...(await original<object>()),
-  monitorEventLoopDelay: () => delays,
-}));
+const delays = { max: 0, enable() {}, disable() {} };
 
 const readCourse = (path: string): string =>
   readFileSync(new URL(`../../example-course/${path}`, import.meta.url), 'utf8');
@@ -28,6 +24,7 @@ function scriptGoal(isReached: () => boolean): CourseSettings {
   return {
     root: tempDir(),
     seed: 1,
+    delays,
     again: '',
     signal: new AbortController().signal,
     invoke(words) {

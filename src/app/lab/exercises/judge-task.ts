@@ -93,7 +93,9 @@ async function judgeOnNewCluster(
     invoke: (words, where) => settings.invoke(words, where, late.signal),
   });
   try {
-    const judged = await doubtAfterStall(() => runAttempt(run, attempt, commands, late, settings.signal));
+    const judged = await doubtAfterStall(settings, () =>
+      runAttempt(run, attempt, commands, late, settings.signal),
+    );
     settings.signal.throwIfAborted();
     attempt.onJudged?.(judged, run.place);
     return judged;
@@ -103,8 +105,11 @@ async function judgeOnNewCluster(
 }
 
 /** Turns "wrong" into "cannot tell" if this process stood still meanwhile. */
-async function doubtAfterStall(judge: () => Promise<JudgedTask>): Promise<JudgedTask> {
-  const delays = monitorEventLoopDelay({ resolution: 50 });
+async function doubtAfterStall(
+  settings: CourseSettings,
+  judge: () => Promise<JudgedTask>,
+): Promise<JudgedTask> {
+  const delays = settings.delays ?? monitorEventLoopDelay({ resolution: 50 });
   delays.enable();
   try {
     const judged = await judge();
