@@ -5,6 +5,7 @@ import { appendToCommandLog } from '../../cluster/control/command-log.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Chance } from '../../lib/chance.ts';
 import type { Command } from '../commands/command.ts';
+import { hidePassword } from '../../lib/url-password.ts';
 
 export interface RunningLine {
   readonly command: Command;
@@ -34,6 +35,7 @@ export function logEndedLine(
   const isRandom =
     chance.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
+  // People pass a page on, and `sink` takes the URL of their real database.
   const line = [name, ...seed, ...words.map(hidePassword)].map(quoteWord).join(' ');
   try {
     appendToCommandLog(clusterDir(root, nameCluster() ?? onlyCluster(root)), {
@@ -45,11 +47,4 @@ export function logEndedLine(
     // The line has reported that there is no such cluster, or it has removed the cluster.
     if (!(error instanceof ReplabError)) throw error;
   }
-}
-
-/** People pass a page on, and `sink` takes the URL of their real database. */
-function hidePassword(word: string): string {
-  return word
-    .replace(/(:\/\/[^:/]*):.*@/s, '$1:PASSWORD@')
-    .replaceAll(/([?&]\w*pass\w*=)[^&]*/gi, '$1PASSWORD');
 }

@@ -5,9 +5,9 @@ import { defineCommand } from '../command.ts';
 import { files, fixed, nodeWords } from '../completes.ts';
 import { completing, flag, oneOf, required, several, text } from '../params.ts';
 import { shardOption } from '../shards.ts';
-import { showTarget } from '../../../cluster/client/single-leader/sink/store.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';
 import { copyChanges } from './sink/copy-changes.ts';
+import { hidePassword } from '../../../lib/url-password.ts';
 
 /** A long log takes long. Each single answer of the store still has the time of `--timeout`. */
 const longestRunMs = 3_600_000;
@@ -55,7 +55,7 @@ export const sinkCommand = defineCommand({
   ],
   endless: ({ options }) => options.follow,
   waitMs: () => longestRunMs,
-  look: ({ args }) => `sink ${quoteWord(showTarget(args.target))} show`,
+  look: ({ args }) => `sink ${quoteWord(hidePassword(args.target))} show`,
   run(
     context,
     {

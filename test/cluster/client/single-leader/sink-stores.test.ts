@@ -1,10 +1,11 @@
 import { readdirSync, readFileSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { showTarget, type SinkStore } from '../../../../src/cluster/client/single-leader/sink/store.ts';
+import { type SinkStore } from '../../../../src/cluster/client/single-leader/sink/store.ts';
 import { openSinkStore } from '../../../../src/cluster/client/single-leader/sink/stores.ts';
 import { atEnd, tempDir } from '../../../support/until.ts';
 import { hasPostgres, hasRedis, startPostgres, startRedis } from './servers.ts';
+import { hidePassword } from '../../../../src/lib/url-password.ts';
 
 async function open(target: string, creates = true): Promise<SinkStore> {
   const store = await openSinkStore(target, {
@@ -67,7 +68,7 @@ test.for([
   ['postgres://ro:s/e?c=t@h/i', 'postgres://ro@h/i'],
   ['postgres://h:1/i?password=a@b&password=c', 'postgres://h:1/i?password=…&password=…'],
 ])('%s is shown without its password', ([target, shown]) => {
-  expect(showTarget(target!)).toBe(shown);
+  expect(hidePassword(target!)).toBe(shown);
 });
 
 test('a folder finishes a transaction that was broken off', async () => {

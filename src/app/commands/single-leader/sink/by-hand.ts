@@ -6,17 +6,14 @@ import {
   type SinkDocument,
 } from '../../../../cluster/client/single-leader/sink/store-transaction.ts';
 import type { PlacedDocument } from '../../../../cluster/client/single-leader/sink/rule.ts';
-import {
-  showTarget,
-  type DocumentKey,
-  type SinkStore,
-} from '../../../../cluster/client/single-leader/sink/store.ts';
+import { type DocumentKey, type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
 import { openSinkStore } from '../../../../cluster/client/single-leader/sink/stores.ts';
 import { ReplabError } from '../../../../cluster/control/errors.ts';
 import { paths } from '../../../../cluster/control/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { opening } from '../../opening.ts';
+import { hidePassword } from '../../../../lib/url-password.ts';
 
 /** Only a store inside the cluster needs the cluster. */
 export function openTarget(context: Context, target: string, { creates = false } = {}): Promise<SinkStore> {
@@ -58,7 +55,7 @@ export async function showDocuments(
     const documents = await listDocuments(store, collection);
     const json = {
       schema: 'replab.sink-documents/1',
-      target: showTarget(target),
+      target: hidePassword(target),
       count: documents.length,
       documents,
     };
@@ -99,7 +96,7 @@ async function requireDocument(pending: StoreTransaction, key: DocumentKey): Pro
 }
 
 function describeDocument(target: string, placed: PlacedDocument): DocumentResult {
-  const json = { schema: 'replab.sink-document/1', target: showTarget(target), ...placed };
+  const json = { schema: 'replab.sink-document/1', target: hidePassword(target), ...placed };
   return { kind: 'document', json, text: () => documentLine(placed) };
 }
 

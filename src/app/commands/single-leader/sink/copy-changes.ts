@@ -17,7 +17,7 @@ import {
   readSinkProgress,
 } from '../../../../cluster/client/single-leader/sink/progress.ts';
 import { loadSinkRule } from '../../../../cluster/client/single-leader/sink/rule.ts';
-import { showTarget, type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
+import { type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
 import { ReplabError } from '../../../../cluster/control/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
@@ -27,6 +27,7 @@ import { opening } from '../../opening.ts';
 import { checkedShard } from '../../shards.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
+import { hidePassword } from '../../../../lib/url-password.ts';
 
 /** Without a terminal, each report is a line of its own. */
 const entriesPerProgress = 1000;
@@ -90,7 +91,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     );
     const run = {
       cluster: cluster.name,
-      target: showTarget(target),
+      target: hidePassword(target),
       node: view.id,
       shard,
       fencing,

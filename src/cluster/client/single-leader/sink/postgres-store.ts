@@ -3,13 +3,12 @@ import { createInterface } from 'node:readline';
 import { ReplabError } from '../../../control/errors.ts';
 import {
   decodeCredential,
-  showTarget,
   storeFailure,
-  userAndPassword,
   type SinkStore,
   type StoredText,
   type StoreOpening,
 } from './store.ts';
+import { hidePassword, userAndPassword } from '../../../../lib/url-password.ts';
 
 /** The type is json and not jsonb, because jsonb refuses the character U+0000, which a row may contain. */
 const createTable = `
@@ -47,7 +46,7 @@ export async function openPostgresStore(
   if (!(await ask<boolean>("SELECT (to_regclass('replab_documents') IS NOT NULL)::text;"))) {
     if (!creates) {
       close();
-      throw new ReplabError('no-such-store', { target: showTarget(target) });
+      throw new ReplabError('no-such-store', { target: hidePassword(target) });
     }
     await ask(createTable);
   }

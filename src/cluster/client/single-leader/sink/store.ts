@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ReplabError, usageError } from '../../../control/errors.ts';
+import { hidePassword } from '../../../../lib/url-password.ts';
 
 export interface DocumentKey {
   readonly collection: string;
@@ -39,19 +40,8 @@ export function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 20);
 }
 
-/**
- * Matches the start of a URL with its user, and the password. People forget to encode a / or an @ in a password, so it
- * ends at the last @ before the parameters. The other two forms are for a password that looks like a parameter.
- */
-export const userAndPassword = /^(\w+:\/\/[^:@/[]*):((?:(?!\?\w+=).)*|[^/]*|(?!\d+[/?,]).*)(?=@)/s;
-
-/** The target as output shows it: without a password. */
-export function showTarget(target: string): string {
-  return target.replace(userAndPassword, '$1').replaceAll(/([?&]password=)[^&]*/g, '$1…');
-}
-
 export function storeFailure(target: string, detail: string): ReplabError {
-  return new ReplabError('sink-failed', { target: showTarget(target), detail });
+  return new ReplabError('sink-failed', { target: hidePassword(target), detail });
 }
 
 /** Decodes the user or the password of a URL. The error does not repeat the text, because it may be secret. */

@@ -3,7 +3,8 @@ import { ReplabError, usageError } from '../../../control/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { openPostgresStore } from './postgres-store.ts';
 import { openRedisStore } from './redis-store.ts';
-import { showTarget, type SinkStore, type StoreOpening } from './store.ts';
+import { type SinkStore, type StoreOpening } from './store.ts';
+import { hidePassword } from '../../../../lib/url-password.ts';
 
 interface StoreRow {
   readonly form: string;
@@ -45,7 +46,7 @@ export async function openSinkStore(target: string, opening: StoreOpening): Prom
   const row = sinkStores.find(({ pattern }) => pattern.test(target));
   if (row === undefined) {
     const forms = sinkStores.map(({ form }) => form).join(', ');
-    throw usageError('sink', `${showTarget(target)} is not a store: expected one of ${forms}.`);
+    throw usageError('sink', `${hidePassword(target)} is not a store: expected one of ${forms}.`);
   }
   try {
     return await row.open(target, opening);
