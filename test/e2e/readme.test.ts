@@ -8,7 +8,7 @@ import { root } from '../support/root.ts';
 import { shell } from './replab.ts';
 
 /** The commands of the README and of each topic, as they stand there: the blocks of a page are one session. */
-const pages = ['README.md', ...readTopics().map(({ name }) => `labs/topics/${name}.md`)];
+const pages = ['README.md', ...readTopics().map(({ name }) => `docs/${name}.md`)];
 const scripts = pages.flatMap((page) => {
   const blocks = [...readFileSync(join(root, page), 'utf8').matchAll(/^```sh\n([^]*?)^```$/gm)];
   return blocks.length === 0 ? [] : [{ page, script: blocks.map(([, text]) => text).join('') }];
@@ -18,13 +18,12 @@ const scripts = pages.flatMap((page) => {
 const promised: Readonly<Record<string, RegExp>> = {
   'README.md':
     /^green$[^]*^blue$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"red"[^]*^white$/m,
-  'labs/topics/failovers.md': /^no acknowledged write is lost$[^]*order-1 +"book"/m,
-  'labs/topics/leaderless.md': /not exist according to n3[^]*^green$[^]*^milk\neggs$/m,
-  'labs/topics/multi-leader.md':
-    /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
-  'labs/topics/quorums.md': /^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
-  'labs/topics/shards.md': /^2$[^]*^1$/m,
-  'labs/topics/sessions.md': /^1$[^]*^2$/m,
+  'docs/failovers.md': /^no acknowledged write is lost$[^]*order-1 +"book"/m,
+  'docs/leaderless.md': /not exist according to n3[^]*^green$[^]*^milk\neggs$/m,
+  'docs/multi-leader.md': /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
+  'docs/quorums.md': /^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
+  'docs/shards.md': /^2$[^]*^1$/m,
+  'docs/sessions.md': /^1$[^]*^2$/m,
 };
 
 const others = ['jq', 'redis-cli', 'redis-benchmark'];

@@ -21,6 +21,6 @@ export async function commandTable(): Promise<string> {
 /** The README's list of topics, from their own titles. */
 export function topicList(): string {
   return readTopics()
-    .map(({ name, summary }) => `- [${name}](labs/topics/${name}.md): ${summary}`)
+    .map(({ name, summary }) => `- [${name}](docs/${name}.md): ${summary}`)
     .join('\n');
 }

@@ -11,9 +11,9 @@ export interface Topic {
   readonly text: string;
 }
 
-/** The pages of `labs/topics/`. */
+/** The pages of `docs/`. */
 export function readTopics(): readonly Topic[] {
-  const dir = ownFile('labs/topics');
+  const dir = ownFile('docs');
   return readdirSync(dir)
     .filter((file) => file.endsWith('.md'))
     .toSorted()

@@ -123,7 +123,7 @@ describe('a lab with a task', () => {
   });
 
   test('the example of the help page needs no other commands', () => {
-    const page = readFileSync(new URL('../../../labs/topics/exercises.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../../docs/exercises.md', import.meta.url), 'utf8');
     expect(read(page.split('````\n')[1]!).tasks).toMatchObject([
       { limits: { commands: 4, forbid: ['set'] } },
     ]);
