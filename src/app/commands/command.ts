@@ -252,6 +252,8 @@ export interface LabAsked {
   readonly coverage: boolean;
   readonly repeat: number;
   readonly jobs: number;
+  /** The pause between two commands. */
+  readonly paceMs: number;
   readonly keep: boolean;
   readonly withoutFix: boolean;
   /** Each command runs in its own process, as in a shell. */

@@ -5,6 +5,7 @@ import { ReplabError } from '../../cluster/control/errors.ts';
 import { engineNames } from '../../cluster/engines/engines.ts';
 import {
   completing,
+  duration,
   flag,
   integerOr,
   notOneOf,
@@ -21,6 +22,7 @@ type Flag =
   | 'coverage'
   | 'repeat'
   | 'jobs'
+  | 'pace'
   | 'keep'
   | 'without-fix'
   | 'as-processes'
@@ -43,6 +45,7 @@ const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
     'all',
     'repeat',
     'jobs',
+    'pace',
     'keep',
     'without-fix',
     'as-processes',
@@ -82,10 +85,11 @@ export const labCommand = defineCommand({
       listOf(...engineNames),
       text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
     ),
-    coverage: flag('list: show which lab explains which line of the notes'),
+    coverage: flag('list: show which lab explains which topic of the chapter on replication'),
     all: flag('run: run all labs'),
     repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
     jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),
+    pace: duration('run: wait this long between commands, as a reader does', 0),
     keep: flag('run, step: keep events, logs and results, even if the lab passes'),
     'without-fix': flag(
       'run: leave out the commands that solve the problem; the lab must then fail with exit code 1',
@@ -106,6 +110,10 @@ export const labCommand = defineCommand({
     { run: 'replab lab show leader-follower', does: 'print a lab to read' },
     { run: 'replab lab run leader-follower --ci', does: 'run a lab, with a line for each command' },
     {
+      run: 'replab lab run topology-star --ci --pace 200ms',
+      does: 'wait between the commands, to test that the lab does not depend on a quick reader',
+    },
+    {
       run: 'replab lab step leader-follower < /dev/null',
       does: 'run one command at each Enter (in a terminal, without `< /dev/null`)',
     },
@@ -116,7 +124,7 @@ export const labCommand = defineCommand({
     { run: 'replab lab new my-lab', does: 'write my-lab.md, a small lab that you can change' },
     {
       run: 'replab lab list --coverage',
-      does: 'list the lines of the notes, and the labs that explain them',
+      does: 'list the topics of the chapter on replication, and the labs that explain them',
     },
   ],
   ofOthers: true,
@@ -127,6 +135,7 @@ export const labCommand = defineCommand({
       names,
       ...options,
       engines: [...new Set(options.engine?.split(','))],
+      paceMs: options.pace,
       withoutFix: options['without-fix'],
       asProcesses: options['as-processes'],
     };
@@ -156,7 +165,7 @@ function checkAsked(
 ): void {
   const isGiven = (name: Flag): boolean => {
     const value = options[name];
-    return value !== false && value !== null && value !== 1;
+    return name === 'pace' ? value !== 0 : value !== false && value !== null && value !== 1;
   };
   const given = (Object.keys(options) as Flag[]).filter((name) => isGiven(name));
   const wrong = given.find(

@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { openCluster } from '../../cluster/client/cluster-connection.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
 import { compileExpectation, type Beside } from '../../cluster/client/expectation/expectation.ts';
@@ -34,6 +35,8 @@ export interface RunSettings {
   readonly seed: number;
   /** The command line that repeats the run. */
   readonly again: string;
+  /** The time that a reader takes between two commands; none by default. */
+  readonly paceMs?: number;
   /** With `--report`: gets the folder of a run that has ended, before it is removed. */
   readonly onRecorded?: ((dir: string) => Promise<void>) | undefined;
 }
@@ -72,6 +75,7 @@ export class LabRun {
   readonly #faults = new FaultWatch();
   #saved: Beside = {};
   #last: object | null = null;
+  #hasBegun = false;
 
   constructor(lab: Lab, settings: RunSettings) {
     const { root, seed, again } = settings;
@@ -81,7 +85,17 @@ export class LabRun {
     this.place = makeRunDir(root, lab, { lab: lab.name, file: lab.file, seed, again });
   }
 
+  /** Waits as a reader does before the next command, or until `signal` aborts. The first command does not wait. */
+  async pause(signal: AbortSignal): Promise<void> {
+    const { paceMs = 0 } = this.#settings;
+    if (paceMs === 0 || !this.#hasBegun) return;
+    await wait(paceMs, undefined, { signal }).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+    });
+  }
+
   async command(line: CommandLine, mark: BlockMark | null = null): Promise<LabStep> {
+    this.#hasBegun = true;
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
     const began = performance.now();
     const invoked = await this.#invoke(line.words, true);

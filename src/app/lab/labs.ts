@@ -5,6 +5,7 @@ import { pushed } from '../commands/streams.ts';
 import { ReplabError, userFileError } from '../../cluster/control/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/exit-codes.ts';
 import { unreachable } from '../../lib/assert.ts';
+import { exactDuration } from '../../lib/duration.ts';
 import { listLabPlaces, removeLabPlace } from '../../cluster/control/lab-places.ts';
 import type { LabAid } from './aid.ts';
 import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
@@ -94,7 +95,7 @@ async function removeAbandonedRuns(root: string): Promise<void> {
 }
 
 function settingsOf(
-  { asProcesses: isApart }: LabAsked,
+  { asProcesses: isApart, paceMs }: LabAsked,
   context: Context,
   { self }: LabAid,
   signal = context.signal,
@@ -108,6 +109,7 @@ function settingsOf(
     root: context.root,
     seed: context.chance.seed,
     signal,
+    paceMs,
     invoke: isApart ? asProcesses(self) : inThisProcess,
   };
 }
@@ -232,13 +234,14 @@ function tapPrinter(push: Push): Printer {
 
 function againOf(
   lab: Pick<Lab, 'name' | 'file'>,
-  { withoutFix, asProcesses: isApart }: LabAsked,
+  { withoutFix, asProcesses: isApart, paceMs }: LabAsked,
   { chance }: Context,
   { called }: LabAid,
 ): string {
   const words = [
     ...(withoutFix ? ['--without-fix'] : []),
     ...(isApart ? ['--as-processes'] : []),
+    ...(paceMs === 0 ? [] : ['--pace', exactDuration(paceMs)]),
     ...['--seed', String(chance.seed)],
   ];
   return [called, 'lab run', wordFor(lab), ...words].join(' ');

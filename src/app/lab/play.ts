@@ -31,6 +31,7 @@ export async function playChapter(run: LabRun, { sections }: Chapter, playing: P
 async function playBlock(run: LabRun, { mark, commands }: Block, playing: Playing): Promise<Played> {
   if (mark === 'fix' && playing.withoutFix) return 'unfixed';
   for (const command of commands) {
+    await run.pause(playing.signal);
     if (playing.signal.aborted) return 'stopped';
     const missing = playing.withoutFix ? findUsedResult(command, keptByFix(run.lab)) : null;
     const step = missing === null ? await run.command(command, mark) : unkeptStep(command, mark, missing);

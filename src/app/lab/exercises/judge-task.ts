@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
 import type { ErrorCode } from '../../../cluster/control/error-table.ts';
 import { exitCodes } from '../../../cluster/control/exit-codes.ts';
-import { formatDuration } from '../../../lib/duration.ts';
+import { formatDuration, waitable } from '../../../lib/duration.ts';
 import type { CourseSettings } from '../course.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../lab-run.ts';
@@ -94,7 +94,7 @@ async function judgeOnNewCluster(
   });
   try {
     const judged = await doubtAfterStall(settings, () =>
-      runAttempt(run, attempt, commands, late, settings.signal),
+      runAttempt(run, attempt, commands, late, settings),
     );
     settings.signal.throwIfAborted();
     attempt.onJudged?.(judged, run.place);
@@ -129,11 +129,13 @@ async function runAttempt(
   attempt: TaskAttempt,
   commands: readonly CommandLine[],
   late: AbortController,
-  signal: AbortSignal,
+  settings: CourseSettings,
 ): Promise<JudgedTask> {
+  const { signal } = settings;
   const unready = await runUntilFailure(run, attempt.task.setUp, signal);
   if (unready !== null) return cannotTell(`The set-up failed at \`${unready.text}\`.`, unready);
-  const answered = await runAnswer(run, attempt, commands, late, signal);
+  await run.pause(signal);
+  const answered = await runAnswer(run, attempt, commands, late, settings);
   if ('verdict' in answered) return answered;
   const missed = await runUntilFailure(run, attempt.task.goal, signal);
   if (missed === null) return { verdict: 'right', why: null, step: null };
@@ -150,12 +152,12 @@ async function runAnswer(
   { task: { limits }, pauseMs = 0 }: TaskAttempt,
   commands: readonly CommandLine[],
   late: AbortController,
-  signal: AbortSignal,
+  { signal, paceMs = 0 }: CourseSettings,
 ): Promise<JudgedTask | readonly LabStep[]> {
   const within = formatDuration(limits.ms);
   const timer = setTimeout(
     () => late.abort(new ReplabError('timeout', { what: 'The answer', within })),
-    limits.ms + pauseMs * commands.length,
+    waitable(limits.ms + (pauseMs + paceMs) * commands.length),
   );
   const steps: LabStep[] = [];
   try {
@@ -165,6 +167,7 @@ async function runAnswer(
       steps.push(step);
       if (isMachineFailure(step.document)) return cannotTell(describeFailure(step));
       if (pauseMs > 0) await wait(pauseMs);
+      await run.pause(signal);
       if (late.signal.aborted)
         return { verdict: 'wrong', why: `The commands ran for more than ${within}.`, step: null };
     }
