@@ -4,8 +4,9 @@ import { nodeFault } from './places.ts';
 import { parseFaultWords } from './words.ts';
 
 const maxOffsetMs = 1000 * 3_600_000;
-/** At -100% the clock would stand still, and below that it would run backward. */
 const maxPercent = 90;
+/** A clock this slow nearly stands still, as in a suspended machine. Below -100% it would run backward. */
+const minPercent = -99.99;
 
 const flags = [
   { flag: '--offset', field: 'offsetMs', read: readOffset },
@@ -84,5 +85,6 @@ function readOffset(text: string): number | string {
 function readPercent(text: string): number | string {
   const match = /^([-+]?\d{1,2}(?:\.\d{1,4})?)%$/.exec(text);
   const percent = match === null ? Number.NaN : Number(match[1]) + 0;
-  return Math.abs(percent) <= maxPercent ? percent : `a percentage from -${maxPercent}% to ${maxPercent}%`;
+  const isInRange = percent >= minPercent && percent <= maxPercent;
+  return isInRange ? percent : `a percentage from ${minPercent}% to ${maxPercent}%`;
 }
