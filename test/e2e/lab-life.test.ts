@@ -37,6 +37,18 @@ describe('lab run, ended from outside', () => {
     expect(kept(own)).toEqual([]);
   });
 
+  test('SIGINT in a pause of --pace: 130 at once, and nothing is left', async () => {
+    const own = shell();
+    const dir = folderOf({ one: waiting });
+    const { child, ended, seen } = own.start(['lab', 'run', 'one', '--dir', dir, '--ci', '--pace', '1h']);
+    await until('its cluster', () => /up --nodes 2/.test(seen.stdout), { show: () => seen });
+    child.kill('SIGINT');
+    const { exit, stdout } = await ended;
+    expect(exit).toBe(130);
+    expect(stdout).not.toContain('put x 1');
+    expect(kept(own)).toEqual([]);
+  });
+
   test('SIGKILL: the cluster ends by itself; doctor finds the place, and the next run removes it', async () => {
     const own = shell();
     const { child, ended, identities } = await startWaiting(own);
@@ -92,7 +104,7 @@ describe('lab step, lab new', () => {
     expect({ exit, stdout }).toMatchObject({
       exit: 0,
       stdout: expect.stringMatching(
-        /Press Enter to start it[^]*Your prediction\?[^]*now.value = "3"\n[^]*Enter runs the command again[^]*now.value = "2"\n[^]*Your prediction was b.[^]*\nEXPLAIN\n\n1@n1\/3\n/,
+        /Press Enter to start it[^]*Your prediction\?[^]*now.value = "3"\n[^]*Enter alone cannot change it[^]*now.value = "2"\n[^]*Your prediction was b.[^]*\nEXPLAIN\n\n1@n1\/3\n/,
       ),
     });
     // After a command that the user typed, the screen names the next command again.

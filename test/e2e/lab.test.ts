@@ -44,6 +44,14 @@ describe('lab run', () => {
     expect(stdout).toMatch(/again: +.*replab lab run .*one\.md --without-fix --seed \d+/);
   });
 
+  test('--pace finds a lab that needs a quick reader, and the line to run it again keeps the pace', async () => {
+    const weak = "heal\nisolate n2 --for 200ms\nexpect '$count(faults) = 1'";
+    const dir = folderOf({ one: labOf({ weak }) });
+    const { exit, stdout } = await shell().say(['lab', 'run', 'one', '--dir', dir, '--pace', '500ms']);
+    expect({ exit, stdout }).toMatchObject({ exit: 1, stdout: expect.stringMatching(/FAILED +25 .*faults/) });
+    expect(stdout).toMatch(/again: +.*one\.md --pace 500ms --seed \d+/);
+  });
+
   test('what failed: 1, and what happened is kept', async () => {
     const own = shell();
     const dir = folderOf({
@@ -230,6 +238,8 @@ describe('lab list, lab show', () => {
     for (const words of [
       ['list', '--keep'],
       ['run'],
+      ['run', 'leader-follower', '--pace', '3'],
+      ['step', 'leader-follower', '--pace', '3s'],
       ['run', '--all', 'one'],
       ['show'],
       ['list', 'one'],

@@ -2,6 +2,7 @@ import type { LabRequest } from '../commands/command.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { blocksOf, labelOfLab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/progress.ts';
+import { saidWithBusy } from '../lab/step-output.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { canShow, type ShowOptions } from './show.ts';
 import { wantsColour } from './output.ts';
@@ -52,7 +53,11 @@ export async function showLab(
     for (const one of course.failures) {
       if (one.verdict === 'interrupted') continue;
       said.push(`${lab.file}:${one.line}`);
-      said.push(...one.said.split('\n').flatMap((line) => foldLine(`  ${line}`, aid.width)));
+      said.push(
+        ...saidWithBusy(one)
+          .split('\n')
+          .flatMap((line) => foldLine(`  ${line}`, aid.width)),
+      );
     }
     if (dir !== null) said.push(`What happened is kept in ${dir}`);
     if (left !== null) said.push(left);

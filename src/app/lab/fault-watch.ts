@@ -1,4 +1,4 @@
-import type { FaultView, HitView } from '../../model/snapshot.ts';
+import type { FaultView, HitView, LinkView } from '../../model/snapshot.ts';
 import { faultKinds } from '../../faults/faults.ts';
 import type { CommandLine } from './lab.ts';
 
@@ -48,6 +48,17 @@ export class FaultWatch {
     if (hadEffect(hit)) this.#effective.add(id);
   }
 
+  /**
+   * A node sends nothing to a home that it has given up on, so a fault between the two holds back no data. It had an
+   * effect all the same: the write went to a stand-in.
+   */
+  recordDetour({ node, homes }: Detour, links: readonly Pick<LinkView, 'from' | 'to' | 'faults'>[]): void {
+    for (const { from, to, faults } of links) {
+      const isBetween = (from === node && homes.includes(to)) || (to === node && homes.includes(from));
+      if (isBetween) for (const id of faults) this.#effective.add(id);
+    }
+  }
+
   /** Records faults that expired. `unhit`: those without an effect. */
   recordExpired(ids: readonly string[], unhit: readonly string[]): void {
     for (const id of ids) if (!unhit.includes(id)) this.#effective.add(id);
@@ -56,6 +67,23 @@ export class FaultWatch {
   missed(): readonly Injected[] {
     return [...this.#injected.values()].filter(({ id }) => !this.#effective.has(id));
   }
+}
+
+/** A write that `node` gave to stand-ins instead of these homes. */
+interface Detour {
+  readonly node: string;
+  readonly homes: readonly string[];
+}
+
+/** Null if the command was no write with stand-ins. */
+export function findDetour(document: object | null): Detour | null {
+  const { node, standIns = [] } = (document ?? {}) as {
+    readonly node?: string;
+    readonly standIns?: readonly { readonly home: string }[];
+  };
+  return node === undefined || standIns.length === 0
+    ? null
+    : { node, homes: standIns.map(({ home }) => home) };
 }
 
 function hadEffect(hit: HitView): boolean {

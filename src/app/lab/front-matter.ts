@@ -48,7 +48,7 @@ class FrontReader {
       title: this.title(root),
       notes:
         this.list(root, 'notes', (text) =>
-          /^\d+(\.\d+)*$/.test(text) ? null : 'lines of the notes such as 1.10.1',
+          /^\d+(\.\d+)*$/.test(text) ? null : 'topics of the chapter such as 1.10.1',
         ) ?? [],
       order: this.number(root, 'order', 2) ?? 1,
       ddia: this.ddia(root),

@@ -1,6 +1,7 @@
 import { labelOfLab } from './lab.ts';
 import { valueText } from './placeholders.ts';
 import type { LabResult } from './run-lab.ts';
+import { saidWithBusy } from './step-output.ts';
 import type { LabStep } from './lab-run.ts';
 import type { LabVerdict } from './verdict.ts';
 
@@ -35,9 +36,11 @@ function suiteOf({ lab, steps, ms, seed, again, dir, measures }: LabResult): str
   ].join('\n');
 }
 
-function caseOf(lab: string, file: string, { line, text, ms, verdict, said }: LabStep): string {
+function caseOf(lab: string, file: string, step: LabStep): string {
+  const { line, text, ms, verdict } = step;
   const head = `    <testcase classname="${escaped(lab)}" name="${escaped(`${line}: ${text}`)}" file="${escaped(file)}" line="${line}" time="${seconds(ms)}"`;
   if (verdict === 'passed') return `${head}/>`;
+  const said = saidWithBusy(step);
   const [first = ''] = said.split('\n');
   const element = isError(verdict) ? 'error' : 'failure';
   return `${head}>\n      <${element} type="${verdict}" message="${escaped(first)}">${escaped(said)}</${element}>\n    </testcase>`;

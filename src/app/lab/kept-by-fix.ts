@@ -19,14 +19,23 @@ export function keptNames({ words }: CommandLine): readonly string[] {
 }
 
 /** The first of `names` that an `expect` command uses; null if it uses none, and for other commands. */
-export function findUsedResult({ words }: CommandLine, names: readonly string[]): string | null {
-  if (words[0] !== 'expect') return null;
-  const asked = new Set(words.slice(1).flatMap(fieldsInWord));
-  return names.find((name) => asked.has(name)) ?? null;
+export function findUsedResult(command: CommandLine, names: readonly string[]): string | null {
+  const asked = listCheckedFields(command);
+  return names.find((name) => asked.includes(name)) ?? null;
 }
 
-/** Options and their values are words too, but not expressions. */
-function fieldsInWord(word: string): readonly string[] {
+const optionsWithValue = new Set(['-c', '--cluster', '--within', '--from', '--timeout', '--seed', '--save']);
+
+/** The saved results and the fields of the cluster that an `expect` command reads; none for other commands. */
+export function listCheckedFields({ words }: CommandLine): readonly string[] {
+  if (words[0] !== 'expect') return [];
+  return words
+    .filter((word, i) => i > 0 && !/^--?[a-z][\w-]*(=|$)/.test(word) && !optionsWithValue.has(words[i - 1]!))
+    .flatMap(fieldsInWord);
+}
+
+/** An expression that is not valid reads nothing. */
+export function fieldsInWord(word: string): readonly string[] {
   try {
     return [...fieldsIn(word)];
   } catch (error) {

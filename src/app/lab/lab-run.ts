@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { openCluster } from '../../cluster/client/cluster-connection.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
@@ -8,13 +8,13 @@ import { ReplabError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { readSaved } from '../../cluster/control/saved-results.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
-import { splitWords, type Split } from '../../lib/shell-words.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { Elsewhere, Invoked } from '../commands/command.ts';
-import { resolveOptionPath } from '../commands/mode-options.ts';
-import { lineRefusal } from './check-lines.ts';
-import { FaultWatch } from './fault-watch.ts';
+import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
+import { FaultWatch, findDetour } from './fault-watch.ts';
+import { fieldsInWord, keptNames, listCheckedFields } from './kept-by-fix.ts';
 import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
+import { locateFiles } from './locate-files.ts';
 import { mistake } from './mistake.ts';
 import { findFirstCluster, renameCluster } from './named-clusters.ts';
 import { noStep } from './other-steps.ts';
@@ -23,6 +23,7 @@ import { makeRunDir, type RunDir } from './run-dir.ts';
 import { verdictOfExit, type LabVerdict } from './verdict.ts';
 import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../report/lab-page.ts';
+import { readTypedLine } from './typed-line.ts';
 import { eventOf, isThin, outputOf } from './step-output.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
@@ -37,6 +38,8 @@ export interface RunSettings {
   readonly again: string;
   /** The time that a reader takes between two commands; none by default. */
   readonly paceMs?: number;
+  /** Measures how busy the machine is during a command. The default measures this machine. */
+  readonly meter?: MachineMeter;
   /** With `--report`: gets the folder of a run that has ended, before it is removed. */
   readonly onRecorded?: ((dir: string) => Promise<void>) | undefined;
 }
@@ -58,6 +61,8 @@ export interface LabStep {
   /** The output, or the reason why the step did not pass. */
   readonly said: string;
   readonly document: object | null;
+  /** Only if the step failed or was inconclusive while the machine was busy: what was measured. */
+  readonly busy?: string;
 }
 
 export interface JudgedQuestion {
@@ -73,6 +78,7 @@ export class LabRun {
   readonly #settings: RunSettings;
   readonly #transcript: LabTranscript;
   readonly #faults = new FaultWatch();
+  readonly #busy = new BusyWatch();
   #saved: Beside = {};
   #last: object | null = null;
   #hasBegun = false;
@@ -98,34 +104,38 @@ export class LabRun {
     this.#hasBegun = true;
     if (this.#faults.mustLookBefore(line)) await this.#readFaults();
     const began = performance.now();
-    const invoked = await this.#invoke(line.words, true);
+    const endMeter = (this.#settings.meter ?? meterMachine)();
+    const invoked = await this.#invoke(line.words, true).finally(() =>
+      this.#busy.record(endMeter(), keptNames(line)),
+    );
     const ms = Math.round(performance.now() - began);
     this.#last = invoked.document;
     this.#faults.recordCommand(line, invoked.document);
+    const detour = findDetour(invoked.document);
+    if (detour !== null) this.#faults.recordDetour(detour, (await this.snapshot())?.links ?? []);
     this.#keepSaved();
+    const verdict = isThin(invoked.document) ? 'inconclusive' : verdictOfExit(invoked.exit, line.negated);
     return this.#transcript.addCommand({
       kind: 'command',
       line: line.line,
       text: line.text,
       comment: line.comment,
       mark,
-      verdict: isThin(invoked.document) ? 'inconclusive' : verdictOfExit(invoked.exit, line.negated),
+      verdict,
       exit: invoked.exit,
       event: eventOf(invoked.document),
       ms,
       said: outputOf(invoked, this.place.dir),
       document: invoked.document,
+      ...this.#busy.noteOn(verdict, listCheckedFields(line)),
     });
   }
 
   /** Runs a line that the reader typed, on the same cluster. */
   async runTypedLine(line: string): Promise<Invoked> {
-    const split = splitWords(line);
-    if (split.type !== 'words') return refusedResult(splitFault(split));
-    const typed = split.words.map(({ text }) => text);
-    const words = typed[0] === 'replab' ? typed.slice(1) : typed;
-    const refusal = words[0] === 'help' ? null : lineRefusal(words);
-    return refusal === null ? await this.#invoke(words) : refusedResult(refusal);
+    const read = readTypedLine(line);
+    if ('words' in read) return await this.#invoke(read.words);
+    return { exit: exitCodes.usage, out: '', err: read.why, document: null };
   }
 
   /** Evaluates the answers of a question in the present state of the cluster. */
@@ -140,12 +150,17 @@ export class LabRun {
       );
       if (truth === true) right.push(i);
     }
+    const verdict = right.length === 1 ? 'passed' : 'failed';
     const step: LabStep = {
       ...noStep,
       kind: 'question',
       line: answers[0]!.line,
       text,
-      verdict: right.length === 1 ? 'passed' : 'failed',
+      verdict,
+      ...this.#busy.noteOn(
+        verdict,
+        answers.flatMap(({ expression }) => fieldsInWord(expression)),
+      ),
       ms: Math.round(performance.now() - began),
       said:
         right.length === 1
@@ -281,22 +296,4 @@ export class LabRun {
       throw mistake(this.lab.file, line, `${error.message}.`);
     }
   }
-}
-
-function refusedResult(why: string): Invoked {
-  return { exit: exitCodes.usage, out: '', err: why, document: null };
-}
-
-function splitFault(split: Exclude<Split, { type: 'words' }>): string {
-  if (split.type === 'operator')
-    return `\`${split.operator}\` does not work here. To use it in a value, quote it.`;
-  return split.waitsFor === '\\' ? 'Nothing follows the backslash.' : 'A quote is not closed.';
-}
-
-/** A lab names its handlers and rules by paths that begin in its own folder. */
-function locateFiles(words: readonly string[], folder: string): readonly string[] {
-  if (words[0] === 'up') return words.map((word) => resolveOptionPath(word, folder));
-  return words.map((word, i) =>
-    words[i - 1] === '--rule' && words.includes('sink') ? resolve(folder, word) : word,
-  );
 }

@@ -18,9 +18,9 @@ export type LabHead = Pick<Lab, 'name' | 'file' | 'engine'> & { readonly front: 
 
 export interface FrontMatter {
   readonly title: string;
-  /** Lines of the notes it shows, such as `1.10.1`. */
+  /** The topics of the chapter that it shows, such as `1.10.1`. */
   readonly notes: readonly string[];
-  /** The order of labs that have the same first line of the notes. */
+  /** The order of labs that have the same first topic. */
   readonly order: number;
   /** The chapter of *Designing Data-Intensive Applications*, by edition. */
   readonly ddia: { readonly first: number; readonly second: number } | null;

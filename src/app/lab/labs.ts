@@ -26,6 +26,7 @@ import { type News, runLabs } from './runs.ts';
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { stepLab } from './step-lab.ts';
+import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
 import { exitOf, worst } from './verdict.ts';
 import { openLabReport, type LabReport } from './lab-report.ts';
@@ -275,10 +276,11 @@ function resultDocument({ lab, ...result }: LabResult) {
 export function annotationsOf({ lab, steps, again }: LabResult): readonly string[] {
   return steps
     .filter(({ verdict }) => verdict !== 'passed')
-    .map(({ line, text, verdict, said }) => {
+    .map((step) => {
+      const { line, text, verdict } = step;
       const level = verdict === 'inconclusive' ? 'warning' : 'error';
       const where = `file=${escapeProperty(lab.file)},line=${line},title=${escapeProperty(`${labelOfLab(lab)}: ${verdict}`)}`;
-      return `::${level} ${where}::${escapeData(`${text}\n${said}\nagain: ${again}`)}`;
+      return `::${level} ${where}::${escapeData(`${text}\n${saidWithBusy(step)}\nagain: ${again}`)}`;
     });
 }
 

@@ -1,5 +1,13 @@
 import { findUsedResult, keptByFix } from './kept-by-fix.ts';
-import type { Block, Chapter, LabPart, Section } from './lab.ts';
+import {
+  blocksOf,
+  type Block,
+  type Chapter,
+  type CommandLine,
+  type Lab,
+  type LabPart,
+  type Section,
+} from './lab.ts';
 import type { LabRun, LabStep } from './lab-run.ts';
 import { mistake } from './mistake.ts';
 import { unkeptStep } from './other-steps.ts';
@@ -35,10 +43,18 @@ async function playBlock(run: LabRun, { mark, commands }: Block, playing: Playin
     if (playing.signal.aborted) return 'stopped';
     const missing = playing.withoutFix ? findUsedResult(command, keptByFix(run.lab)) : null;
     const step = missing === null ? await run.command(command, mark) : unkeptStep(command, mark, missing);
-    playing.add(step);
+    // Without the fix a check has to fail, so the load of the machine explains nothing.
+    const { busy: _busy, ...bare } = step;
+    playing.add(playing.withoutFix && followsFix(run.lab, command) ? bare : step);
     if (step.verdict !== 'passed') return 'stopped';
   }
   return 'passed';
+}
+
+function followsFix(lab: Lab, { line }: CommandLine): boolean {
+  return blocksOf(lab).some(
+    ({ mark, commands }) => mark === 'fix' && commands.some((one) => one.line < line),
+  );
 }
 
 /** The text of a section, its placeholders filled from the run. */

@@ -4,6 +4,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import { labelOfLab, type LabHead } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
 import type { LabResult } from './run-lab.ts';
+import { saidWithBusy } from './step-output.ts';
 import type { LabVerdict } from './verdict.ts';
 
 const words = {
@@ -33,7 +34,9 @@ export function stepText(lab: LabHead, step: LabStep, style: Style): string {
   return [
     head,
     ...(comment === null ? [] : [`           expected: ${comment}`]),
-    ...said.split('\n').map((one) => `           ${one}`),
+    ...saidWithBusy(step)
+      .split('\n')
+      .map((one) => `           ${one}`),
     `           ${style.dim(`${lab.file}:${line}`)}`,
   ].join('\n');
 }

@@ -20,6 +20,7 @@ import { LabRun, type RunSettings } from './lab-run.ts';
 import { blankOut } from './placeholders.ts';
 import { isPartShown } from './play.ts';
 import { commentLines, headingPage } from './show.ts';
+import { adviseAfterFailure } from './step-advice.ts';
 import { exitOf, worst, type LabVerdict } from './verdict.ts';
 
 export interface StepOptions extends RunSettings {
@@ -66,6 +67,7 @@ class Steps {
   readonly #typed: TypedLines;
   /** The last verdict of each command, by its line. */
   readonly #verdicts = new Map<number, LabVerdict>();
+  #hasTyped = false;
 
   constructor(run: LabRun, aid: LabAid, typed: TypedLines) {
     this.#run = run;
@@ -144,6 +146,7 @@ class Steps {
     this.#verdicts.set(step.line, step.verdict);
     if (step.verdict !== 'passed') {
       yield said((style) => ['', style.bad(step.said)]);
+      if (step.busy !== undefined) yield this.#text(step.busy);
       return;
     }
     const guess =
@@ -172,9 +175,8 @@ class Steps {
       yield this.#output(step.said);
       if (step.verdict === 'passed') return true;
       yield said((style) => [style.bad('The lab expects something else here.')]);
-      yield this.#text(
-        'Enter runs the command again. You can type other commands before, for example to undo one of yours. s skips the command. q leaves.',
-      );
+      if (step.busy !== undefined) yield this.#text(step.busy);
+      yield this.#text(adviseAfterFailure(this.#run.lab, command, this.#hasTyped && step.busy === undefined));
     }
   }
 
@@ -195,6 +197,7 @@ class Steps {
         yield this.#text('The cluster of this lab is not running yet. Press Enter to start it.');
         continue;
       }
+      this.#hasTyped = true;
       const { out, err } = yield* whileRunning(this.#run.runTypedLine(line));
       yield this.#output(`${out}${err}`.trimEnd());
     }

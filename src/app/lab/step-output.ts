@@ -31,3 +31,8 @@ export function eventOf(document: object | null): number | null {
   const { event, changed, schema } = (document ?? {}) as Readonly<Record<string, unknown>>;
   return typeof event === 'number' && (changed === true || schema === 'replab.up/1') ? event : null;
 }
+
+/** The output of a step, and below it what was measured if the machine was busy. */
+export function saidWithBusy({ said, busy }: { readonly said: string; readonly busy?: string }): string {
+  return busy === undefined ? said : `${said}\n${busy}`;
+}

@@ -1,6 +1,7 @@
 import { labelOfLab } from './lab.ts';
 import type { LabResult } from './run-lab.ts';
 import type { LabStep } from './lab-run.ts';
+import { saidWithBusy } from './step-output.ts';
 
 /** Reports follow the Test Anything Protocol, version 14: a test for each run of a lab, its steps as a subtest. */
 export function tapVersion(): string {
@@ -28,7 +29,8 @@ export function tapPlan(count: number): string {
   return `1..${count}`;
 }
 
-function stepOf({ line, text, verdict, said, ms }: LabStep, number: number): string {
+function stepOf(step: LabStep, number: number): string {
+  const { line, text, verdict, ms } = step;
   const ok = verdict === 'passed';
   const head = `${ok ? 'ok' : 'not ok'} ${number} - ${escaped(`${line}: ${text.replaceAll(/\s+/g, ' ')}`)}`;
   if (ok) return head;
@@ -38,7 +40,9 @@ function stepOf({ line, text, verdict, said, ms }: LabStep, number: number): str
     `  verdict: ${verdict}`,
     `  duration_ms: ${ms}`,
     '  message: |',
-    ...said.split('\n').map((one) => `    ${one}`),
+    ...saidWithBusy(step)
+      .split('\n')
+      .map((one) => `    ${one}`),
     '  ...',
   ].join('\n');
 }

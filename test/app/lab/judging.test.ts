@@ -78,6 +78,15 @@ test.for([
   expect(json).toMatchObject({ files: [{ answers: [{ kind: 'question' }, { verdict }] }] });
 });
 
+test('the pauses of --pace do not count towards the time limit of a task', async () => {
+  const hurried = { ...task, limits: { ...task.limits, ms: 200 } };
+  const settings = { ...scriptGoal(() => true), paceMs: 250 };
+  const began = performance.now();
+  const judged = await judgeTask({ lab, task: hurried, lines: ['put x 1', 'put x 2'] }, settings);
+  expect(judged.verdict).toBe('right');
+  expect(performance.now() - began).toBeGreaterThan(700);
+});
+
 test.for([true, false])('a check advises `wait` only if pauses reach the goal: %s', async (helps) => {
   const waiting = [false, helps];
   const settings = scriptGoal(() => waiting.shift()!);

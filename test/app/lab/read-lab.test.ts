@@ -177,8 +177,8 @@ describe('a mistake is told with its line and what was expected:', () => {
     ['order', '5: `order` is a number, such as 2', wrong(body, butFront('minutes: 5', 'order: last'))],
     ['notes', '3: `notes` is a list', wrong(body, butFront('notes: [1.1, 1.10]', 'notes: 1.1'))],
     [
-      'a line of the notes',
-      '3: `notes` has "one"; expected lines',
+      'a topic of the chapter',
+      '3: `notes` has "one"; expected topics',
       wrong(body, butFront('notes: [1.1, 1.10]', 'notes: [1.1, one]')),
     ],
     [

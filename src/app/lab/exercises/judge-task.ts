@@ -93,9 +93,7 @@ async function judgeOnNewCluster(
     invoke: (words, where) => settings.invoke(words, where, late.signal),
   });
   try {
-    const judged = await doubtAfterStall(settings, () =>
-      runAttempt(run, attempt, commands, late, settings),
-    );
+    const judged = await doubtAfterStall(settings, () => runAttempt(run, attempt, commands, late, settings));
     settings.signal.throwIfAborted();
     attempt.onJudged?.(judged, run.place);
     return judged;

@@ -39,6 +39,7 @@ export async function proveTasks(
               `${subject}: ${answerWords[judged.verdict]}; expected ${expected}`,
               judged.why,
               judged.step?.said,
+              judged.step?.busy,
             ];
       const ms = Math.round(performance.now() - began);
       add({ ...step, line, verdict, ms, said: said.filter((one) => typeof one === 'string').join('\n') });

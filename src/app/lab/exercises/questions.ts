@@ -2,6 +2,7 @@ import { usageError } from '../../../cluster/control/errors.ts';
 import { Course, type LabSettingsOf } from '../course.ts';
 import { chaptersOf, explanationsOf, hintsOf, type Chapter, type Lab, type Question } from '../lab.ts';
 import type { LabStep } from '../lab-run.ts';
+import { saidWithBusy } from '../step-output.ts';
 import { blankOut } from '../placeholders.ts';
 import { headingPage } from '../show.ts';
 import { answerLetters, type AnswerFile } from './answer-file.ts';
@@ -60,9 +61,10 @@ export async function* askQuestions(
       const playing = course.play(i, (step) => steps.push(step));
       const played = yield* talk.during('running the commands of the lab', playing);
       settingsOf().signal.throwIfAborted();
-      for (const { text, comment, said } of steps) {
+      for (const step of steps) {
+        const { text, comment } = step;
         yield talk.output(`${comment === null ? '' : `# ${comment}\n`}$ ${text}`, 'dim');
-        yield talk.output(said);
+        yield talk.output(saidWithBusy(step));
       }
       const judged = judgePrediction(answer, played.verdict === 'passed' ? played.right : null);
       keep(i, { answer, verdict: judged.verdict });

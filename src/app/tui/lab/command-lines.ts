@@ -45,7 +45,7 @@ export function ranLines(
   return isCheck && passed ? head : [...head, ...outputLines(model, step)];
 }
 
-export function outputLines(model: LabModel, { said, verdict }: LabStep): readonly Line[] {
+export function outputLines(model: LabModel, { said, verdict, busy }: LabStep): readonly Line[] {
   const { ascii, glyphs } = model;
   const lines = said.split('\n').filter((line) => line.trim() !== '');
   const isWhole = verdict !== 'passed' || lines.length <= mostOutput;
@@ -57,6 +57,7 @@ export function outputLines(model: LabModel, { said, verdict }: LabStep): readon
       return kept.map((part) => indented(['    ', verdict === 'passed' ? part : ['bad', part]]));
     }),
     ...(isWhole ? [] : [indented([['dim', `    ${lines.length - shown.length} more lines`]])]),
+    ...(busy === undefined ? [] : sentence(model, busy, ' ', 'caution')),
   ];
 }
 

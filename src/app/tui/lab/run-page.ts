@@ -1,5 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import { blocksOf, markText, type Block } from '../../lab/lab.ts';
+import { saidWithBusy } from '../../lab/step-output.ts';
 import { safe, wrapLine, type Line } from '../line.ts';
 import { plannedLines, ranLines, runningLines } from './command-lines.ts';
 import { indented, prose, title, widthOfPage } from './layout.ts';
@@ -69,8 +70,8 @@ function otherFailures(model: LabModel): readonly Line[] {
   const { course, state, ascii, glyphs } = model;
   return state.steps
     .filter(({ kind, verdict }) => kind !== 'command' && verdict !== 'passed')
-    .flatMap(({ line, said }) => {
-      const text = `${glyphs.cut} ${course.lab.file}:${line}  ${said.replaceAll('\n', ' ')}`;
+    .flatMap((step) => {
+      const text = `${glyphs.cut} ${course.lab.file}:${step.line}  ${saidWithBusy(step).replaceAll('\n', ' ')}`;
       return [
         [],
         ...wrapLine([['bad', safe(text, ascii)]], widthOfPage(model), 6, glyphs.more).map(indented),
