@@ -47,7 +47,13 @@ interface RunDocument {
     readonly findings: readonly string[];
     readonly dir: string | null;
     readonly explained: readonly string[];
-    readonly steps: readonly { readonly line: number; readonly verdict: string; readonly said: string }[];
+    readonly steps: readonly {
+      readonly kind: string;
+      readonly line: number;
+      readonly verdict: string;
+      readonly said: string;
+      readonly busy?: string;
+    }[];
   }[];
 }
 

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { runJson } from './labs.ts';
+import { shell } from './replab.ts';
+
+/**
+ * The labs whose nodes act on a timeout between two commands, with the right answers to their questions. A lab can
+ * pass with another answer than its text explains, so the test names them. The longest lab comes first.
+ */
+const answers: Readonly<Record<string, readonly string[]>> = {
+  'split-brain': [
+    'Both: "ok".',
+    'n1 confirms it, and deletes it when the network works again.',
+    'Alice: "refused". Bob: "ok".',
+  ],
+  'quorum-limits': ['Alice gets `new`, and then Bob gets `old`.'],
+  'failover-timeout': [
+    'They elect a new leader.',
+    'The stall causes no failover, but the dead leader is replaced later too.',
+  ],
+  'conflict-avoidance': ['Yes.'],
+  'hinted-handoff': ['`apples`.'],
+  'leader-follower': ['n2 refuses it, and says which node is the leader.'],
+  'sloppy-quorum': ['`apples`.'],
+};
+
+/** A follower takes over after its election timeout of 1.5 s and up to half as much again. */
+const pace = '2500ms';
+
+test('labs with timeouts give the same results to a slow reader', { timeout: 480_000 }, async () => {
+  const { exit, labs } = await runJson(shell(), ...Object.keys(answers), '--pace', pace, '--jobs', '4');
+  const wrong = labs.flatMap(({ name, steps }) =>
+    steps
+      .filter(({ verdict }) => verdict !== 'passed')
+      .map(({ line, said, busy }) => ({ name, line, said, busy })),
+  );
+  expect({ exit, wrong }).toEqual({ exit: 0, wrong: [] });
+  const given = labs.map(({ name, steps }) => [
+    name,
+    steps.filter(({ kind }) => kind === 'question').map(({ said }) => said),
+  ]);
+  expect(Object.fromEntries(given)).toEqual(answers);
+});
