@@ -1,5 +1,4 @@
 import { availableParallelism, cpus, loadavg } from 'node:os';
-import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { formatDuration } from '../../lib/duration.ts';
 import { count } from '../../lib/text.ts';
 import type { LabVerdict } from './verdict.ts';
@@ -23,13 +22,20 @@ const busyStallMs = 300;
 const resolutionMs = 50;
 
 export const meterMachine: MachineMeter = () => {
-  const delays = monitorEventLoopDelay({ resolution: resolutionMs });
-  delays.enable();
+  let stallMs = 0;
+  let lookedAt = performance.now();
+  const look = (): void => {
+    const now = performance.now();
+    stallMs = Math.max(stallMs, now - lookedAt - resolutionMs);
+    lookedAt = now;
+  };
+  const timer = setInterval(look, resolutionMs).unref();
   return () => {
-    delays.disable();
+    clearInterval(timer);
+    look();
     // The load counts all processes of the host, also if a container may use only some of its cores.
     const cores = cpus().length || availableParallelism();
-    return { load: loadavg()[0]!, cores, stallMs: Math.max(0, delays.max / 1e6 - resolutionMs) };
+    return { load: loadavg()[0]!, cores, stallMs };
   };
 };
 

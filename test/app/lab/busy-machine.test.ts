@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { plain } from '../../../src/app/commands/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
@@ -112,11 +111,8 @@ describe('lab step, after a failure', () => {
   });
 });
 
-test('the meter notices that this process stands still', async () => {
+test('the meter notices that this process stands still', () => {
   const end = meterMachine();
-  // The monitor measures from its first timer on, and learns of a stall at the next one.
-  await wait(120);
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
-  await wait(60);
   expect(end().stallMs).toBeGreaterThanOrEqual(300);
 });
