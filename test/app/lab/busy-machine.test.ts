@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { plain } from '../../../src/app/commands/style.ts';
 import type { LabAid } from '../../../src/app/lab/aid.ts';
 import { meterMachine, type MachineReading } from '../../../src/app/lab/busy-machine.ts';
@@ -111,8 +111,10 @@ describe('lab step, after a failure', () => {
   });
 });
 
-test('the meter notices that this process stands still', () => {
+test('the meter measures how late its timer is', () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValue(1000);
+  onTestFinished(() => now.mockRestore());
   const end = meterMachine();
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
-  expect(end().stallMs).toBeGreaterThanOrEqual(300);
+  now.mockReturnValue(1450);
+  expect(end().stallMs).toBe(400);
 });
