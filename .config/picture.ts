@@ -1,5 +1,5 @@
 /**
- * Draws src/app/tui/watch.svg, the picture of `watch` in the README: a real cluster, cut in two under writes, with
+ * Draws docs/watch.svg, the picture of `watch` in the README: a real cluster, cut in two under writes, with
  * a leader on each side. What it shows is what the screen shows: the same model, fed by the same stream, and
  * the same views; only the terminal is left out.
  *
@@ -28,7 +28,7 @@ const env = { ...process.env, XDG_STATE_HOME: stateHome };
 try {
   replab('up', '-c', 'demo', '--nodes', '5', '--sync', '1');
   const lines = await withCluster({ name: 'demo', root: join(stateHome, 'replab') }, story);
-  writeFileSync(join(root, 'src/app/tui/watch.svg'), toSvg(lines, size.columns));
+  writeFileSync(join(root, 'docs/watch.svg'), toSvg(lines, size.columns));
 } finally {
   replab('down', '-c', 'demo');
   rmSync(stateHome, { recursive: true, force: true });
