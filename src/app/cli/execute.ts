@@ -19,6 +19,7 @@ import { createChance, type Chance } from '../../lib/chance.ts';
 import { textWidth } from '../../lib/fold.ts';
 import { pageTypedAs } from './called-as.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
+import type { HelpLayout } from './help.ts';
 import type { Globals, Host } from './host.ts';
 import { loadStyle, printDocument, printError, printStream, type Output } from './output.ts';
 import type { ProgressLine } from './progress.ts';
@@ -34,6 +35,7 @@ export async function execute(argv: readonly string[], host: Host): Promise<numb
   const line = new Line(host, argv);
   try {
     const asked = route(argv);
+    if (asked.kind === 'welcome') return await line.welcome();
     if (asked.kind === 'help') return await line.help(asked.command);
     if (asked.kind === 'topic') return await line.topic(asked.topic);
     return await line.run(asked.name, asked.words);
@@ -72,13 +74,16 @@ class Line {
     };
   }
 
+  async welcome(): Promise<number> {
+    const { findClusters, welcomeText } = await import('./welcome.ts');
+    const clusters = findClusters(() => this.host.root ?? stateRoot());
+    this.host.out(`${welcomeText(clusters, await this.helpLayout())}\n`);
+    return exitCodes.ok;
+  }
+
   async help(name: CommandName | null): Promise<number> {
     const { commandHelp, generalHelp } = await import('./help.ts');
-    const page = {
-      style: await loadStyle(this.host.colour),
-      width: textWidth(this.host.columns?.()),
-      called: this.called(),
-    };
+    const page = await this.helpLayout();
     const text = name === null ? await generalHelp(page) : commandHelp(await commands[name].load(), page);
     this.host.out(`${text}\n`);
     return exitCodes.ok;
@@ -89,6 +94,11 @@ class Line {
     const page = pageTypedAs(text, this.called());
     this.host.out(`${readable(page, textWidth(this.host.columns?.()), this.host.colour)}\n`);
     return exitCodes.ok;
+  }
+
+  private async helpLayout(): Promise<HelpLayout> {
+    const { colour, columns } = this.host;
+    return { style: await loadStyle(colour), width: textWidth(columns?.()), called: this.called() };
   }
 
   /** The start of suggested command lines: see `called-as.ts`. */

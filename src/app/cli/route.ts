@@ -6,6 +6,7 @@ import { wordsTaken } from './global-options.ts';
 
 /** The request in a command line, known before any command is loaded. */
 export type CommandRoute =
+  | { readonly kind: 'welcome' }
   | { readonly kind: 'help'; readonly command: CommandName | null }
   | { readonly kind: 'topic'; readonly topic: Topic }
   | { readonly kind: 'command'; readonly name: CommandName; readonly words: readonly string[] };
@@ -22,7 +23,8 @@ export function route(argv: readonly string[]): CommandRoute {
   const [word, ...after] = argv.slice(at);
   if (word === undefined && before.length > 0)
     throw usageError(null, 'The name of the command is missing: there are only options.');
-  if (word === undefined || word === '--help' || word === '-h') return { kind: 'help', command: null };
+  if (word === undefined) return { kind: 'welcome' };
+  if (word === '--help' || word === '-h') return { kind: 'help', command: null };
   if (word === '--version' || word === '-V')
     return { kind: 'command', name: 'version', words: [...before, ...after] };
   if (word === 'help') return helpFor(after);

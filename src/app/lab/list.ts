@@ -20,9 +20,11 @@ export function listLabs(
   columns: number | null,
   engines: readonly string[] = [],
 ): DocumentResult {
-  const { labs, faulty } = spreadOverEngines(dir === null ? openNamed() : openAll(dir), engines, findLabOn);
+  const opened = spreadOverEngines(dir === null ? openNamed() : openAll(dir), engines, findLabOn);
+  const { faulty } = opened;
+  const labs = inCourseOrder(opened.labs);
   const progress = readProgress(root);
-  const next = nextLab(labs, progress);
+  const next = labs.find((lab) => !isDone(lab, progress[labelOfLab(lab)])) ?? labs[0];
   return {
     kind: 'document',
     json: {
@@ -47,10 +49,9 @@ export function listLabs(
   };
 }
 
-/** The first lab that is not done. `firstLab` comes before the others, because they build on it. */
-function nextLab(labs: readonly Lab[], progress: Readonly<Record<string, LabProgress>>): Lab | undefined {
-  const inOrder = [...labs.filter(({ name }) => name === firstLab), ...labs];
-  return inOrder.find((lab) => !isDone(lab, progress[labelOfLab(lab)])) ?? labs[0];
+/** `firstLab` comes before the others, because they build on it. */
+export function inCourseOrder(labs: readonly Lab[]): readonly Lab[] {
+  return labs.toSorted((a, b) => Number(b.name === firstLab) - Number(a.name === firstLab));
 }
 
 function labTable(
@@ -109,8 +110,8 @@ export function listCoverage(dir: string): DocumentResult {
         covered ? { text: by.join(' ') || 'its parts', paint: 'good' } : { text: 'open', paint: 'caution' },
         text.length > 70 ? `${text.slice(0, 69)}…` : text,
       ]);
-      const sum = `${rows.length - open.length} of ${count(rows.length, 'line')} of the notes shown, ${open.length} open`;
-      const lines = table(['LINE', 'LABS', 'WHAT IT SAYS'], cells, style);
+      const sum = `${rows.length - open.length} of ${count(rows.length, 'topic')} of the chapter shown, ${open.length} open`;
+      const lines = table(['TOPIC', 'LABS', 'WHAT IT SAYS'], cells, style);
       return [lines, sum, ...faultyText(faulty, style)].join('\n\n');
     },
   };

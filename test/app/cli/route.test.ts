@@ -10,7 +10,7 @@ describe('route', () => {
     ],
     [['--cluster=t1', '-ct1', 'ls'], { kind: 'command', name: 'ls', words: ['--cluster=t1', '-ct1'] }],
     [['-c', 'put', 'get', 'x'], { kind: 'command', name: 'get', words: ['-c', 'put', 'x'] }],
-    [[], { kind: 'help', command: null }],
+    [[], { kind: 'welcome' }],
     [['--help'], { kind: 'help', command: null }],
     [['help'], { kind: 'help', command: null }],
     [['help', 'put'], { kind: 'help', command: 'put' }],
