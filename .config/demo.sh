@@ -28,10 +28,8 @@ cat <<'END'
 
 n3 was cut off from the other nodes, so it answered with the old value.
 
-Make replab a command of this terminal, and start a cluster of your own:
+Make replab a command of this terminal, and start the course:
 
   export PATH="$PWD/bin:$PATH"
-  replab up
-
-The section "By hand" of README.md goes on from here.
+  replab lab run leader-follower
 END

@@ -237,6 +237,7 @@ describe('what a leader is', () => {
   /** Each has a row for every mode, or for those that differ from the rest. */
   const tables = [
     'src/app/commands/commands.ts',
+    'src/app/commands/topics.ts',
     'src/cluster/client/conditions.ts',
     'src/cluster/client/modes.ts',
     'src/cluster/control/error-table.ts',

@@ -1,24 +1,27 @@
-import { readFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { readTopics } from '../../src/app/commands/topics.ts';
+import { codeBlocksOf } from '../house/markdown.ts';
 import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';
+import { tempDir } from '../support/until.ts';
 import { shell } from './replab.ts';
 
-/** The commands of the README and of each topic, as they stand there: the blocks of a page are one session. */
-const pages = ['README.md', ...readTopics().map(({ name }) => `docs/${name}.md`)];
-const scripts = pages.flatMap((page) => {
-  const blocks = [...readFileSync(join(root, page), 'utf8').matchAll(/^```sh\n([^]*?)^```$/gm)];
-  return blocks.length === 0 ? [] : [{ page, script: blocks.map(([, text]) => text).join('') }];
+/** The commands of each page, as they stand there: the blocks of a page are one session. */
+const scripts = readTopics().flatMap(({ name }) => {
+  const page = `docs/${name}.md`;
+  const blocks = codeBlocksOf(page, 'sh');
+  return blocks.length === 0 ? [] : [{ page, script: blocks.join('') }];
 });
 
 /** The statements of a page about the output of its commands. */
 const promised: Readonly<Record<string, RegExp>> = {
-  'README.md':
+  'docs/by-hand.md':
     /^green$[^]*^blue$[^]*: 2 leaders[^]*n1 has 1 entry that n2 lacks[^]*1 acknowledged write is lost[^]*"red"[^]*^white$/m,
   'docs/failovers.md': /^no acknowledged write is lost$[^]*order-1 +"book"/m,
+  'docs/fault-kinds.md': /^f1 +link n1:n2[^]*^f2 +isolate n3/m,
   'docs/leaderless.md': /not exist according to n3[^]*^green$[^]*^milk\neggs$/m,
   'docs/multi-leader.md': /^1 conflict: 1 open[^]*^B\nC$[^]*^2$[^]*^\["milk","tea"\]$[^]*1 of 2 paths/m,
   'docs/quorums.md': /^1 key copied[^]*in place of[^]*partitions moved[^]*^pears$/m,
@@ -35,7 +38,7 @@ describe('commands that a page shows', () => {
     test.runIf(runs)(`in ${page}, do what it says`, async () => {
       const { env, json } = shell();
       // One process for all lines of a topic is faster, where they need no other program.
-      const isPlain = page !== 'README.md' && !/[$|]/.test(script);
+      const isPlain = !/[$|]/.test(script);
       const [program, args] = isPlain ? ['replab', ['shell']] : ['bash', ['-eo', 'pipefail', '-c', script]];
       const { exitCode, all } = await execa(program, args, {
         input: isPlain ? script : '',
@@ -54,4 +57,20 @@ describe('commands that a page shows', () => {
     expect(scripts.length).toBeGreaterThan(4);
     expect(scripts.filter(({ script }) => !/^replab down\b/m.test(script))).toEqual([]);
   });
+});
+
+test('the test that docs/library.md shows passes in a project that has replab', async () => {
+  const project = tempDir();
+  mkdirSync(join(project, 'node_modules'));
+  symlinkSync(root, join(project, 'node_modules/replab'));
+  writeFileSync(join(project, 'replab.test.mts'), codeBlocksOf('docs/library.md', 'ts').join(''));
+  const { exitCode, all } = await execa(process.execPath, ['--test', 'replab.test.mts'], {
+    cwd: project,
+    env: shell().env,
+    extendEnv: false,
+    all: true,
+    reject: false,
+  });
+  expect(exitCode, all).toBe(0);
+  expect(all).toMatch(/ pass 1$/m);
 });

@@ -1,12 +1,13 @@
 import { planted, plantedTable } from '../verify/sim/planted/planted.ts';
-import { courseTable, coverageTable, labEnginesTable } from './lab-tables.ts';
-import { commandTable, topicList } from './readme-tables.ts';
+import { courseTables, labEnginesTable } from './lab-tables.ts';
+import { commandTable, topicTable } from './readme-tables.ts';
 import { read } from './sources.ts';
 
-/** The parts of READMEs that `npm run docs` writes, each between `<!-- name:begin -->` and `<!-- name:end -->`. */
+/** The parts of READMEs and pages that `npm run docs` writes, each between `<!-- name:begin -->` and `<!-- name:end -->`. */
 const generated: Readonly<Record<string, Readonly<Record<string, () => string | Promise<string>>>>> = {
-  'README.md': { topics: topicList, commands: commandTable },
-  'labs/README.md': { course: courseTable, engines: labEnginesTable, coverage: coverageTable },
+  'README.md': { topics: topicTable },
+  'docs/commands.md': { commands: commandTable },
+  'labs/README.md': { course: courseTables, engines: labEnginesTable },
   ...Object.fromEntries(
     Object.entries(planted).map(([mode, bugs]) => [
       `src/verify/sim/${mode}/README.md`,
@@ -15,7 +16,7 @@ const generated: Readonly<Record<string, Readonly<Record<string, () => string | 
   ),
 };
 
-/** These READMEs as they should be. */
+/** These files as they should be. */
 export async function freshReadmes(): Promise<ReadonlyMap<string, string>> {
   const fresh = new Map<string, string>();
   for (const [path, parts] of Object.entries(generated)) {

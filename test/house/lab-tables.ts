@@ -1,18 +1,38 @@
-import { ownLabs } from '../../src/app/commands/lab-names.ts';
+import { firstLab, ownLabs } from '../../src/app/commands/lab-names.ts';
 import { listLabEngines, openAll } from '../../src/app/lab/catalogue.ts';
-import { coverageOf, readNotes } from '../../src/app/lab/coverage.ts';
+import type { Lab } from '../../src/app/lab/lab.ts';
+import { inCourseOrder } from '../../src/app/lab/list.ts';
+import { read } from './sources.ts';
 
-/** The labs in the order of the notes, for labs/README.md. */
-export function courseTable(): string {
-  const rows = openAll(ownLabs()).labs.map(({ name, front }) => {
-    const chapter = front.ddia === null ? '' : `${front.ddia.first} (${front.ddia.second})`;
-    return `| [${name}](${name}.md) | ${front.title} | ${front.notes.join(', ')} | ${chapter} | ${front.minutes} |`;
+/** The chapter on replication, in the first edition. The table names only other chapters. */
+const replicationChapter = 5;
+
+/** The labs in the order of `lab list`, with a table for each part of the course, for labs/README.md. */
+export function courseTables(): string {
+  const labs = inCourseOrder(openAll(ownLabs()).labs);
+  const tables = [...Map.groupBy(labs, partOf)].map(([part, members]) => {
+    const rows = members.map((lab) => {
+      const { name, front } = lab;
+      return `| ${labs.indexOf(lab) + 1} | [${name}](${name}.md) | ${front.title}${otherChapter(lab)} | ${front.minutes} |`;
+    });
+    return [`### ${part}`, '', '| | lab | shows | minutes |', '| ---: | --- | --- | ---: |', ...rows].join(
+      '\n',
+    );
   });
-  return [
-    '| lab | shows | notes | chapter (2nd ed.) | minutes |',
-    '| --- | --- | --- | --- | ---: |',
-    ...rows,
-  ].join('\n');
+  return tables.join('\n\n');
+}
+
+/** The heading in labs/notes.md above the lab's first topic. */
+function partOf({ name, front }: Lab): string {
+  if (name === firstLab) return 'Begin here';
+  const [number] = front.notes[0]?.split('.') ?? [];
+  if (number === undefined) return 'Beyond the chapter';
+  return new RegExp(`^## ${number} · (.+)$`, 'm').exec(read('labs/notes.md'))![1]!;
+}
+
+function otherChapter({ front: { ddia } }: Lab): string {
+  if (ddia === null || ddia.first === replicationChapter) return '';
+  return ` (chapter ${ddia.first}; ${ddia.second} in the second edition)`;
 }
 
 /** The labs that run on real engines. */
@@ -22,21 +42,4 @@ export function labEnginesTable(): string {
     return engines.length === 1 ? [] : [`| ${lab.name} | ${engines.join(', ')} |`];
   });
   return ['| lab | engines |', '| --- | --- |', ...rows].join('\n');
-}
-
-/** Each line of the notes with the labs that show it, or open. */
-export function coverageTable(): string {
-  const rows = coverageOf(readNotes(ownLabs()), openAll(ownLabs()).labs);
-  const open = rows.filter(({ covered }) => !covered).length;
-  const lines = rows.map(({ ref, text, labs, covered }) => {
-    const by = labs.map((name) => `[${name}](${name}.md)`).join(', ');
-    return `| ${ref} | ${text} | ${covered ? by || 'its parts' : 'open'} |`;
-  });
-  return [
-    `${rows.length - open} of ${rows.length} lines are shown, ${open} are open.`,
-    '',
-    '| line | says | shown by |',
-    '| --- | --- | --- |',
-    ...lines,
-  ].join('\n');
 }

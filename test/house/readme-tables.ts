@@ -1,7 +1,7 @@
 import { commandNames, commands, groups } from '../../src/app/commands/commands.ts';
 import { readTopics } from '../../src/app/commands/topics.ts';
 
-/** The README's table of commands, from their own summaries. */
+/** The table of docs/commands.md, from the commands' own summaries. */
 export async function commandTable(): Promise<string> {
   const rows = await Promise.all(
     commandNames.map(async (name) => {
@@ -18,9 +18,8 @@ export async function commandTable(): Promise<string> {
   return ['| command | does |', '| --- | --- |', ...sections].join('\n');
 }
 
-/** The README's list of topics, from their own titles. */
-export function topicList(): string {
-  return readTopics()
-    .map(({ name, summary }) => `- [${name}](docs/${name}.md): ${summary}`)
-    .join('\n');
+/** The README's table of the pages, in the order of `replab help`. */
+export function topicTable(): string {
+  const rows = readTopics().map(({ name, summary }) => `| [${name}](docs/${name}.md) | ${summary} |`);
+  return ['| topic | explains |', '| --- | --- |', ...rows].join('\n');
 }

@@ -13,7 +13,7 @@ export function ownLabs(): string {
 
 /** Names of the labs in a folder. Throws `no-labs` when it cannot be read. */
 export function labNames(dir: string): readonly string[] {
-  // `notes.md` in the folder of replab's own labs is not a lab: it has the notes that the labs explain. In other
+  // `notes.md` in the folder of replab's own labs is not a lab: it lists the topics of the chapter. In other
   // folders, a lab can have this name.
   const others = resolve(dir) === resolve(ownLabs()) ? ['README.md', 'notes.md'] : ['README.md'];
   try {

@@ -1,25 +1,52 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { ownFile } from './own-files.ts';
 
-/** A help page about a topic that concerns several commands. `replab help NAME` prints it. */
+/** A page of `docs/`. `replab help NAME` prints it. */
 export interface Topic {
   readonly name: string;
-  /** The title of the page, without the topic's name. */
   readonly summary: string;
   /** Markdown. */
   readonly text: string;
 }
 
-/** The pages of `docs/`. */
+/** In the order in which a reader needs them. No page has the name of a command, because `help` prefers the command. */
+const summaries: Readonly<Record<string, string>> = {
+  install: 'the ways to install replab, and what it needs',
+  'by-hand': 'a first cluster: a stale read, two leaders and a lost write',
+  terms: 'the words and signs that replab prints',
+  'fault-kinds': 'break the network, processes, disks and clocks',
+  failovers: 'test your application while the leader is replaced',
+  workloads: 'many clients at once, and checks of what they saw',
+  sessions: 'users who see their own writes',
+  regions: 'nodes and clients that are far apart',
+  shards: 'keys divided among several leaders',
+  'log-kinds': 'SQL, and four ways to replicate it',
+  'multi-leader': 'a leader in each region, and conflicts',
+  leaderless: 'every node takes writes',
+  quorums: 'repair, hints, regions and new nodes without a leader',
+  pages: 'a report of a run as one HTML file, and its replay',
+  databases: 'real database servers behind the same commands',
+  postgres: 'PostgreSQL as the engine: versions, settings and limits',
+  'redis-server': 'Redis or Valkey as the engine: versions, settings and limits',
+  mariadb: 'MariaDB as the engine: versions, settings and limits',
+  etcd: 'etcd as the engine: versions, settings and limits',
+  attaching: 'watch and test a database cluster that runs elsewhere',
+  redis: 'connect any Redis client to the built-in nodes',
+  scripts: 'exit codes, JSON and expectations',
+  library: 'clusters in tests of JavaScript and TypeScript',
+  exercises: 'solve, write and grade tasks',
+  labs: 'write a lab of your own',
+  commands: 'all commands, with one line for each',
+  figures: 'measured times, rates and sizes',
+};
+
+/** The marks around a table that `npm run docs` writes. A browser hides them, and a terminal would not. */
+const generatedMark = /^<!-- \w+:(?:begin|end) -->\n/gm;
+
 export function readTopics(): readonly Topic[] {
-  const dir = ownFile('docs');
-  return readdirSync(dir)
-    .filter((file) => file.endsWith('.md'))
-    .toSorted()
-    .map((file) => {
-      const text = readFileSync(join(dir, file), 'utf8');
-      const title = text.slice(0, text.indexOf('\n'));
-      return { name: file.slice(0, -'.md'.length), summary: title.slice(title.indexOf(': ') + 2), text };
-    });
+  return Object.entries(summaries).map(([name, summary]) => ({
+    name,
+    summary,
+    text: readFileSync(ownFile(`docs/${name}.md`), 'utf8').replaceAll(generatedMark, ''),
+  }));
 }

@@ -74,7 +74,7 @@ export interface Opened {
 }
 
 /**
- * Opens all labs of a folder, in the order of the notes. Labs that show the same line are sorted by `order`, and labs
+ * Opens all labs of a folder, in the order of the chapter. Labs that show the same topic are sorted by `order`, and labs
  * that show none come last.
  */
 export function openAll(dir: string): Opened {

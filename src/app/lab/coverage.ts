@@ -5,7 +5,7 @@ import { compareRefs } from './catalogue.ts';
 import type { Lab } from './lab.ts';
 import { mistake } from './mistake.ts';
 
-/** A line of the notes, and the labs that show it. */
+/** A topic of the chapter, which is a line of labs/notes.md, and the labs that show it. */
 export interface CoverageRow {
   readonly ref: string;
   readonly text: string;
@@ -20,7 +20,7 @@ interface Line {
   readonly text: string;
 }
 
-/** Reads the lines of the notes, `- **1.10.1** text`, in order. */
+/** Reads the topics of the chapter, `- **1.10.1** text`, in order. */
 export function readNotes(dir: string): readonly Line[] {
   const file = join(dir, 'notes.md');
   return marked

@@ -6,6 +6,7 @@ import { plain } from '../../../src/app/commands/style.ts';
 import { readTopics } from '../../../src/app/commands/topics.ts';
 import { exitCodes } from '../../../src/cluster/control/exit-codes.ts';
 import { textWidth } from '../../../src/lib/fold.ts';
+import { sourcesIn } from '../../house/sources.ts';
 
 const page: HelpLayout = { style: plain, width: 96, called: 'replab' };
 
@@ -52,7 +53,7 @@ describe('help', () => {
     for (const topic of topics) {
       expect(commandNames).not.toContain(topic.name);
       expect(general).toContain(`  ${topic.name} `);
-      expect(topic.text).toMatch(new RegExp(`^# ${topic.name}: .+\\n`, 'i'));
+      expect(topic.text).toMatch(/^# .+\n/);
       const text = readable(topic.text, 80, false);
       expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
       // Four backquotes enclose a Markdown file to copy, so it must keep every mark.
@@ -61,8 +62,13 @@ describe('help', () => {
       const own = text.replace(file, '');
       // Commands can be copied: none goes on in the next line.
       expect(own).not.toMatch(/`replab [^`\n]*\n/);
-      expect(own.split('\n').filter((line) => /^#+ [A-Z]|^```|\]\(|\*\*|^\|/.test(line))).toEqual([]);
+      expect(own.split('\n').filter((line) => /^#+ [A-Z]|^```|\]\(|\*\*|^\||^<!--/.test(line))).toEqual([]);
     }
+  });
+
+  test('every page of docs/ is a topic', () => {
+    const pages = readTopics().map(({ name }) => `docs/${name}.md`);
+    expect(pages.toSorted()).toEqual([...sourcesIn('docs', /\.md$/).keys()]);
   });
 
   test('its commands begin as they are typed where it is read', async () => {

@@ -1,0 +1,43 @@
+import { execFileSync } from 'node:child_process';
+import { describe, expect, test } from 'vitest';
+import { firstLab, labNames, ownLabs } from '../../src/app/commands/lab-names.ts';
+import { root } from '../support/root.ts';
+import { brokenLinks } from './markdown.ts';
+import { read } from './sources.ts';
+
+const files = execFileSync('git', ['ls-files', '-z', '*.md'], { cwd: root, encoding: 'utf8' })
+  .split('\0')
+  .filter(Boolean);
+
+describe('the README', () => {
+  const lines = read('README.md').trimEnd().split('\n');
+
+  test('has at most 150 lines', () => {
+    expect(lines.length).toBeLessThanOrEqual(150);
+  });
+
+  test('shows a picture, and how to install, learn, break a cluster and test, in its first 30 lines', () => {
+    const screen = lines.slice(0, 30).join('\n');
+    for (const part of ['](docs/watch.svg)', 'npm run demo', `lab run ${firstLab}`, 'replab up', 'npm test'])
+      expect(screen).toContain(part);
+  });
+
+  test('has the number of the labs', () => {
+    expect(lines.join(' ')).toContain(` ${labNames(ownLabs()).length} short labs `);
+  });
+});
+
+describe('Markdown files', () => {
+  test('have no relative link that leads nowhere', () => {
+    expect(files.length).toBeGreaterThan(100);
+    expect(files.flatMap((path) => brokenLinks(path, read(path)).map((to) => `${path}: ${to}`))).toEqual([]);
+  });
+
+  test('the check of links finds a missing file, picture or heading, and ignores code and other sites', () => {
+    const text = [
+      '[a](terms.md) [b](terms.md#failover) [c](https://example.org/none) `[d](none.md)`',
+      '[e](none.md) ![f](none.svg) [g](terms.md#none)',
+    ].join('\n');
+    expect(brokenLinks('docs/page.md', text)).toEqual(['none.md', 'none.svg', 'terms.md#none']);
+  });
+});
