@@ -128,18 +128,18 @@ describe('coverage', () => {
     expect(covered('1.1', '1.2')).toEqual(['1', '1.1', '1.1.1', '1.1.2', '1.2']);
   });
 
-  test('the labs that come with replab name only lines that the notes have', () => {
+  test('the labs that come with replab name only topics that the chapter has', () => {
     const refs = readNotes(ownLabs()).map(({ ref }) => ref);
     const named = openAll(ownLabs()).labs.flatMap(({ front }) => front.notes);
     expect(named.filter((ref) => !refs.includes(ref))).toEqual([]);
   });
 
-  test('the labs that come with replab show every line of the notes', () => {
+  test('the labs that come with replab show every topic of the chapter', () => {
     const rows = coverageOf(readNotes(ownLabs()), openAll(ownLabs()).labs);
     expect(rows.filter((row) => !row.covered)).toEqual([]);
   });
 
-  test('the notes have every line, each once, in order', () => {
+  test('notes.md has every topic, each once, in order', () => {
     const refs = readNotes(ownLabs()).map(({ ref }) => ref);
     expect(refs).toHaveLength(70);
     expect(refs).toEqual([...new Set(refs)].toSorted(compareRefs));
