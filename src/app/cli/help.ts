@@ -112,9 +112,9 @@ function globalSection(page: HelpLayout, command: Pick<Command, 'options'> = { o
   return section('Options of every command', [...rows, ['-h, --help', 'this help']], page);
 }
 
-function examplesSection({ examples }: Command, { style, called }: HelpLayout): string {
+function examplesSection({ examples }: Command, { style, width, called }: HelpLayout): string {
   const lines = examples.map(
-    ({ run, does }) => `  ${typedAs(run, called)}\n${style.dim(`      ${typedAs(does, called)}`)}`,
+    ({ run, does }) => `  ${typedAs(run, called)}\n${style.dim(foldAt(typedAs(does, called), 6, width))}`,
   );
   return `${style.bold('Examples')}\n${lines.join('\n')}`;
 }
