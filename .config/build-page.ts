@@ -1,23 +1,8 @@
-import { build, type Plugin } from 'esbuild';
-
-/** d3-zoom can animate a zoom, which the page never does. The code for that would be a fifth of its script. */
-const withoutTransitions: Plugin = {
-  name: 'without-transitions',
-  setup({ onResolve, onLoad, initialOptions }) {
-    onResolve({ filter: /^d3-transition$/ }, ({ path }) => ({ path, namespace: 'stand-in' }));
-    onLoad({ filter: /.*/, namespace: 'stand-in' }, () => ({
-      resolveDir: initialOptions.absWorkingDir!,
-      contents: `
-        import { selection } from 'd3-selection';
-        export function interrupt() { return this; }
-        selection.prototype.interrupt = interrupt;`,
-    }));
-  },
-};
+import { build } from 'esbuild';
 
 /**
- * Bundles the script and the style that each page of a report contains. It uses esbuild, because Rolldown does not bundle
- * CSS. `inputs` are the bundled files, relative to `root`.
+ * Bundles the script and the style that each page of a report contains. `inputs` are the bundled files, relative to
+ * `root`.
  */
 export async function buildPage(root: string): Promise<{ script: string; style: string; inputs: string[] }> {
   const { outputFiles, metafile } = await build({
@@ -27,7 +12,6 @@ export async function buildPage(root: string): Promise<{ script: string; style: 
     bundle: true,
     format: 'esm',
     target: 'es2024',
-    plugins: [withoutTransitions],
     minify: true,
     logLevel: 'silent',
     metafile: true,

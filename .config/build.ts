@@ -1,21 +1,20 @@
 /**
  * Bundles src/ into dist/: one file per process, and chunks that they share. Lazy imports stay lazy, so that
- * a process reads only what it uses. Dependencies are bundled too: jsonata, for example, loads in half the time
- * that way. What did not change is not written again, and what did is renamed into place, so that building the same
- * code twice does not disturb a cluster that runs from dist/.
+ * a process reads only what it uses. The `dependencies` of package.json stay in node_modules. Other libraries are
+ * bundled: jsonata, for example, loads in half the time that way. The build renames changed files into place and leaves
+ * the others alone, so that building the same code twice does not disturb a cluster that runs from dist/.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build, type BuildOptions, type Plugin } from 'rolldown';
+import { build, type BuildOptions } from 'esbuild';
+import manifest from '../package.json' with { type: 'json' };
 import { buildPage } from './build-page.ts';
-import { minifying } from './minify.ts';
+import { withoutImpliedImports } from './implied-imports.ts';
+import { collectNotices } from './notices.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
-
-/** Several groups load these on demand. With a file of its own, each is in the package only once. */
-const sharedLibraries = ['pg', 'mysql2', 'yjs'];
 
 /**
  * Name in dist/ → the module each process or thread starts with. Entries of one group share chunks. What starts with each
@@ -37,88 +36,62 @@ const groups: readonly Readonly<Record<string, string>>[] = [
     reaper: 'src/cluster/supervisor/reaper.ts',
   },
   { node: 'src/node/process/main.ts' },
-  ...sharedLibraries.map((name) => ({ [name]: name })),
 ];
 
-/**
- * mysql2 brings the tables of all character sets, the names of all errors, and the certificates of Amazon, which replab
- * does not need. Its connections use only UTF-8, whose three-byte form mysql2 calls CESU-8.
- */
-const standIns: Readonly<Record<string, string>> = {
-  '../constants/errors.js': 'export {};',
-  'aws-ssl-profiles': 'export const ca = [];',
-  'iconv-lite': `
-    const coder = (encoding, write) => {
-      if (encoding !== 'cesu8') throw new Error('replab supports only UTF-8, and not ' + encoding);
-      return { write, end: () => '' };
-    };
-    export const getDecoder = (encoding) => coder(encoding, (bytes) => bytes.toString());
-    export const getEncoder = (encoding) => coder(encoding, (text) => Buffer.from(text));`,
-};
-
-const standIn = '\0stand-in:';
-
-const smallLibraries: Plugin = {
-  name: 'small-libraries',
-  resolveId: {
-    filter: { id: /^[\w-]+$|constants\/errors/ },
-    handler(path, importer = '', { kind }) {
-      if (kind === 'import-statement' && importer !== '' && sharedLibraries.includes(path))
-        return { id: `./${path}.js`, external: true };
-      const hasStandIn = Object.hasOwn(standIns, path) && importer.includes('/node_modules/mysql2/');
-      return hasStandIn ? standIn + path : null;
-    },
-  },
-  load: { filter: { id: new RegExp(`^${standIn}`) }, handler: (id) => standIns[id.slice(standIn.length)] },
-};
-
 const options = {
-  cwd: root,
+  absWorkingDir: root,
+  outdir: dist,
+  bundle: true,
+  splitting: true,
   platform: 'node',
+  format: 'esm',
+  target: 'node24.10',
   // React picks its code by it: the other half is left out.
-  transform: { target: 'node24', define: { 'process.env.NODE_ENV': '"production"' } },
-  // Ink's developer tools ask for the first, and pg for the second, but only in uses that replab does not have.
-  external: ['react-devtools-core', 'pg-native'],
-  plugins: [smallLibraries, ...minifying],
-  // No chunk imports an entry: that would run the entry's process a second time, or wait for it forever.
-  preserveEntrySignatures: 'strict',
-  checks: { pluginTimings: false },
+  define: { 'process.env.NODE_ENV': '"production"' },
+  // Only Ink's developer tools ask for the last one.
+  external: [...Object.keys(manifest.dependencies), 'react-devtools-core'],
+  alias: { 'node:sqlite': './.config/quiet-sqlite.ts' },
+  // Bundled CommonJS code requires modules of Node.js, and an ES module has no `require`.
+  banner: { js: 'const require = (name) => process.getBuiltinModule(name);' },
+  // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
+  chunkNames: 'chunk-[hash]',
+  // For errors in tests, which run with --enable-source-maps. The package leaves the maps out.
+  sourcemap: true,
+  sourcesContent: false,
+  logLevel: 'silent',
+  metafile: true,
   write: false,
-  output: {
-    dir: dist,
-    format: 'esm',
-    // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
-    chunkFileNames: 'chunk-[hash].js',
-    // Some file systems do not tell capitals from small letters.
-    hashCharacters: 'base36',
-    minify: false,
-    // For errors in tests, which run with --enable-source-maps. The package leaves the maps out.
-    sourcemap: true,
-    sourcemapExcludeSources: true,
-  },
 } satisfies BuildOptions;
 
-const [page, ...results] = await Promise.all([
-  buildPage(root),
-  ...groups.map((input) => build({ ...options, input })),
-]).catch((error: unknown) => {
+try {
+  install(await bundle());
+} catch (error) {
   console.error(String(error));
-  process.exit(1);
-});
-const outputFiles = results.flatMap(({ output }) => output);
-const bundled = outputFiles.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+  process.exitCode = 1;
+}
 
-mkdirSync(dist, { recursive: true });
-for (const file of outputFiles)
-  replace(join(dist, file.fileName), Buffer.from(file.type === 'chunk' ? file.code : file.source));
-// A page travels without the package, so its script carries the licences of the code in it.
-replace(join(dist, 'page.js'), Buffer.from(`${page.script}/*!\n${licensesOf(page.inputs)}*/\n`));
-replace(join(dist, 'page.css'), Buffer.from(page.style));
-const bundledFiles = [...page.inputs, ...bundled.map((id) => relative(root, id))];
-replace(join(dist, 'licenses.txt'), Buffer.from(licensesOf(bundledFiles)));
-const built = new Set(['page.js', ...outputFiles.map(({ fileName }) => fileName)]);
-for (const name of readdirSync(dist)) {
-  if (/\.js(\.map)?$/.test(name) && !built.has(name)) rmSync(join(dist, name));
+/** The files of dist/, by name. */
+async function bundle(): Promise<Map<string, string>> {
+  const [page, ...results] = await Promise.all([
+    buildPage(root),
+    ...groups.map((entryPoints) => build({ ...options, entryPoints })),
+  ]);
+  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  return new Map([
+    ...results.flatMap(withoutImpliedImports),
+    // A page travels without the package, so its script carries the licences of the code in it.
+    ['page.js', `${page.script}/*!\n${collectNotices(root, page.inputs)}*/\n`],
+    ['page.css', page.style],
+    ['licenses.txt', collectNotices(root, [...page.inputs, ...inputs])],
+  ]);
+}
+
+function install(files: ReadonlyMap<string, string>): void {
+  mkdirSync(dist, { recursive: true });
+  for (const [name, contents] of files) replace(join(dist, name), Buffer.from(contents));
+  for (const name of readdirSync(dist)) {
+    if (/\.js(\.map)?$/.test(name) && !files.has(name)) rmSync(join(dist, name));
+  }
 }
 
 function replace(path: string, contents: Uint8Array): void {
@@ -126,20 +99,6 @@ function replace(path: string, contents: Uint8Array): void {
   const temporary = `${path}.${process.pid}`;
   writeFileSync(temporary, contents);
   renameSync(temporary, path);
-}
-
-/** The licences of the packages among `inputs`: who copies their code must hand them on. */
-function licensesOf(inputs: readonly string[]): string {
-  const packages = inputs.flatMap((input) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0] ?? []);
-  const texts = [...new Set(packages)].toSorted().map((path) => {
-    const { name, version, license } = JSON.parse(
-      readFileSync(join(root, path, 'package.json'), 'utf8'),
-    ) as Record<string, string>;
-    const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
-    const text = file === undefined ? '' : `\n${readFileSync(join(root, path, file), 'utf8').trim()}\n`;
-    return `${name} ${version} (${license})\n${text}`;
-  });
-  return texts.join('\n----\n\n');
 }
 
 function sameAs(path: string, contents: Uint8Array): boolean {

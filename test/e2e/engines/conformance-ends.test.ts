@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { chmodSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { processesOf } from '../../../src/cluster/control/leftovers.ts';
 import { waitGone } from '../../../src/cluster/control/process-identity.ts';
 import { realEngines } from '../../../src/cluster/engines/engines.ts';
 import type { RealEngine } from '../../../src/cluster/engines/real/real-engine.ts';
-import { root } from '../../support/root.ts';
+import { copyPackage } from '../../support/copy-package.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { noteFootprint, showsFootprints } from './footprint.ts';
@@ -30,8 +30,7 @@ function findRecord(stateHome: string): ClusterRecord {
 function openUserShell() {
   const home = tempDir();
   chmodSync(home, 0o777);
-  for (const name of ['bin', 'dist', 'package.json'])
-    cpSync(join(root, name), join(home, name), { recursive: true, filter: (path) => !path.endsWith('.map') });
+  copyPackage(home);
   const env = {
     XDG_STATE_HOME: join(home, 'my state'),
     HOME: home,

@@ -1,0 +1,61 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { collectNotices } from '../../.config/notices.ts';
+import { root } from '../support/root.ts';
+import { tempDir } from '../support/until.ts';
+
+const readBuilt = (name: string): string => readFileSync(join(root, 'dist', name), 'utf8');
+
+/** The notices of one bundled package with these files. */
+function noticesOf(folder: string, files: Readonly<Record<string, string>>): string {
+  const dir = tempDir();
+  const manifest = JSON.stringify({ name: 'inner', version: '1.0.0', license: 'MIT' });
+  for (const [name, text] of Object.entries({ ...files, 'package.json': manifest })) {
+    mkdirSync(dirname(join(dir, folder, name)), { recursive: true });
+    writeFileSync(join(dir, folder, name), text);
+  }
+  return collectNotices(dir, ['src/own.ts', `${folder}/lib/a.js`, `${folder}/lib/b.js`]);
+}
+
+describe('notices', () => {
+  test('a nested package has its own, with its NOTICE', () => {
+    const files = { 'LICENSE.md': 'The terms.', NOTICE: 'More credit.' };
+    expect(noticesOf('node_modules/outer/node_modules/@scope/inner', files)).toBe(
+      'inner 1.0.0 (MIT)\n\nThe terms.\n\nMore credit.\n',
+    );
+  });
+
+  test('the terms may stand in a README', () => {
+    const terms = 'Copyright 2020\n\nPermission is granted.';
+    const files = { 'README.md': `# inner\n\n## License\n\n${terms}\n\n## Thanks\n` };
+    expect(noticesOf('node_modules/inner', files)).toBe(`inner 1.0.0 (MIT)\n\n${terms}\n`);
+  });
+
+  test.for([{}, { LICENSE: '\n' }, { 'README.md': '## License\n\nMIT\n' }])('%j fails the build', (files) => {
+    expect(() => noticesOf('node_modules/inner', files)).toThrow(
+      'node_modules/inner is bundled, but has no licence text.',
+    );
+  });
+
+  test('those of dist/ have a nested package, a NOTICE, and a text that its package lacks', () => {
+    const notices = readBuilt('licenses.txt');
+    expect(notices).toMatch(/^signal-exit \S+ \(ISC\)\n\nThe ISC License/m);
+    expect(notices).toContain('Lodash');
+    expect(notices).toMatch(/^yoga-layout .*\n\nMIT License\n\nCopyright \(c\) Meta.*\n\nPermission/m);
+  });
+});
+
+test.for(['cli', 'execute', 'library', 'load', 'supervisor', 'node'])(
+  '%s starts without the drivers of PostgreSQL and MariaDB',
+  (entry) => {
+    const reached = new Set([`./${entry}.js`]);
+    for (const file of reached) {
+      if (!file.startsWith('./')) continue;
+      for (const [, name] of readBuilt(file).matchAll(/^(?:import|}) (?:.*from )?"(.+)";$/gm))
+        reached.add(name!);
+    }
+    expect(reached).toContain('node:fs');
+    expect([...reached].filter((name) => /^(?:pg|mysql2)\b/.test(name))).toEqual([]);
+  },
+);
