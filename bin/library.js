@@ -1,8 +1,13 @@
 // `import … from 'replab'`, if it is built and this Node.js can load it.
 import { createRequire } from 'node:module';
-import { fault } from './fault.js';
+import { howToBuild, isBuilt, isNewEnough, oldest } from './needs.js';
 
-if (fault !== null) throw new Error(fault);
+if (!isBuilt) throw new Error(`replab is not built. ${howToBuild()}`);
+if (!isNewEnough(process.versions.node)) {
+  throw new Error(
+    `The library of replab needs Node.js ${oldest} or newer, and this is ${process.versions.node}.`,
+  );
+}
 
 // Not `await import`: `require('replab')` works only where no module waits.
 const library = /** @type {typeof import('../src/app/library/index.ts')} */ (

@@ -1,12 +1,26 @@
-// Runs the command line, if this Node.js can. `bin/replab` starts it.
+#!/usr/bin/env node
+// Runs the command line: in this process if this Node.js can, else under another one. Node.js 20 must be able to load
+// all files in this folder.
 import module from 'node:module';
-import { fault } from './fault.js';
+import { isBuilt, isNewEnough, isProgram } from './needs.js';
 
-if (fault === null) {
+const { env } = process;
+// A Node.js that is new enough runs the command itself, but it does not hide a mistake in REPLAB_NODE.
+const named = env['REPLAB_NODE'] ?? '';
+const isMisnamed = named !== '' && !isProgram(named);
+
+if (isBuilt && isNewEnough(process.versions.node) && !isMisnamed) {
+  if (env['REPLAB_HANDED_OVER'] !== undefined) endWithParent();
   module.enableCompileCache();
   await import(new URL('../dist/cli.js', import.meta.url).href);
 } else {
-  process.stderr.write(`${fault}\n`);
-  // The installation is at fault, not what was asked for.
-  process.exitCode = 70;
+  const { handOver } = await import('./hand-over.js');
+  await handOver();
+}
+
+/** If the process that handed over is killed, it cannot pass a signal on. Only its channel closes. */
+function endWithParent() {
+  delete env['REPLAB_HANDED_OVER'];
+  process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
+  process.channel?.unref();
 }

@@ -1,102 +1,233 @@
-import { spawnSync } from 'node:child_process';
-import { chmodSync, cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { machine, type } from 'node:os';
 import { dirname, join } from 'node:path';
+import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { tempDir } from '../support/until.ts';
+import { isNewEnough } from '../../bin/needs.js';
+import { errorDocumentOf } from '../../src/app/cli/document.ts';
+import { ReplabError } from '../../src/cluster/control/errors.ts';
 import { root } from '../support/root.ts';
+import { tempDir, until } from '../support/until.ts';
 
-/** Stands for the command line: says what it was given, and exits as told. */
+/** Stands for the command line: says how it was started, and exits or waits as told. */
 const cli = `
-  const [what, code] = process.argv.slice(2);
-  if (what === 'exit') process.exit(Number(code));
-  console.log(JSON.stringify({ version: process.versions.node, args: process.argv.slice(2) }));
+  import { readFileSync, writeFileSync } from 'node:fs';
+  const args = process.argv.slice(2);
+  if (args[0] === 'exit') process.exit(Number(args[1]));
+  if (args[0] === 'wait') {
+    process.on('SIGTERM', () => (writeFileSync(args[1], ''), process.exit(143)));
+    setInterval(() => {}, 1000);
+  }
+  console.log(JSON.stringify({ args, input: readFileSync(0, 'utf8'), starts: process.env.STARTS }));
 `;
 
-/** A clone with the real bin/, in a folder whose name has a space. */
-function clone({ built = true, node = true }): string {
-  const dir = join(tempDir(), 'my clone');
+function writeScript(path: string, lines: string): string {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, `#!/bin/sh\n${lines}\n`, { mode: 0o755 });
+  return path;
+}
+
+/** Writes a `node` that claims a version, notes its start in $STARTS, and is this Node.js otherwise. */
+function writeNode(dir: string, version: string): string {
+  const claim = `Object.defineProperty(process.versions, "node", { value: "${version}" })`;
+  const lines = [
+    `[ "$1" = --version ] && exec echo v${version}`,
+    `export STARTS="\${STARTS:+$STARTS }${version}"`,
+    `exec '${process.execPath}' --import 'data:text/javascript,${claim}' "$@"`,
+  ];
+  return writeScript(join(dir, 'node'), lines.join('\n'));
+}
+
+/** The real bin/ in a folder whose name has a space. On the path are a Node.js, and an npm that serves 24.50.0. */
+function setUp({ version = '20.1.0', built = true } = {}) {
+  const home = tempDir();
+  const dir = join(home, 'my replab');
   cpSync(join(root, 'bin'), join(dir, 'bin'), { recursive: true });
   writeFileSync(join(dir, 'package.json'), '{ "type": "module" }');
-  if (node) {
-    mkdirSync(join(dir, 'node_modules'));
-    symlinkSync(join(root, 'node_modules/node'), join(dir, 'node_modules/node'));
-  }
-  if (built) {
-    mkdirSync(join(dir, 'dist'));
-    writeFileSync(join(dir, 'dist/cli.js'), cli);
-  }
-  return join(dir, 'bin/replab');
+  mkdirSync(join(dir, 'dist'));
+  if (built) writeFileSync(join(dir, 'dist/cli.js'), cli);
+
+  writeNode(join(home, 'package/bin'), '24.50.0');
+  writeFileSync(join(home, 'package/LICENSE'), '');
+  execFileSync('tar', ['-czf', 'node.tgz', 'package'], { cwd: home });
+  const sum = createHash('sha512').update(readFileSync(join(home, 'node.tgz')));
+  writeFileSync(
+    join(dir, 'bin/runtimes.txt'),
+    `${type()} ${machine()} node@24.50.0 sha512-${sum.digest('base64')}\n`,
+  );
+  const setNpm = (lines: string): string => writeScript(join(home, 'path/npm'), lines);
+  setNpm('cp "$HOME/node.tgz" "$4"');
+  writeNode(join(home, 'path'), version);
+
+  const env = { HOME: home, PATH: `${join(home, 'path')}:/usr/bin:/bin` };
+  const run = (args: readonly string[], { bin = join(dir, 'bin/replab'), more = {}, input = '' } = {}) =>
+    execa(bin, args, { env: { ...env, ...more }, extendEnv: false, reject: false, input });
+  return { home, dir, cache: join(home, '.cache/replab'), setNpm, run };
 }
 
-/** A folder with a `node` that says it is of this version, and is this Node.js otherwise. */
-function nodeThatSays(version: string): string {
-  const dir = tempDir();
-  const says = `Object.defineProperty(process, "versions", { value: { ...process.versions, node: "${version}" } })`;
-  const words = `exec '${process.execPath}' --import 'data:text/javascript,${says}' "$@"`;
-  writeFileSync(join(dir, 'node'), `#!/bin/sh\n${words}\n`);
-  chmodSync(join(dir, 'node'), 0o755);
-  return dir;
-}
+const startsOf = ({ stdout }: { stdout: string }): string =>
+  (JSON.parse(stdout) as { starts: string }).starts;
 
-function run(bin: string, args: readonly string[], version = '20.1.0') {
-  const PATH = `${nodeThatSays(version)}:${process.env['PATH']}`;
-  return spawnSync(bin, args, { encoding: 'utf8', env: { ...process.env, PATH } });
-}
+test('the runtime must be 24.10 or newer', () => {
+  const versions = ['20.20.0', '24.9.9', '24.10.0', '24.100.0', '25.0.0'];
+  expect(versions.filter(isNewEnough)).toEqual(['24.10.0', '24.100.0', '25.0.0']);
+});
 
 describe('bin/replab', () => {
-  test('runs the command line with the Node.js of the clone, whatever is on the path', () => {
-    const { stdout, status } = run(clone({}), ['put', '--', '-k', 'a b']);
-    expect(JSON.parse(stdout)).toEqual({ version: process.versions.node, args: ['put', '--', '-k', 'a b'] });
-    expect(status).toBe(0);
+  test('starts a Node.js on the path once, if it is new enough, also through a link', async () => {
+    const { home, dir, run } = setUp({ version: '24.10.0' });
+    const bin = join(home, 'replab');
+    symlinkSync(join(dir, 'bin/replab'), bin);
+    const { stdout, stderr } = await run(['put', '--', '-k', 'a b'], { bin });
+    expect(JSON.parse(stdout)).toEqual({ args: ['put', '--', '-k', 'a b'], input: '', starts: '24.10.0' });
+    expect(stderr).toBe('');
+    expect((await run(['exit', '9'], { bin })).exitCode).toBe(9);
   });
 
-  test('ends with the exit code of the command, also through a link', () => {
-    const link = join(tempDir(), 'replab');
-    symlinkSync(clone({}), link);
-    expect(run(link, ['exit', '9']).status).toBe(9);
+  test('prefers the Node.js of a clone, and REPLAB_NODE to that; so does bin/replab.js', async () => {
+    const { home, dir, run } = setUp();
+    writeNode(join(dir, 'node_modules/node/bin'), '24.20.0');
+    const more = { REPLAB_NODE: writeNode(join(home, 'mine'), '26.0.0') };
+    const bin = join(dir, 'bin/replab.js');
+    const ran = await Promise.all([run([]), run([], { more }), run([], { bin }), run([], { bin, more })]);
+    expect(ran.map(startsOf)).toEqual(['24.20.0', '26.0.0', '20.1.0 24.20.0', '20.1.0 26.0.0']);
   });
 
-  test('without a Node.js of its own, uses the one on the path', () => {
-    const { stdout } = run(clone({ node: false }), ['status'], '24.99.0');
-    expect(JSON.parse(stdout)).toEqual({ version: '24.99.0', args: ['status'] });
+  test.for([
+    { named: 'missing', why: /missing does not run \(ENOENT\)/ },
+    { named: 'old/node', why: /old\/node is Node.js 24.9.0/ },
+  ])('refuses REPLAB_NODE=$named', async ({ named, why }) => {
+    const { home, run } = setUp({ version: '24.10.0' });
+    writeNode(join(home, 'old'), '24.9.0');
+    const ran = await run([], { more: { REPLAB_NODE: join(home, named) } });
+    expect(ran).toMatchObject({ exitCode: 7, stdout: '', stderr: expect.stringMatching(why) });
   });
 
-  test('says what to do when that one is too old', () => {
-    const { status, stdout, stderr } = run(clone({ node: false }), ['status']);
-    expect({ status, stdout }).toEqual({ status: 70, stdout: '' });
-    expect(stderr).toMatch(/^replab needs Node.js 24 or newer; this is v.*\. Install it from \S+\n$/);
+  test('says what to do when it is not built', async () => {
+    const { dir, run } = setUp({ built: false });
+    mkdirSync(join(dir, 'src'));
+    expect(await run(['status'])).toMatchObject({
+      exitCode: 7,
+      stderr: expect.stringMatching(/not built[^]*fix: Run `npm ci` in .*my replab\/$/),
+    });
+  });
+});
+
+describe('with an old Node.js', () => {
+  test('the first command fetches a runtime and says so; the next one starts it directly', async () => {
+    const { cache, run } = setUp({ version: '24.9.0' });
+    const first = await run(['put', 'x'], { input: 'typed' });
+    expect(JSON.parse(first.stdout)).toEqual({
+      args: ['put', 'x'],
+      input: 'typed',
+      starts: '24.9.0 24.50.0',
+    });
+    expect(first.stderr).toBe(
+      `replab needs Node.js 24.10 or newer, and this is 24.9.0. It fetches node@24.50.0 with npm, once, into ${cache}.`,
+    );
+    const second = await run([]);
+    expect([startsOf(second), second.stderr]).toEqual(['24.50.0', '']);
   });
 
-  test('says what to do when it is not built', () => {
-    const { status, stderr } = run(clone({ built: false }), ['status']);
-    expect(status).toBe(70);
-    expect(stderr).toMatch(/^replab is not installed completely. Run `npm run demo` in .*my clone\/\n$/);
+  test('two first commands at once both run, and leave one runtime', async () => {
+    const { home, setNpm, run } = setUp();
+    // Each download ends only after both have begun.
+    setNpm(
+      'echo >>"$HOME/begun"; until [ $(wc -l <"$HOME/begun") = 2 ]; do sleep 0.05; done; cp "$HOME/node.tgz" "$4"',
+    );
+    const more = { XDG_CACHE_HOME: join(home, 'my cache') };
+    const ran = await Promise.all([run(['exit', '9'], { more }), run(['exit', '0'], { more })]);
+    expect(ran.map(({ exitCode }) => exitCode)).toEqual([9, 0]);
+    expect(readdirSync(join(home, 'my cache/replab'))).toEqual(['node@24.50.0']);
+    expect(startsOf(await run([], { more }))).toBe('24.50.0');
+  });
+
+  test('Ctrl-C during the download leaves nothing', async () => {
+    const { cache, setNpm, run } = setUp();
+    setNpm('echo half >"$4/node.tgz"; kill -INT $PPID; exec sleep 60');
+    expect((await run([])).exitCode).toBe(130);
+    expect(readdirSync(cache)).toEqual([]);
+  });
+
+  test.for(['SIGTERM', 'SIGKILL'] as const)('%s ends the command that it was handed to', async (signal) => {
+    const { home, run } = setUp();
+    const ended = join(home, 'ended');
+    const running = run(['wait', ended]);
+    await once(running.stdout, 'data');
+    running.kill(signal);
+    await until('the command ends in good order', () => existsSync(ended));
+    expect(await running).toMatchObject(signal === 'SIGTERM' ? { exitCode: 143 } : { signal });
+  });
+
+  test('tab completion starts no download', async () => {
+    const { cache, run } = setUp();
+    expect((await run(['__complete', 'bash'])).stdout).toBe('');
+    expect(existsSync(cache)).toBe(false);
+  });
+
+  test('a file with the wrong checksum is refused', async () => {
+    const { cache, setNpm, run } = setUp();
+    setNpm('echo other >"$4/node.tgz"');
+    expect(await run([])).toMatchObject({ exitCode: 7, stderr: expect.stringContaining('wrong checksum') });
+    expect(readdirSync(cache)).toEqual([]);
+  });
+
+  test('without a registry, the error has the cause, the way out and the form of other errors', async () => {
+    const { setNpm, run } = setUp();
+    setNpm(`echo '{ "error": { "summary": "connect ECONNREFUSED" } }'; exit 1`);
+    const { exitCode, stdout } = await run(['up', '--json']);
+    const document = JSON.parse(stdout) as { error: object };
+    expect([exitCode, document]).toMatchObject([
+      7,
+      {
+        schema: 'replab.error/1',
+        exit: 7,
+        outcome: 'not-installed',
+        error: {
+          code: 'no-runtime',
+          why: expect.stringContaining('npm says "connect ECONNREFUSED"'),
+          fix: expect.stringContaining('REPLAB_NODE'),
+        },
+      },
+    ]);
+    const other = errorDocumentOf(new ReplabError('interrupted'));
+    expect(Object.keys(document)).toEqual(Object.keys(other));
+    expect(Object.keys(document.error)).toEqual(Object.keys(other['error'] as object));
   });
 });
 
 describe('import "replab"', () => {
-  const load = (version: string, built: boolean): string => {
-    const library = join(dirname(clone({ built })), 'library.js');
-    return spawnSync(join(nodeThatSays(version), 'node'), [library], { encoding: 'utf8' }).stderr;
+  const load = (options: { version: string; built: boolean }): string => {
+    const { home, dir } = setUp(options);
+    return spawnSync(join(home, 'path/node'), [join(dir, 'bin/library.js')], { encoding: 'utf8' }).stderr;
   };
 
   test('tells an old Node.js which one it needs', () => {
-    expect(load('20.1.0', true)).toMatch(
-      /^Error: replab needs Node.js 24 or newer; this is v.*\. Install it from \S+$/m,
+    expect(load({ version: '24.9.0', built: true })).toMatch(
+      /^Error: The library of replab needs Node.js 24.10 or newer, and this is 24.9.0.$/m,
     );
   });
 
   test('has all that the library exports', async () => {
-    const [given, library] = await Promise.all([
-      import('../../bin/library.js'),
-      import('../../src/app/library/index.ts'),
-    ]);
-    expect(Object.keys(given).toSorted()).toEqual(Object.keys(library).toSorted());
+    const exported = async (path: string): Promise<string[]> =>
+      Object.keys((await import(join(root, path))) as object).toSorted();
+    expect(await exported('bin/library.js')).toEqual(await exported('dist/library.js'));
   });
 
   test('says what to do when replab is not built', () => {
-    expect(load('24.1.0', false)).toMatch(
-      /^Error: replab is not installed completely. Run `npm run demo` in /m,
+    expect(load({ version: '24.10.0', built: false })).toMatch(
+      /^Error: replab is not built. Install replab again/m,
     );
   });
 });

@@ -1,0 +1,34 @@
+// What replab needs before it can load: its build, and a Node.js that is new enough.
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+/** The nodes call `setAuthorizer` of node:sqlite, which this release added. */
+export const oldest = '24.10';
+
+export const root = fileURLToPath(new URL('..', import.meta.url));
+
+export const isBuilt = existsSync(`${root}dist/cli.js`);
+
+/** @param {string} version such as 24.10.0 */
+export function isNewEnough(version) {
+  const [major = 0, minor = 0] = version.split('.').map(Number);
+  const [oldestMajor = 0, oldestMinor = 0] = oldest.split('.').map(Number);
+  return major > oldestMajor || (major === oldestMajor && minor >= oldestMinor);
+}
+
+/** The way out if replab is not built. Only a clone has the source to build it from. */
+export function howToBuild() {
+  return existsSync(`${root}src`)
+    ? `Run \`npm ci\` in ${root}`
+    : 'Install replab again, and let npm run its scripts: they build it.';
+}
+
+/** @param {string} path */
+export function isProgram(path) {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
