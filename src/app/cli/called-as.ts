@@ -1,6 +1,7 @@
 import { accessSync, constants } from 'node:fs';
-import { delimiter, join, relative } from 'node:path';
+import { delimiter, dirname, join, relative } from 'node:path';
 import { quoteWord } from '../../lib/shell-words.ts';
+import { findLink, findNpxSpec, isOfProject } from './installed.ts';
 
 export interface Started {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -11,14 +12,26 @@ export interface Started {
 }
 
 /**
- * How the user's shell can start replab, for the commands that replab suggests: `replab` when it is on the path, `npx
- * replab` when npx started this process, else the path of the program.
+ * How the user's shell can start replab, for the commands that replab suggests. The answer is `npx replab` only where
+ * npx finds this replab: elsewhere, npx would ask the registry for a package of that name.
  */
 export function calledAs({ env, cwd, program }: Started): string {
   if (userPath(env).some((folder) => isProgram(join(folder, 'replab')))) return 'replab';
-  if (env['npm_command'] === 'exec') return 'npx replab';
-  const near = cwd === null ? program : relative(cwd, program);
-  return quoteWord(near.length < program.length ? near : program);
+  const from = userFolder(env, cwd);
+  if (from !== null && isOfProject(program, from)) return 'npx replab';
+  const spec = findNpxSpec(program, from);
+  if (spec !== null) return `npx ${quoteWord(spec)}`;
+  const path = findLink(program) ?? program;
+  const near = from === null ? path : relative(from, path);
+  if (near.length >= path.length) return quoteWord(path);
+  // A shell looks for a name without a slash on the path only.
+  return quoteWord(near.includes('/') ? near : `./${near}`);
+}
+
+/** npm runs a script in the folder of its package, while the user's shell stays where it was. */
+function userFolder(env: Started['env'], cwd: string | null): string | null {
+  const isMoved = env['npm_package_json'] !== undefined && dirname(env['npm_package_json']) === cwd;
+  return isMoved ? (env['INIT_CWD'] ?? cwd) : cwd;
 }
 
 /** npm and npx put folders on the path that the user's shell does not have. */
@@ -40,12 +53,14 @@ function isProgram(path: string): boolean {
 /** Replaces `replab` at the start of the command lines in a text. With `called` = '' the word is left out. */
 export function withCommand(text: string, called: string): string {
   // Three backquotes begin a block of a lab, and `replab goal` is the name of one.
-  return text.replaceAll(/(?<!`)`replab (?!(?:goal|solution|wrong)`)/g, called === '' ? '`' : `\`${called} `);
+  return text.replaceAll(/(?<!`)`replab (?!(?:goal|solution|wrong)`)/g, () =>
+    called === '' ? '`' : `\`${called} `,
+  );
 }
 
 /** Does the same for a command line, or for several that pipes join. */
 export function typedAs(line: string, called: string): string {
-  return line.replaceAll(/(?<=^|\| |\$\(|`)replab /g, called === '' ? '' : `${called} `);
+  return line.replaceAll(/(?<=^|\| |\$\(|`)replab /g, () => (called === '' ? '' : `${called} `));
 }
 
 /** Does the same for a page of Markdown, whose blocks of code have command lines too. */
