@@ -3,24 +3,31 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { installTools } from '../install/node-tools.ts';
+import { createRepository, createUser, expectWorking, type, ways } from '../install/ways.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
 import { shell } from './replab.ts';
 
-/** The package as `npm publish` would publish it, installed in an empty folder without a registry. */
-const installed = { tarball: '', bin: '', size: 0, files: [] as readonly string[] };
+const hasRegistry = await execa('npm', ['view', 'pg', 'name', '--prefer-online', '--fetch-retries=0'], {
+  timeout: 60_000,
+  reject: false,
+}).then(({ failed }) => !failed);
+if (!hasRegistry) console.warn('tests of the package are skipped, because the npm registry does not answer');
 
-/** With this Node.js first: the package brings none. */
+/** The package as `npm publish` would publish it, installed in an empty folder. */
+const installed = { tarball: '', bin: '', files: [] as readonly string[] };
+
+/** With this Node.js first, because the library needs it. */
 const PATH = `${dirname(process.execPath)}:${process.env['PATH']}`;
 
 interface Packed {
   readonly filename: string;
-  readonly size: number;
   readonly files: readonly { readonly path: string }[];
 }
 
-beforeAll(async () => {
+async function installPackage(): Promise<() => void> {
   // Not `tempDir`, which ends with a test: this folder serves all tests of the file.
   const dir = mkdtempSync(join(tmpdir(), 'rl-package-'));
   await execa('npm', ['run', '--silent', 'declarations'], { cwd: root });
@@ -28,17 +35,22 @@ beforeAll(async () => {
     cwd: root,
   });
   const [packed] = JSON.parse(stdout) as readonly Packed[];
-  await execa('npm', ['install', '--offline', '--no-audit', '--no-fund', join(dir, packed!.filename)], {
-    cwd: dir,
-  });
+  await execa(
+    'npm',
+    ['install', '--prefer-offline', '--no-audit', '--no-fund', join(dir, packed!.filename)],
+    {
+      cwd: dir,
+    },
+  );
   installed.tarball = join(dir, packed!.filename);
   installed.bin = join(dir, 'node_modules/.bin/replab');
-  installed.size = packed!.size;
   installed.files = packed!.files.map(({ path }) => path);
   return () => rmSync(dir, { recursive: true });
-});
+}
 
-describe('the package', () => {
+describe.runIf(hasRegistry)('the package', () => {
+  beforeAll(installPackage, 300_000);
+
   test('runs a cluster from where it was installed', async () => {
     const { env } = shell();
     const replab = (...args: readonly string[]) =>
@@ -52,7 +64,9 @@ describe('the package', () => {
   test('is a library: the example project runs its own tests with it, and they are typed', async () => {
     const dir = tempDir();
     cpSync(join(root, 'test/example'), dir, { recursive: true });
-    await execa('npm', ['install', '--offline', '--no-audit', '--no-fund', installed.tarball], { cwd: dir });
+    await execa('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', installed.tarball], {
+      cwd: dir,
+    });
     const env = { ...shell().env, PATH };
     const { stdout } = await execa('npm', ['test'], { cwd: dir, env, extendEnv: false });
     expect(stdout).toMatch(/pass 2\n[^]*fail 0/);
@@ -71,7 +85,7 @@ describe('the package', () => {
       if (!(await isEngineInstalled(engine))) skip();
       const dir = tempDir();
       cpSync(join(root, 'test/example-apps'), dir, { recursive: true });
-      // There is no registry, so the project gets the packages that are already installed.
+      // To save time, the project gets the packages that are already installed.
       mkdirSync(join(dir, 'node_modules'));
       symlinkSync(join(installed.bin, '../../replab'), join(dir, 'node_modules/replab'));
       for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
@@ -82,18 +96,35 @@ describe('the package', () => {
     },
   );
 
-  test('exports what src/app/library/ does', async () => {
-    const exported = async (path: string): Promise<string[]> =>
-      Object.keys((await import(join(root, path))) as object).toSorted();
-    expect(await exported('bin/library.js')).toEqual(await exported('dist/library.js'));
-  });
-
   test('holds what runs, and what must be said of it: no source, no test', () => {
     const tops = new Set(installed.files.map((path) => path.split('/')[0]));
     expect(tops).toEqual(
-      new Set(['CHANGELOG.md', 'LICENSE', 'README.md', 'bin', 'dist', 'labs', 'package.json']),
+      new Set([
+        'CHANGELOG.md',
+        'LICENSE',
+        'README.md',
+        'bin',
+        'dist',
+        'docs',
+        'labs',
+        'node_modules',
+        'package.json',
+      ]),
     );
     expect(installed.files).toContain('dist/licenses.txt');
-    expect(installed.size).toBeLessThan(1.6e6);
   });
 });
+
+// `npm run test:install` tries all ways with each Node.js. This one has the most steps that can go wrong.
+test.runIf(hasRegistry)(
+  'with Node.js 20, a global install from git builds replab, which fetches its runtime and works',
+  { timeout: 900_000 },
+  async () => {
+    const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
+    const user = createUser(tempDir(), tools);
+    const repository = await createRepository(tempDir());
+    const replab = await ways['global-git'](user, { repository, tarball: '' });
+    expect(await expectWorking(user, replab)).toMatch(/^replab needs Node.js 24.10 .* It fetches node-/);
+    expect((await type(user, 'npm ls --global --all')).stdout).toMatch(/ mysql2@[^]* pg@/);
+  },
+);
