@@ -10,12 +10,13 @@ export function adviseAfterFailure(lab: Lab, command: CommandLine, mayUndo: bool
   const sources = findSources(lab, command);
   if (sources.length === 0) {
     const example = mayUndo ? ', for example to undo one of yours' : '';
-    return `Enter runs the command again. You can type other commands before${example}. ${keys}`;
+    return `Enter runs the command again. You can type other commands before${example}.\n\n${keys}`;
   }
   return [
     'This check reads only saved results, so Enter alone cannot change it. To save them anew, type:',
     ['```', ...sources.map(({ text }) => text), '```'].join('\n'),
-    `Then Enter checks again. ${keys}`,
+    'Then Enter checks again.',
+    keys,
   ].join('\n\n');
 }
 
