@@ -3,8 +3,8 @@ import { runJson } from './labs.ts';
 import { shell } from './replab.ts';
 
 /**
- * The labs whose nodes act on a timeout between two commands, with the right answers to their questions. A lab can
- * pass with another answer than its text explains, so the test names them. The longest lab comes first.
+ * One lab for each kind of timeout that can pass between two commands, with the right answers to its questions. A lab
+ * can pass with another answer than its text explains, so the test names them. The longest lab comes first.
  */
 const answers: Readonly<Record<string, readonly string[]>> = {
   'split-brain': [
@@ -12,7 +12,6 @@ const answers: Readonly<Record<string, readonly string[]>> = {
     'n1 confirms it, and deletes it when the network works again.',
     'Alice: "refused". Bob: "ok".',
   ],
-  'quorum-limits': ['Alice gets `new`, and then Bob gets `old`.'],
   'failover-timeout': [
     'They elect a new leader.',
     'The stall causes no failover, but the dead leader is replaced later too.',
@@ -20,7 +19,6 @@ const answers: Readonly<Record<string, readonly string[]>> = {
   'conflict-avoidance': ['Yes.'],
   'hinted-handoff': ['`apples`.'],
   'leader-follower': ['n2 refuses it, and says which node is the leader.'],
-  'sloppy-quorum': ['`apples`.'],
 };
 
 /** A follower takes over after its election timeout of 1.5 s and up to half as much again. */
