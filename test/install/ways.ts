@@ -32,6 +32,8 @@ export function createUser(dir: string, tools: string, cache = join(dir, 'cache'
     npm_config_prefix: join(dir, 'global'),
     npm_config_prefer_offline: 'true',
     npm_config_audit: 'false',
+    // npm warns about settings of the machine, which says nothing about replab.
+    npm_config_loglevel: 'error',
   };
   return { cwd: dir, env };
 }
@@ -71,10 +73,7 @@ export const ways = {
     assert.ok(existsSync(join(user.cwd, 'node_modules/.bin/replab')));
     return 'npx replab';
   },
-  'npx-file': async (user, { tarball }) => {
-    await type(user, `npx --yes --package 'file:${tarball}' --call true`);
-    return `npx file:${tarball}`;
-  },
+  'npx-file': (_user, { tarball }) => Promise.resolve(`npx --yes file:${tarball}`),
 } satisfies Record<string, (user: User, sources: Sources) => Promise<string>>;
 
 /** Runs `up`, `put`, `sql`, `down` and a lab. Returns what `up`, the first of them, wrote to standard error. */

@@ -20,7 +20,8 @@ export function calledAs({ env, cwd, program }: Started): string {
   const from = userFolder(env, cwd);
   if (from !== null && isOfProject(program, from)) return 'npx replab';
   const spec = findNpxSpec(program, from);
-  if (spec !== null) return `npx ${quoteWord(spec)}`;
+  // npx installs a file again at each call, and would ask each time.
+  if (spec !== null) return `npx ${spec.startsWith('file:') ? '--yes ' : ''}${quoteWord(spec)}`;
   const path = findLink(program) ?? program;
   const near = from === null ? path : relative(from, path);
   if (near.length >= path.length) return quoteWord(path);

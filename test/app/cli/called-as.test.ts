@@ -58,15 +58,20 @@ describe('suggested commands begin with what the user’s shell can start', () =
   });
 
   test.for([
-    { saved: 'file:../../replab.tgz', typed: 'file:replab.tgz', cwd: '', called: 'npx file:replab.tgz' },
+    {
+      saved: 'file:../../replab.tgz',
+      typed: 'file:replab.tgz',
+      cwd: '',
+      called: 'npx --yes file:replab.tgz',
+    },
     {
       saved: 'file:../../replab.tgz',
       typed: 'file:replab.tgz',
       cwd: 'a',
-      called: 'npx file:HOME/replab.tgz',
+      called: 'npx --yes file:HOME/replab.tgz',
     },
     // npm 10 does not keep what was typed.
-    { saved: 'file:../../replab.tgz', typed: null, cwd: '', called: 'npx file:HOME/replab.tgz' },
+    { saved: 'file:../../replab.tgz', typed: null, cwd: '', called: 'npx --yes file:HOME/replab.tgz' },
     { saved: 'git+file:///src/replab', typed: null, cwd: '', called: 'npx git+file:///src/replab' },
     {
       saved: 'git+https://me:secret@git.test/r',
