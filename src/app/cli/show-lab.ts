@@ -2,7 +2,6 @@ import type { LabRequest } from '../commands/command.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { blocksOf, labelOfLab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/progress.ts';
-import { saidWithBusy } from '../lab/step-output.ts';
 import { foldLine } from '../../lib/fold.ts';
 import { canShow, type ShowOptions } from './show.ts';
 import { wantsColour } from './output.ts';
@@ -21,7 +20,7 @@ export async function showLab(
   if (action !== 'run' || isThrough || asked.engines.length > 1 || env['CI'] === 'true' || !canShow(env))
     return null;
   env['NODE_ENV'] = 'production';
-  const [{ openLabScreen }, { openCourse }, { wordFor }, { exitOf }, { labAid }, progress] =
+  const [{ openLabScreen }, { openCourse }, { wordFor }, { exitOf }, { labAid }, progress, { saidWithBusy }] =
     await Promise.all([
       import('../tui/lab/screen.ts'),
       import('../lab/labs.ts'),
@@ -29,6 +28,7 @@ export async function showLab(
       import('../lab/verdict.ts'),
       import('./lab-aid.ts'),
       import('../lab/progress.ts'),
+      import('../lab/step-output.ts'),
     ]);
   const aid = labAid(signal, output);
   const { called } = aid;
