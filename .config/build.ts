@@ -1,6 +1,6 @@
 /**
- * Bundles src/ into dist/: one file per process, and chunks that they share. Lazy imports stay lazy, so that
- * a process reads only what it uses. The `dependencies` of package.json stay in node_modules. Other libraries are
+ * Bundles src/ into dist/: a script for each process of a cluster, and chunks for the commands. Lazy imports stay lazy,
+ * so that a command reads only what it uses. The `dependencies` of package.json stay in node_modules. Other libraries are
  * bundled: jsonata, for example, loads in half the time that way. The build renames changed files into place and leaves
  * the others alone, so that building the same code twice does not disturb a cluster that runs from dist/.
  */
@@ -9,40 +9,38 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
+import { nodeFlags } from '../src/cluster/engines/replab/node-flags.ts';
 import { buildPage } from './build-page.ts';
 import { withoutImpliedImports } from './implied-imports.ts';
 import { collectNotices } from './notices.ts';
+import { buildPrecompiled, type Precompiled } from './precompiled/build.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 
-/**
- * Name in dist/ → the module each process or thread starts with. Entries of one group share chunks. What starts with each
- * cluster has groups of its own: it then reads a few files instead of dozens, and needs a fifth less processor time.
- */
-const groups: readonly Readonly<Record<string, string>>[] = [
-  {
-    cli: 'src/app/cli/main.ts',
-    // `cli` loads it; a name of its own lets tests run command lines with it in their own process.
-    execute: 'src/app/cli/execute.ts',
-    library: 'src/app/library/index.ts',
-    load: 'src/cluster/load/main.ts',
-    sim: 'src/verify/sim/worker.ts',
-    check: 'src/app/commands/check-worker.ts',
-  },
-  {
-    supervisor: 'src/cluster/supervisor/main.ts',
-    proxy: 'src/cluster/proxy/worker.ts',
-    reaper: 'src/cluster/supervisor/reaper.ts',
-  },
-  { node: 'src/node/process/main.ts' },
+/** Name in dist/ → the module that a process or thread starts with. These share chunks, and load only those that they use. */
+const entryPoints: Readonly<Record<string, string>> = {
+  cli: 'src/app/cli/main.ts',
+  // `cli` loads it; a name of its own lets tests run command lines with it in their own process.
+  execute: 'src/app/cli/execute.ts',
+  library: 'src/app/library/index.ts',
+  sim: 'src/verify/sim/worker.ts',
+  check: 'src/app/commands/check-worker.ts',
+  reaper: 'src/cluster/supervisor/reaper.ts',
+};
+
+/** These start with each cluster or load, and use most of their code. */
+const processes: readonly Precompiled[] = [
+  { name: 'supervisor', source: 'src/cluster/supervisor/main.ts' },
+  { name: 'proxy', source: 'src/cluster/proxy/worker.ts' },
+  { name: 'load', source: 'src/cluster/load/main.ts' },
+  { name: 'node', source: 'src/node/process/main.ts', flags: nodeFlags },
 ];
 
 const options = {
   absWorkingDir: root,
   outdir: dist,
   bundle: true,
-  splitting: true,
   platform: 'node',
   format: 'esm',
   target: 'node24.10',
@@ -51,13 +49,6 @@ const options = {
   // Only Ink's developer tools ask for the last one.
   external: [...Object.keys(manifest.dependencies), 'react-devtools-core'],
   alias: { 'node:sqlite': './.config/quiet-sqlite.ts' },
-  // Bundled CommonJS code requires modules of Node.js, and an ES module has no `require`.
-  banner: { js: 'const require = (name) => process.getBuiltinModule(name);' },
-  // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
-  chunkNames: 'chunk-[hash]',
-  // For errors in tests, which run with --enable-source-maps. The package leaves the maps out.
-  sourcemap: true,
-  sourcesContent: false,
   logLevel: 'silent',
   metafile: true,
   write: false,
@@ -71,14 +62,24 @@ try {
 }
 
 /** The files of dist/, by name. */
-async function bundle(): Promise<Map<string, string>> {
-  const [page, ...results] = await Promise.all([
+async function bundle(): Promise<Map<string, string | Uint8Array>> {
+  const [page, commands, ...precompiled] = await Promise.all([
     buildPage(root),
-    ...groups.map((entryPoints) => build({ ...options, entryPoints })),
+    build({
+      ...options,
+      entryPoints,
+      splitting: true,
+      // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
+      chunkNames: 'chunk-[hash]',
+      // Bundled CommonJS code requires modules of Node.js, and an ES module has no `require`.
+      banner: { js: 'const require = (name) => process.getBuiltinModule(name);' },
+    }),
+    ...processes.map((one) => buildPrecompiled(one, options)),
   ]);
-  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  const inputs = [...Object.keys(commands.metafile.inputs), ...precompiled.flatMap((one) => one.inputs)];
   return new Map([
-    ...results.flatMap(withoutImpliedImports),
+    ...precompiled.flatMap(({ files }) => files),
+    ...withoutImpliedImports(commands),
     // A page travels without the package, so its script carries the licences of the code in it.
     ['page.js', `${page.script}/*!\n${collectNotices(root, page.inputs)}*/\n`],
     ['page.css', page.style],
@@ -86,11 +87,11 @@ async function bundle(): Promise<Map<string, string>> {
   ]);
 }
 
-function install(files: ReadonlyMap<string, string>): void {
+function install(files: ReadonlyMap<string, string | Uint8Array>): void {
   mkdirSync(dist, { recursive: true });
   for (const [name, contents] of files) replace(join(dist, name), Buffer.from(contents));
   for (const name of readdirSync(dist)) {
-    if (/\.js(\.map)?$/.test(name) && !files.has(name)) rmSync(join(dist, name));
+    if (/\.(js|map|bytecode)$/.test(name) && !files.has(name)) rmSync(join(dist, name));
   }
 }
 

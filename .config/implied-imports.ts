@@ -28,7 +28,6 @@ export function withoutImpliedImports({
 
   return outputFiles.map(({ path, text }) => {
     const name = basename(path);
-    // An empty line stays, so that the source map holds.
     const prune = (line: string, chunk: string): string => (implied(name).has(chunk) ? '' : line);
     return [name, text.replaceAll(/^import "\.\/(chunk-\w+\.js)";$/gm, prune)];
   });

@@ -1,7 +1,10 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { collectNotices } from '../../.config/notices.ts';
+import { bytecodePath } from '../../.config/precompiled/bytecode-path.ts';
+import { nodeFlags } from '../../src/cluster/engines/replab/node-flags.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 
@@ -46,7 +49,7 @@ describe('notices', () => {
   });
 });
 
-test.for(['cli', 'execute', 'library', 'load', 'supervisor', 'node'])(
+test.for(['cli', 'execute', 'library'])(
   '%s starts without the drivers of PostgreSQL and MariaDB',
   (entry) => {
     const reached = new Set([`./${entry}.js`]);
@@ -59,3 +62,15 @@ test.for(['cli', 'execute', 'library', 'load', 'supervisor', 'node'])(
     expect([...reached].filter((name) => /^(?:pg|mysql2)\b/.test(name))).toEqual([]);
   },
 );
+
+// V8 rejects bytecode without a word, and every cluster would only start more slowly.
+test.for([
+  ['supervisor', []],
+  ['node', nodeFlags],
+] as const)('V8 accepts the bytecode of %s, under the flags of that process', ([name, flags]) => {
+  const built = readdirSync(join(root, 'dist')).find((file) => new RegExp(`^${name}-\\w+\\.js$`).test(file))!;
+  const script = join(root, 'dist', built);
+  const check = `new vm.Script(fs.readFileSync(process.argv[1], 'utf8'), { cachedData: fs.readFileSync(process.argv[2]) }).cachedDataRejected`;
+  const args = [...flags, '--print', check, script, bytecodePath(script)];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('false\n');
+});

@@ -9,5 +9,5 @@ export function copyPackage(dir: string): void {
     path === '' || 'dev' in entry || 'peer' in entry || !existsSync(join(root, path)) ? [] : [path],
   );
   for (const name of ['bin', 'dist', 'package.json', ...dependencies])
-    cpSync(join(root, name), join(dir, name), { recursive: true, filter: (path) => !path.endsWith('.map') });
+    cpSync(join(root, name), join(dir, name), { recursive: true });
 }

@@ -3,7 +3,6 @@
  * closes, so a node never outlives its supervisor.
  */
 import { createHash } from 'node:crypto';
-import { flushCompileCache } from 'node:module';
 import { unreachable } from '../../lib/assert.ts';
 import { readLogFormat } from '../../replication/log-kinds.ts';
 import { findMode } from '../../replication/modes.ts';
@@ -102,7 +101,7 @@ async function startNode(init: NodeInit): Promise<void> {
   const opened = await starting.start();
   node = starting;
   watch = watching;
-  sendMessage({ type: 'ready', ...opened }, () => flushCompileCache());
+  sendMessage({ type: 'ready', ...opened });
   for (const id of pendingProbes.splice(0)) answerProbe(id);
 }
 

@@ -6,10 +6,8 @@ import { copyDisk, loseUnsynced, syncDisk } from '../../../node/store/disk-files
 import type { Engine } from '../engine.ts';
 import { entryFile } from '../../control/entries.ts';
 import { parentDeathCommand } from '../parent-death.ts';
+import { nodeFlags } from './node-flags.ts';
 import { ReplabProcess } from './process.ts';
-
-/** Most objects of a node live for a short time only. A small young generation is enough, and keeps memory low. */
-const nodeFlags = ['--max-semi-space-size=4'];
 
 /** The built-in nodes: each is a Node.js process, connected to the supervisor by its IPC channel. */
 export const replabEngine: Engine = {
