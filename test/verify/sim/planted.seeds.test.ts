@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sourcesIn } from '../../house/sources.ts';
 import type { SimFailure } from '../../../src/verify/sim/report.ts';
 import { runSeed, type SimRequest } from '../../../src/verify/sim/run.ts';
 import { tempDir } from '../../support/until.ts';
 import { hunt } from './planted/hunt.ts';
+import { plant, type StartWithBug } from './planted/plant.ts';
 import { planted, requestOf, rulesIn } from './planted/planted.ts';
 
 /** Within so many seeds every bug must be found. */
@@ -15,6 +16,10 @@ const update = process.env['UPDATE_GOLDEN'] === '1';
 // A simulator that finds nothing proves nothing until it is seen to find something.
 describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode, bugs]) => {
   const dir = tempDir();
+  let start: StartWithBug;
+  beforeAll(async () => {
+    start = await plant(bugs, dir);
+  });
 
   /**
    * The seeds that found each bug last time. They are tried first, which saves time and decides nothing. With
@@ -36,7 +41,7 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
   test.for(bugs)('$bug', async (one) => {
     const first = known[one.bug] ?? [];
     const order = seeds.toSorted((a, b) => Number(first.includes(b)) - Number(first.includes(a)));
-    const broken = await hunt(mode, one, order, dir);
+    const broken = await hunt(mode, one, order, start);
     expect([...broken.keys()]).toEqual(expect.arrayContaining([...one.caughtBy]));
     const foundBy = [...new Set(one.caughtBy.map((rule) => broken.get(rule)!.seed))];
     found.set(one.bug, foundBy);

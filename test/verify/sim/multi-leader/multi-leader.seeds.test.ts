@@ -5,6 +5,7 @@ import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.
 import { runSim } from '../../../../src/verify/sim/run.ts';
 import { tempDir } from '../../../support/until.ts';
 import { hunt } from '../planted/hunt.ts';
+import { plant } from '../planted/plant.ts';
 import { testSeeds } from '../seeds.ts';
 import { smallWindows } from './planted/bugs.ts';
 
@@ -45,5 +46,6 @@ test('the rules hold while followers copy snapshots, and are promoted', () => {
 
 test('the rules hold while the windows are full, and the topology changes', async () => {
   const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
-  expect([...(await hunt('multi-leader', smallWindows, seeds, tempDir()))]).toEqual([]);
+  const start = await plant([smallWindows], tempDir());
+  expect([...(await hunt('multi-leader', smallWindows, seeds, start))]).toEqual([]);
 });
