@@ -1,0 +1,33 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { labNames, ownLabs } from '../../../src/app/commands/lab-names.ts';
+import { openLab } from '../../../src/app/lab/catalogue.ts';
+import { keptNames } from '../../../src/app/lab/kept-by-fix.ts';
+import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';
+import { fieldsIn } from '../../../src/cluster/client/expectation/fields-in.ts';
+import { root } from '../../support/root.ts';
+
+describe.for(labNames(ownLabs()))('%s', (name) => {
+  const lab = openLab(ownLabs(), name);
+
+  // Answers are judged after the last command before the next question, which may have changed the cluster again.
+  test('has questions about saved results, not about the cluster', () => {
+    for (const chapter of chaptersOf(lab)) {
+      const saved = blocksOf(chapter).flatMap(({ commands }) => commands.flatMap(keptNames));
+      for (const { expression } of chapter.question?.answers ?? []) {
+        expect(saved).toEqual(expect.arrayContaining([...fieldsIn(expression)]));
+      }
+    }
+  });
+
+  test('says where in real systems one meets it', () => {
+    const headings = lab.sections.map(({ heading }) => heading);
+    expect(headings).toEqual(expect.arrayContaining(['Predict', 'Explain', 'In real systems']));
+  });
+
+  test('begins in a mode whose labs a test runs', () => {
+    const file = `test/e2e/own-labs/${lab.front.modes[0]}.test.ts`;
+    expect(existsSync(join(root, file)), file).toBe(true);
+  });
+});

@@ -1,0 +1,3 @@
+import { firstLabs, testControls } from './controls.ts';
+
+testControls(firstLabs);

@@ -1,0 +1,3 @@
+import { otherLabsOf, testControls } from './controls.ts';
+
+testControls(otherLabsOf('multi-leader'));
