@@ -32,27 +32,31 @@ test('an error without a recipe has nothing to run in its fix, or is one of few'
 test('on one cluster', { timeout: 300_000 }, async () => {
   const user = newUser();
   await user.shell.ok('up', '-q');
-  const chosen = cases.filter(({ recipe }) => recipe.restarts !== true);
+  const chosen = cases.filter(({ recipe }) => recipe.restarts === undefined);
   expect(await tryAll(user, chosen, () => user.ok('reset -c c1'))).toBe('');
 });
 
 test('where clusters come and go', { timeout: 300_000 }, async () => {
   const user = newUser();
-  const renew = async (): Promise<unknown> => {
+  const renew = async ({ restarts }: Recipe): Promise<void> => {
     const { clusters } = JSON.parse(await user.ok('ls --json')) as {
       clusters: { name: string; state: string; nodes: number }[];
     };
-    if (clusters.length === 1 && clusters[0]!.state === 'up' && clusters[0]!.nodes === 1)
-      return await user.ok('reset');
+    const needsOne = restarts === true;
+    if (needsOne && clusters.length === 1 && clusters[0]!.state === 'up' && clusters[0]!.nodes === 1)
+      return void (await user.ok('reset'));
     for (const { name } of clusters) await user.ok(`down -c ${name}`);
-    return await user.ok('up -q --nodes 1');
+    if (needsOne) await user.ok('up -q --nodes 1');
   };
-  const chosen = cases.filter(({ recipe }) => recipe.restarts === true);
+  const chosen = cases.filter(({ recipe }) => recipe.restarts !== undefined);
   expect(await tryAll(user, chosen, renew)).toBe('');
 });
 
+/** Makes the cluster that a recipe begins with. */
+type Renew = (recipe: Recipe) => Promise<unknown>;
+
 /** Answers what did not help; nothing when all did. */
-async function tryAll(user: User, chosen: typeof cases, renew: () => Promise<unknown>): Promise<string> {
+async function tryAll(user: User, chosen: typeof cases, renew: Renew): Promise<string> {
   const failures: string[] = [];
   for (const { code, recipe } of chosen) {
     failures.push(...(await failuresOf(user, code, recipe, renew)));
@@ -65,14 +69,14 @@ async function failuresOf(
   user: User,
   code: ErrorCode,
   recipe: Recipe,
-  renew: () => Promise<unknown>,
+  renew: Renew,
 ): Promise<readonly string[]> {
   const failures: string[] = [];
   const { line, then = [] } = recipe;
   for (let i = 0, ways = 1; i < ways; i += 1) {
     // A way that only shows something leaves all as it was.
     const again = i === 0 || recipe.during !== undefined ? null : await user.say(line);
-    if (again?.code !== code) await renew();
+    if (again?.code !== code) await renew(recipe);
     const said = again?.code === code ? again : await show(user, recipe);
     const shown = `${code}: replab ${line}\n${said.stderr}`;
     if (said.code !== code) return [`${shown}(exit ${said.exit}, ${said.code})`];

@@ -54,14 +54,14 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   ],
   'setting-fixed': [
     {
-      restarts: true,
-      before: ['down', 'up --mode leaderless --nodes 1'],
+      restarts: 'without a cluster',
+      before: ['up --mode leaderless --nodes 1'],
       line: 'set versions=lww',
       then: [`expect 'options.versions="lww"'`],
     },
     {
-      restarts: true,
-      before: ['down', 'up --mode leaderless --regions eu,us --nodes 3 --n 1 --w 1 --r 1', 'node rm n1'],
+      restarts: 'without a cluster',
+      before: ['up --mode leaderless --regions eu,us --nodes 3 --n 1 --w 1 --r 1', 'node rm n1'],
       line: 'set versions=lww',
       then: ['put x 1 --region us'],
     },
@@ -72,7 +72,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
     { line: 'check package.json', then: ['check test/verify/checkers/histories/register.ndjson'] },
   ],
   'several-clusters': [{ restarts: true, before: ['up -c c2 --nodes 1'], line: 'status' }],
-  'no-cluster': [{ restarts: true, before: ['down'], line: 'status' }],
+  'no-cluster': [{ restarts: 'without a cluster', line: 'status' }],
   'no-such-cluster': [
     { restarts: true, line: 'status -c nope', then: ['status -c c1'] },
     { restarts: true, line: 'status -c c2', then: [undefined, 'status'] },

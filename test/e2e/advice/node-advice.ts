@@ -25,7 +25,7 @@ async function depose(user: User): Promise<void> {
   n1.close();
 }
 
-const otherPages = ['down', 'up --log wal --page-size n3=8192'];
+const otherPages = ['up --log wal --page-size n3=8192'];
 
 const quorum = ['set failover=quorum', 'wait caught-up'];
 
@@ -63,20 +63,22 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   })),
   'still-joining': [
     {
-      restarts: true,
-      before: ['down', 'up --nodes 2', 'put x 1', 'isolate n1', 'node add --background'],
+      restarts: 'without a cluster',
+      before: ['up --nodes 2', 'put x 1', 'isolate n1', 'node add --background'],
       line: 'switchover n3',
     },
   ],
   'has-subset': [
     {
-      restarts: true,
-      before: ['down', 'up --log trigger --publish t', 'kill n1'],
+      restarts: 'without a cluster',
+      before: ['up --log trigger --publish t', 'kill n1'],
       line: 'promote n2',
       then: ['put x 1'],
     },
   ],
-  'not-skippable': [{ restarts: true, before: otherPages, line: 'skip n3', then: ['put x 1'] }],
+  'not-skippable': [
+    { restarts: 'without a cluster', before: otherPages, line: 'skip n3', then: ['put x 1'] },
+  ],
   'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
@@ -100,7 +102,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
     { before: ['kill n1 --wipe', 'start n1'], line: 'put x 1' },
     { before: ['pause n1', "expect '$count(leaders)=0' --within 5s"], line: 'get x' },
     { before: ['promote n2', 'kill all'], line: 'put x 1' },
-    { restarts: true, before: ['down', 'up --shards 2', 'kill n2'], line: 'put y 1' },
+    { restarts: 'without a cluster', before: ['up --shards 2', 'kill n2'], line: 'put y 1' },
   ],
   fenced: [{ before: depose, line: 'put x 2 --at n1' }],
   'stale-leader': { notMade: 'only clients of their own say which epoch they have seen' },
@@ -121,7 +123,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
       then: [undefined, 'wait caught-up'],
     },
   ],
-  stopped: [{ restarts: true, before: otherPages, line: 'get x --read n3', then: ['get x'] }],
+  stopped: [{ restarts: 'without a cluster', before: otherPages, line: 'get x --read n3', then: ['get x'] }],
   'turn-failed': [{ before: ['disk n1 full'], line: 'put x 1' }],
   'not-an-integer': [{ before: ['put x hello'], line: 'incr x' }],
   overflow: [{ before: ['put x 9223372036854775807'], line: 'incr x' }],

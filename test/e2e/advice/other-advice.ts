@@ -39,7 +39,7 @@ export const sinkAdvice: Readonly<Record<keyof typeof sinkErrors, Advice>> = {
 
 async function killLoad(user: User): Promise<void> {
   // Loads are numbered over the life of a cluster.
-  for (const line of ['down', 'up -q --nodes 1']) await user.ok(line);
+  await user.ok('up -q --nodes 1');
   await user.ok(background);
   const { loads } = JSON.parse(await user.ok('load ls --json')) as { loads: { pid: number | null }[] };
   process.kill(loads.at(-1)!.pid!, 'SIGKILL');
@@ -47,8 +47,7 @@ async function killLoad(user: User): Promise<void> {
 
 const canLimit = spawnSync('prlimit', ['--version']).status === 0;
 
-async function startLimited({ ok, shell }: User): Promise<void> {
-  await ok('down');
+async function startLimited({ shell }: User): Promise<void> {
   await shell.run(['up', '-q', '--nodes', '1'], { under: ['prlimit', '--nofile=400'] });
 }
 
@@ -58,10 +57,10 @@ export const loadAdvice: Readonly<Record<keyof typeof loadErrors, Advice>> = {
   'no-such-run': [{ line: 'watch --once --replay c9', then: ['watch --once --replay c1'] }],
   'several-loads': [{ before: [background, background], line: 'load stop' }],
   'no-such-load': [{ before: [brief], line: 'load stop l9', then: ['load stop l1'] }],
-  'load-running': [{ restarts: true, before: ['down', 'up -q --nodes 1', background], line: 'check' }],
-  'load-lost': [{ restarts: true, before: killLoad, line: 'load stop l1', then: ['status'] }],
+  'load-running': [{ restarts: 'without a cluster', before: ['up -q --nodes 1', background], line: 'check' }],
+  'load-lost': [{ restarts: 'without a cluster', before: killLoad, line: 'load stop l1', then: ['status'] }],
   'too-many-clients': canLimit
-    ? [{ restarts: true, before: startLimited, line: 'load register --ops 10 --clients 900' }]
+    ? [{ restarts: 'without a cluster', before: startLimited, line: 'load register --ops 10 --clients 900' }]
     : { notMade: 'prlimit (util-linux) is not installed' },
   'load-failed': { notMade: 'a process that cannot be started' },
 };
@@ -91,11 +90,11 @@ export const sessionAdvice: Readonly<Record<keyof typeof sessionErrors, Advice>>
   'write-lost': { notMade: 'sessions go on by themselves, and the next answer says what is lost' },
 };
 
-const leaderless = ['down', 'up -q --mode leaderless'] as const;
+const leaderless = 'up -q --mode leaderless';
 
 /** As many users as a key has versions write it, and none has read it. */
 async function writeApart(user: User): Promise<void> {
-  for (const line of leaderless) await user.ok(line);
+  await user.ok(leaderless);
   const { nodes } = JSON.parse(await user.ok('status --json')) as Snapshot;
   const n1 = openResp(nodes[0]!.address.direct!);
   for (let i = 0; i < 64; i += 1) await n1.ask(['RL.PUT', 'x', `${i}`], 5000, [['RL.SESSION', `user${i}`]]);
@@ -104,15 +103,21 @@ async function writeApart(user: User): Promise<void> {
 
 export const versionAdvice: Readonly<Record<keyof typeof versionErrors, Advice>> = {
   unavailable: [
-    { restarts: true, before: [...leaderless, 'isolate n1', 'wait suspects'], line: 'put x 1 --at n1' },
+    {
+      restarts: 'without a cluster',
+      before: [leaderless, 'isolate n1', 'wait suspects'],
+      line: 'put x 1 --at n1',
+    },
   ],
-  'not-repaired': [{ restarts: true, before: [...leaderless, 'kill n3'], line: 'repair n3' }],
-  'bad-quorum': [{ restarts: true, before: leaderless, line: 'put x 1 --w 4', then: ['put x 1 --w 3'] }],
-  'too-many-siblings': [{ restarts: true, before: writeApart, line: 'put x 1 --as alice' }],
+  'not-repaired': [{ restarts: 'without a cluster', before: [leaderless, 'kill n3'], line: 'repair n3' }],
+  'bad-quorum': [
+    { restarts: 'without a cluster', before: [leaderless], line: 'put x 1 --w 4', then: ['put x 1 --w 3'] },
+  ],
+  'too-many-siblings': [{ restarts: 'without a cluster', before: writeApart, line: 'put x 1 --as alice' }],
   'versions-missing': [
     {
-      restarts: true,
-      before: [...leaderless, 'isolate n1', 'put x 1 --as alice --at n1 --w one', 'wait suspects'],
+      restarts: 'without a cluster',
+      before: [leaderless, 'isolate n1', 'put x 1 --as alice --at n1 --w one', 'wait suspects'],
       line: 'get x --as alice --at n2 --guarantee read-your-writes',
     },
   ],

@@ -2,8 +2,11 @@ import type { User } from './user.ts';
 
 /** How people get into the situation that an error is about, and what the ways out of its fix are good for. */
 export interface Recipe {
-  /** It starts or ends clusters, or breaks their supervisor: it has one node, c1, and may leave what it likes. */
-  readonly restarts?: true;
+  /**
+   * It starts or ends clusters, or breaks their supervisor, and may leave what it likes. It begins with c1, which has
+   * one node, or without a cluster.
+   */
+  readonly restarts?: true | 'without a cluster';
   /** Command lines, or what no command can do. */
   readonly before?: readonly string[] | ((user: User) => Promise<void>);
   /** The command line that shows the error. */
@@ -39,5 +42,5 @@ export function inNewCluster(
   line: string,
   then: Recipe['then'] = [],
 ): Recipe {
-  return { restarts: true, before: ['down', `up ${flags}`, ...before], line, then };
+  return { restarts: 'without a cluster', before: [`up ${flags}`, ...before], line, then };
 }
