@@ -2,7 +2,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
-import { cluster } from './replab.ts';
+import { cluster, reusedCluster } from './replab.ts';
+
+const reused = reusedCluster();
 
 interface Changed {
   readonly node: string;
@@ -14,7 +16,7 @@ interface Changed {
 const quorum = ['--nodes', '3', '--sync', '1', '--failover', 'quorum', '--election-timeout', '30s'];
 
 test('under quorum and load, failover and switchover get their votes and lose nothing', async () => {
-  const { ok, json } = await cluster(...quorum);
+  const { ok, json } = await reused(...quorum);
   await ok('load', 'register', '--background');
   const first = await json<Changed>('failover');
   expect(first).toMatchObject({ replaced: 'n1', from: null });
@@ -28,7 +30,7 @@ test('under quorum and load, failover and switchover get their votes and lose no
 });
 
 test('a change that would lack votes, entries or a handover is refused before anything changes', async () => {
-  const { ok, say, json } = await cluster(...quorum);
+  const { ok, say, json } = await reused(...quorum);
   const refuse = async (line: string, code: string): Promise<void> =>
     expect(await say(line.split(' '))).toMatchObject({ exit: 8, document: { error: { code } } });
   const { event } = await json<{ event: number }>('isolate', 'n3');

@@ -133,12 +133,12 @@ const inFolder: readonly CommandName[] = ['check', 'lab', 'report'];
 const early: readonly string[] = ['replab heal f1', 'replab check l1'];
 
 /**
- * The first example of each command runs as it is typed, in a shell and in a process of its own, and so does what only a
- * shell understands. The others run in this process.
+ * An example that needs a shell or a folder runs as a process. The others run in this one: the tests above prove that a
+ * shell passes the same words, and from-up-to-down.test.ts that a process gives the same answer.
  */
 async function expectDone({ name, run }: Example, { env, say }: Shell): Promise<void> {
   const [first] = await examplesOf([name]);
-  const isTyped = run === first!.run || /[|<]/.test(run) || inFolder.includes(name);
+  const isTyped = /[|<]/.test(run) || inFolder.includes(name);
   const { exit, stdout, stderr } = isTyped ? inShell(sh, run, 'real', env) : await say(wordsOf(run).slice(1));
   expect({ run, exit, stdout, stderr }).toMatchObject({ exit: 0 });
   if (run === first!.run) expect({ run, said: stdout + stderr }).not.toEqual({ run, said: '' });

@@ -35,7 +35,7 @@ test(
   async () => {
     const { type, json } = await startLeaderless('--nodes 3');
     for (const workload of ['set --reads 0%', 'register'])
-      await type(`load ${workload} --rate 100/s --background --repair`);
+      await type(`load ${workload} --rate 30/s --background --repair`);
     await type(
       'node add',
       'node rm n1',

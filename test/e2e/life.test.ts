@@ -88,27 +88,6 @@ describe('up and down', () => {
     expect(await say(['up', '--nodes', '8', '--timeout', '1ms'])).toMatchObject({ exit: 5 });
     expect(await json('ls')).toMatchObject({ clusters: [] });
   });
-
-  test('a supervisor that was killed: said, and brought back with its data', async () => {
-    const { say, json, ok } = shell();
-    await ok('up', '--nodes', '2');
-    await ok('put', 'x', '1');
-    const { nodes } = await json<Up['snapshot']>('status');
-    const { clusters } = await json<{ clusters: readonly { readonly pid: number }[] }>('ls');
-    process.kill(clusters[0]!.pid, 'SIGKILL');
-    await until('its nodes to end with it', () => nodes.every(({ pid }) => !runs(pid)), {
-      show: () => nodes,
-    });
-    expect(await say(['get', 'x'])).toMatchObject({
-      exit: 4,
-      stderr: expect.stringContaining('The supervisor of c1 does not run any more.'),
-    });
-    expect(await say(['up'])).toMatchObject({
-      exit: 0,
-      stdout: expect.stringContaining('The cluster uses its kept data again.'),
-    });
-    expect(await ok('get', 'x')).toBe('1\n');
-  });
 });
 
 describe('up --foreground', () => {

@@ -3,11 +3,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
-import { shell } from './replab.ts';
+import { reusedCluster, shell } from './replab.ts';
 import { startInMode } from './typing.ts';
 
 const twoRegions = '--regions eu:n1,n2/us:n3 --latency 10ms';
-const start = (flags = twoRegions) => startInMode('multi-leader', flags);
+const start = (flags: string) => startInMode('multi-leader', flags);
+const reused = reusedCluster();
+const startReused = (flags = twoRegions) => startInMode('multi-leader', flags, reused);
 
 test.for([
   ['lww-hlc', ['1'], 1],
@@ -34,6 +36,8 @@ test.for([
       conflicts: [{ key: 'x', versions, result }],
     });
     expect(await ok('get', 'x', '--read', 'n2')).toBe(`${result.join('\n')}\n`);
+    // The screen needs a process, so it is tried only for one resolved and one open conflict.
+    if (policy !== 'lww-hlc' && policy !== 'record') return;
     expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(
       /bob at n3 in us: "2" .*n1 in eu: "1"/,
     );
@@ -41,7 +45,7 @@ test.for([
 );
 
 test('an offline region goes on taking edits, and its follower gets them', async () => {
-  const { type, ok, json, say } = await start();
+  const { type, ok, json, say } = await startReused();
   await type('edit note insert 0 b', 'wait converged');
   expect(await json('offline', 'n2')).toMatchObject({ region: 'eu', nodes: ['n1', 'n2'] });
   await type('edit note insert 0 a --region eu', 'wait caught-up n2');
@@ -56,32 +60,25 @@ test('an offline region goes on taking edits, and its follower gets them', async
 });
 
 test('a client in a region without a leader learns why it does not read its write', async () => {
-  const { type, ok, run } = await start();
+  const { type, ok, say } = await startReused();
   await type('kill n1', 'wait suspects');
   expect(await ok('put', 'x', '1', '--region', 'eu')).toContain('eu has no leader');
-  expect(await run(wordsOf('get x --region eu'))).toMatchObject({
+  expect(await say(wordsOf('get x --region eu'))).toMatchObject({
     stdout: '',
     stderr: expect.stringContaining('eu has no leader'),
   });
 });
 
 test('get and watch say what a region lacks, and its name stands for its nodes', async () => {
-  const { type, run, json } = await start();
+  const { type, run, json } = await startReused();
   await type('isolate us', 'put x 2 --at n3', 'put x 1 --at n1', 'put y 1 --at n1');
   expect((await run(wordsOf('get y --read n3'))).stderr).toContain('it lacked 2 changes');
   expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/^x .* will conflict$/m);
   expect(await json('pause', 'eu')).toMatchObject({ nodes: [{ id: 'n1' }, { id: 'n2' }] });
 });
 
-test('watch shows where long versions differ', async () => {
-  const { type, run } = await start('--nodes 2 --offline n2');
-  const shared = 'the quick brown fox jumps over the very lazy';
-  await type(`put x "${shared} dog" --at n1`, `put x "${shared} cat" --at n2`, 'online n2', 'wait converged');
-  expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/n1: \S+"dog" .*n2: \S+"cat"/);
-});
-
 test('the writes of a replaced leader return with it', async () => {
-  const { type, ok } = await start();
+  const { type, ok } = await startReused();
   await type(
     'isolate n1',
     'incr c 5 --at n1',
@@ -124,7 +121,7 @@ test('settings from concurrent commands all count, and outlive the supervisor un
 });
 
 test('drains that cannot finish leave the home where it was', async () => {
-  const { type, say, json } = await start(`${twoRegions} --avoid home --homes a/:eu`);
+  const { type, say, json } = await startReused(`${twoRegions} --avoid home --homes a/:eu`);
   await type('partition n1,n2/n3', 'put a/x 1');
   const drains = await Promise.all([1, 2].map(() => say(wordsOf('home a/ us --drain --timeout 1s'))));
   expect(drains).toContainEqual(
@@ -135,7 +132,7 @@ test('drains that cannot finish leave the home where it was', async () => {
 });
 
 test('a drain waits for the writes of a replaced leader', async () => {
-  const { type, say } = await start(`${twoRegions} --avoid home --homes a/:eu`);
+  const { type, say } = await startReused(`${twoRegions} --avoid home --homes a/:eu`);
   await type('isolate n1', 'put a/x 1 --at n1', 'promote n2 --force');
   expect(await say(wordsOf('home a/ us --drain --timeout 1s'))).toMatchObject({ exit: 5 });
   await type('heal', 'home a/ us --drain');
@@ -179,12 +176,19 @@ test('a conflict with a deletion is replaced once a later write has changed the 
 });
 
 test('the conflict of a field stays when other fields change', async () => {
-  const { type, json } = await start('--nodes 2 --offline n2');
+  const { type, json } = await startReused('--nodes 2 --offline n2');
   await type('edit m set f 1 --at n1', 'edit m set f 2 --at n2', 'online n2', 'wait converged');
   await type('edit m set g 3', 'wait converged');
   expect(await json('conflicts')).toMatchObject({
     conflicts: [{ state: 'resolved', result: ['{"f":"2","g":"3"}'] }],
   });
+});
+
+test('watch shows where long versions differ', async () => {
+  const { type, run } = await startReused('--nodes 2 --offline n2');
+  const shared = 'the quick brown fox jumps over the very lazy';
+  await type(`put x "${shared} dog" --at n1`, `put x "${shared} cat" --at n2`, 'online n2', 'wait converged');
+  expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/n1: \S+"dog" .*n2: \S+"cat"/);
 });
 
 test('after a merge of states, the list of conflicts stays incomplete over a restart', async () => {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { installTools } from '../install/node-tools.ts';
-import { createRepository, createUser, expectWorking, type, ways } from '../install/ways.ts';
+import { createUser, expectWorking, type, ways } from '../install/ways.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { isEngineInstalled } from './engines/installed.ts';
@@ -30,7 +30,8 @@ interface Packed {
 async function installPackage(): Promise<() => void> {
   // Not `tempDir`, which ends with a test: this folder serves all tests of the file.
   const dir = mkdtempSync(join(tmpdir(), 'rl-package-'));
-  await execa('npm', ['run', '--silent', 'declarations'], { cwd: root });
+  // It writes the declarations, and lints the package.
+  await execa('npm', ['run', '--silent', 'package'], { cwd: root });
   const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', dir], {
     cwd: root,
   });
@@ -51,14 +52,13 @@ async function installPackage(): Promise<() => void> {
 describe.runIf(hasRegistry)('the package', () => {
   beforeAll(installPackage, 300_000);
 
-  test('runs a cluster from where it was installed', async () => {
-    const { env } = shell();
-    const replab = (...args: readonly string[]) =>
-      execa(installed.bin, args, { env: { ...env, PATH }, extendEnv: false, cwd: tempDir() });
-    await replab('up', '--nodes', '2', '--sync', '1');
-    await replab('put', 'x', '1');
-    expect((await replab('get', 'x', '--read', 'n2')).stdout).toBe('1');
-    expect((await replab('down')).stdout).toContain('none is left');
+  // `npm run test:install` tries all ways with each Node.js.
+  test('with Node.js 20, a global install fetches its runtime and works', { timeout: 600_000 }, async () => {
+    const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
+    const user = createUser(tempDir(), tools);
+    const replab = await ways['global-file'](user, { repository: '', tarball: installed.tarball });
+    expect(await expectWorking(user, replab)).toMatch(/^replab needs Node.js 24.10 .* It fetches node-/);
+    expect((await type(user, 'npm ls --global --all')).stdout).toMatch(/ mysql2@[^]* pg@/);
   });
 
   test('is a library: the example project runs its own tests with it, and they are typed', async () => {
@@ -114,17 +114,3 @@ describe.runIf(hasRegistry)('the package', () => {
     expect(installed.files).toContain('dist/licenses.txt');
   });
 });
-
-// `npm run test:install` tries all ways with each Node.js. This one has the most steps that can go wrong.
-test.runIf(hasRegistry)(
-  'with Node.js 20, a global install from git builds replab, which fetches its runtime and works',
-  { timeout: 900_000 },
-  async () => {
-    const tools = await installTools(join(root, '.tmp/install/20'), { node: '20', npm: '10' });
-    const user = createUser(tempDir(), tools);
-    const repository = await createRepository(tempDir());
-    const replab = await ways['global-git'](user, { repository, tarball: '' });
-    expect(await expectWorking(user, replab)).toMatch(/^replab needs Node.js 24.10 .* It fetches node-/);
-    expect((await type(user, 'npm ls --global --all')).stdout).toMatch(/ mysql2@[^]* pg@/);
-  },
-);

@@ -5,7 +5,9 @@ import { openResp } from '../../src/cluster/engines/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
-import { cluster, shell, type Shell } from './replab.ts';
+import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
+
+const reused = reusedCluster();
 
 /** Runs each text as one transaction at n1. */
 async function write({ json }: Shell, ...transactions: readonly string[]): Promise<void> {
@@ -135,7 +137,7 @@ test('a store holds nothing that its rule leaves out, and its documents outlast 
 });
 
 test('unusual names and defaults do not stop a sink, and a mistyped store is not created', async () => {
-  const own = await cluster('--nodes', '1');
+  const own = await reused('--nodes', '1');
   const names = ['pragma_table_info', 'я'.repeat(41), ''];
   await write(
     own,
@@ -146,8 +148,8 @@ test('unusual names and defaults do not stop a sink, and a mistyped store is not
     'create table t (id integer primary key); insert into t values (1)',
     `alter table t add a "my-int" default '-1'; alter table t add b default -1.5; alter table t add c default x'00'`,
   );
-  await own.ok('sink', 'json:s');
-  expect(await contents(own, 'json:s')).toEqual({
+  await own.ok('sink', 'json:names');
+  expect(await contents(own, 'json:names')).toEqual({
     ...Object.fromEntries(names.map((name) => [`${name}/1`, { id: 1, city: 'New York' }])),
     't/1': { id: 1, a: -1, b: -1.5, c: { blob: 'AA==' } },
   });
@@ -186,7 +188,7 @@ test('sinks that are killed, or run at the same time, apply each change once', a
 });
 
 test('an added column of the type ANY converts its default only if the table is not strict', async () => {
-  const own = await cluster('--nodes', '1');
+  const own = await reused('--nodes', '1');
   for (const [name, kind] of [
     ['exact', 'strict'],
     ['loose', ''],
@@ -196,18 +198,18 @@ test('an added column of the type ANY converts its default only if the table is 
       `create table ${name} (id integer primary key) ${kind}; insert into ${name} values (1)`,
       `alter table ${name} add column c any default '007'`,
     );
-  await own.ok('sink', 'json:s');
-  expect(await contents(own, 'json:s')).toEqual({
+  await own.ok('sink', 'json:any');
+  expect(await contents(own, 'json:any')).toEqual({
     'exact/1': { id: 1, c: '007' },
     'loose/1': { id: 1, c: 7 },
   });
 });
 
 test('a rule may give a document to another row, but not to two rows at once', async () => {
-  const own = await cluster('--nodes', '1');
+  const own = await reused('--nodes', '1');
   const rule = join(tempDir(), 'by-name.mjs');
   writeFileSync(rule, 'export const map = ({ row }) => ({ id: row.name });');
-  const sink = () => own.run(['sink', 'json:s', '--rule', rule]);
+  const sink = () => own.run(['sink', 'json:owner', '--rule', rule]);
   await write(
     own,
     "create table t (id primary key, name); insert into t values (1, 'a'), ('b', 'b')",
@@ -222,7 +224,7 @@ test('a rule may give a document to another row, but not to two rows at once', a
 });
 
 test('rows may swap their documents, and a table may be rebuilt', async () => {
-  const own = await cluster('--nodes', '1');
+  const own = await reused('--nodes', '1');
   const rule = join(tempDir(), 'by-seat.mjs');
   writeFileSync(rule, "export const map = ({ table, row }) => (table === 't' ? { id: row.seat } : null);");
   const create = 'create table t (id integer primary key, seat)';
@@ -234,8 +236,8 @@ test('rows may swap their documents, and a table may be rebuilt', async () => {
   ];
   await write(own, `${create}; insert into t values (1, 1), (2, 2)`, 'update t set seat = 3 - seat');
   await write(own, rebuild.join(';'), ...rebuild);
-  expect(await own.json('sink', 'json:s', '--rule', rule)).toMatchObject({ conflicts: 0 });
-  expect(await contents(own, 'json:s')).toEqual({ 't/1': { id: 2, seat: 1 }, 't/2': { id: 1, seat: 2 } });
+  expect(await own.json('sink', 'json:seats', '--rule', rule)).toMatchObject({ conflicts: 0 });
+  expect(await contents(own, 'json:seats')).toEqual({ 't/1': { id: 2, seat: 1 }, 't/2': { id: 1, seat: 2 } });
 });
 
 test('only a store that checks the token refuses the old leader of a split brain', async () => {

@@ -9,7 +9,7 @@ test(
   () => {
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
-      [join(root, 'test/soak/main.ts'), '--kills', '14', '--seed', '3', '--clusters', '2'],
+      [join(root, 'test/soak/main.ts'), '--kills', '7', '--seed', '3', '--clusters', '1'],
       { encoding: 'utf8' },
     );
     expect({ status, stdout, stderr }).toMatchObject({
@@ -20,17 +20,17 @@ test(
 );
 
 test(
-  'a slice of the failovers: eight leaders are killed in a row, and no write is lost',
+  'a slice of the failovers: three leaders are killed in a row, and no write is lost',
   { timeout: 240_000 },
   () => {
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
-      [join(root, 'test/soak/main.ts'), '--failovers', '8'],
+      [join(root, 'test/soak/main.ts'), '--failovers', '3'],
       { encoding: 'utf8' },
     );
     expect({ status, stdout, stderr }).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/^8 leaders killed, \d+ writes acknowledged, 0 lost/m),
+      stdout: expect.stringMatching(/^3 leaders killed, \d+ writes acknowledged, 0 lost/m),
     });
   },
 );

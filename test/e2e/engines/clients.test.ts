@@ -4,9 +4,9 @@ import { isEngineInstalled } from './installed.ts';
 
 describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine', { timeout: 180_000 }, () => {
   test('a session, diff and lost tell the writes before a fork from those after it', async () => {
-    const { ok, run } = await cluster('--engine', 'redis', '--fencing', 'off');
+    const { ok, say } = await cluster('--engine', 'redis', '--fencing', 'off');
     const read = async (...words: readonly string[]) => {
-      const { exit, stdout } = await run([...words, '--json']);
+      const { exit, stdout } = await say([...words, '--json']);
       return { exit, ...(JSON.parse(stdout) as object) };
     };
     expect(await ok('status')).toContain('Redis · single-leader');

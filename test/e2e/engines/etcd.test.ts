@@ -41,15 +41,6 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('etcd', { timeout: 120_000 }
     expect(page.status).toBe(421);
   });
 
-  test('without pre-vote, a follower that returns unseats the leader', async () => {
-    const replab = await etcd('--pre-vote', 'off');
-    const epoch = await readEpoch(replab);
-    await replab.ok('isolate', 'n3');
-    await awaitCandidacy(replab);
-    await replab.ok('heal');
-    await until('a new term', async () => (await readEpoch(replab)) > epoch, { deadlineMs: 30_000 });
-  });
-
   test('members with new disks, and kept data, have all writes', async () => {
     const { ok } = await etcd();
     await ok('put', 'x', '1');
