@@ -1,106 +1,83 @@
 /**
- * Everything that must hold, part after part, each a script of package.json that runs on its own as well. What is
- * cheap runs first, so that a mistake shows soon.
- * A part that fails does not stop the others. Ends with `N passed, N failed`: lint and types count one each
- * (type errors and lint findings are above), tests as many as ran. What failed is told once more before that, since
- * whoever reads a long log reads its end. Exit 1 if any part failed.
+ * Runs one of the two suites: `npm test` the quick one, `npm run test:rest` all other tests. It builds, and then runs
+ * the checks of the code beside the tests, so that no core is idle. A part that fails does not stop the others.
  *
- *   node .config/test.ts [part ...]     `usual`, the default: all parts but the long simulator runs
+ * It ends with the failures once more, the tests that were skipped, and `N passed, N failed`. A check counts as one
+ * test. Exit 1 if a part failed.
  */
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { splitTestFiles } from './suites.ts';
+import { failedPart, passedPart, readVitestReport, summarize, type Outcome } from './test-report.ts';
 
-interface Count {
-  readonly passed: number;
-  readonly failed: number;
-  readonly skipped: number;
-}
-
-/** The output of the JSON reporter of vitest: one result for each file, with `message` if the file itself failed. */
-interface Report {
-  readonly numPassedTests: number;
-  readonly numFailedTests: number;
-  readonly numPendingTests: number;
-  readonly numTodoTests: number;
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly status: string;
-    readonly message: string;
-    readonly assertionResults: readonly {
-      readonly fullName: string;
-      readonly status: string;
-      readonly failureMessages: readonly string[];
-    }[];
-  }[];
-}
-
-const usual = ['build', 'lint', 'unused', 'types', 'package', 'test:unit', 'test:seeds', 'test:e2e'];
-const parts = [...usual, 'test:long'];
-
-const asked = new Set(process.argv.slice(2).flatMap((name) => (name === 'usual' ? usual : [name])));
 const root = fileURLToPath(new URL('..', import.meta.url));
-const failures: string[] = [];
-const scratch = mkdtempSync(join(tmpdir(), 'rl-test-'));
-const results = parts
-  .filter((part) => (asked.size === 0 ? usual.includes(part) : asked.has(part)))
-  .map((part) => ({ part, count: run(part) }));
-rmSync(scratch, { recursive: true });
+const files = splitTestFiles(root);
 
-const total = results.map(({ count }) => count).reduce(add, { passed: 0, failed: 0, skipped: 0 });
-if (failures.length > 0) console.log(`\n== failed\n\n${failures.join('\n\n')}`);
-console.log(`\n${results.map(({ part, count }) => `${part.padEnd(12)} ${print(count)}`).join('\n')}\n`);
-console.log(print(total));
-process.exitCode = total.failed === 0 && total.passed > 0 ? 0 : 1;
+/** `checks` are scripts of package.json. */
+const suites = {
+  quick: {
+    checks: ['types', 'lint', 'unused'],
+    files: files.quick,
+    leftOut: `${files.rest.length} test files are left to \`npm run test:rest\`: all labs, the real engines, the browser, the package, the planted bugs, and the other seeds and end-to-end tests.`,
+  },
+  rest: { checks: [], files: files.rest, leftOut: null },
+};
 
-function run(part: string): Count {
-  const report = join(scratch, `${part.replace(':', '-')}.json`);
-  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
-  const counted = part.startsWith('test:');
-  console.log(`\n== ${part}`);
-  const { status } = spawnSync('npm', ['run', '--silent', part, ...(counted ? ['--', ...reporters] : [])], {
+const asked = process.argv.slice(2).join(' ') || 'quick';
+if (asked !== 'quick' && asked !== 'rest') {
+  console.error(`There is no suite "${asked}". test/README.md says how to run single files.`);
+  process.exit(3);
+}
+const suite = suites[asked];
+const began = performance.now();
+
+const outcomes = [await runScript('build')];
+if (outcomes[0]!.failed === 0) {
+  const [checked, tested] = await Promise.all([runScripts(suite.checks), runTests(suite.files)]);
+  outcomes.push(...checked, tested);
+}
+console.log(summarize(outcomes, { leftOut: suite.leftOut, ms: performance.now() - began }));
+process.exitCode = outcomes.some(({ failed }) => failed > 0) ? 1 : 0;
+
+async function runScripts(names: readonly string[]): Promise<readonly Outcome[]> {
+  const ran: Outcome[] = [];
+  for (const name of names) ran.push(await runScript(name));
+  return ran;
+}
+
+/** Prints the output in one piece, because the tests print at the same time. */
+async function runScript(name: string): Promise<Outcome> {
+  const { failed, all } = await execa('npm', ['run', '--silent', name], {
     cwd: root,
-    stdio: ['ignore', 'inherit', 'inherit'],
+    stdin: 'ignore',
+    all: true,
+    reject: false,
   });
-  const count = counted ? read(report) : { passed: status === 0 ? 1 : 0, failed: 0, skipped: 0 };
-  // A file that did not load, or an error outside a test, fails the part without a failed test.
-  return status === 0 ? count : { ...count, failed: Math.max(1, count.failed) };
+  console.log(failed ? `== ${name} failed\n${all}` : `== ${name} passed`);
+  return failed ? failedPart(name, all) : passedPart(name);
 }
 
-/** No report, or one without a test: the part failed, whatever its exit code says. */
-function read(path: string): Count {
-  let report: Report;
+async function runTests(paths: readonly string[]): Promise<Outcome> {
+  const scratch = mkdtempSync(join(tmpdir(), 'rl-test-'));
+  const report = join(scratch, 'report.json');
+  const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`];
   try {
-    report = JSON.parse(readFileSync(path, 'utf8')) as Report;
-  } catch {
-    return { passed: 0, failed: 1, skipped: 0 };
+    const { failed } = await execa(
+      'vitest',
+      ['run', '--config', '.config/vitest.config.ts', ...reporters, ...paths],
+      {
+        cwd: root,
+        env: { REPLAB_TEST_BUILT: '1' },
+        preferLocal: true,
+        stdio: ['ignore', 'inherit', 'inherit'],
+        reject: false,
+      },
+    );
+    return readVitestReport(report, { root, hasFailed: failed });
+  } finally {
+    rmSync(scratch, { recursive: true });
   }
-  failures.push(...report.testResults.flatMap(failuresOf));
-  const { numPassedTests: passed, numFailedTests: failed } = report;
-  const skipped = report.numPendingTests + report.numTodoTests;
-  return { passed, failed: passed + failed === 0 ? 1 : failed, skipped };
-}
-
-function failuresOf({ name, status, message, assertionResults }: Report['testResults'][number]): string[] {
-  const file = relative(root, name);
-  const failed = assertionResults.filter((test) => test.status === 'failed');
-  if (status === 'failed' && failed.length === 0) return [`${file}\n${message}`];
-  return failed.map(
-    ({ fullName, failureMessages }) => `${file} > ${fullName}\n${failureMessages.map(ownLines).join('\n')}`,
-  );
-}
-
-/** Without the lines of the stack that are vitest's. */
-function ownLines(message: string): string {
-  return message.replaceAll(/\n\s+at [^\n]*(?:node_modules|Promise \(<anonymous>\))[^\n]*/g, '');
-}
-
-function add(a: Count, b: Count): Count {
-  return { passed: a.passed + b.passed, failed: a.failed + b.failed, skipped: a.skipped + b.skipped };
-}
-
-function print({ passed, failed, skipped }: Count): string {
-  return `${passed} passed, ${failed} failed${skipped === 0 ? '' : `, ${skipped} skipped`}`;
 }

@@ -1,10 +1,24 @@
-import { join } from 'node:path';
+import { availableParallelism } from 'node:os';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { longestFirst, testFiles } from './suites.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** `unit`: folders on their own, real processes and files included. `e2e`: the built package, as people run it. */
+/** A long file that starts last would run alone at the end, and leave a core idle. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => {
+      const place = longestFirst.indexOf(relative(root, moduleId));
+      return place === -1 ? longestFirst.length : place;
+    };
+    // oxlint-disable-next-line unicorn/no-array-sort -- This is the method of vitest, and not that of an array.
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+  }
+}
+
 export default defineConfig({
   root,
   test: {
@@ -13,29 +27,21 @@ export default defineConfig({
     // must not come first, however busy the machine is.
     testTimeout: 60_000,
     hookTimeout: 60_000,
+    // A test with a cluster waits for about half of its time.
+    maxWorkers: Math.min(2 * availableParallelism(), 12),
+    sequence: { sequencer: LongestFirst },
+    // To start a process and load its modules costs more than most files do.
+    isolate: false,
+    unstubEnvs: true,
+    // Node.js loads the files itself. Vite would turn each use of an import into a call, which slows the simulator down.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
       {
         extends: true,
-        test: {
-          name: 'unit',
-          include: ['test/**/*.test.ts'],
-          alias: [
-            {
-              find: /^\.{1,2}\/(.*\/)?entries\.ts$/,
-              replacement: join(root, 'test/support/built-entries.ts'),
-            },
-          ],
-          // Errors of such a process name lines of src/.
-          env: { NODE_OPTIONS: '--enable-source-maps' },
-          // Starting a process and its modules for each of 170 files cost more than many files do.
-          isolate: false,
-          unstubEnvs: true,
-          // The examples are projects of their own: test/e2e/package.test.ts runs them.
-          exclude: ['test/e2e/**', 'test/example/**', 'test/example-apps/**', '**/*.seeds.test.ts'],
-        },
+        test: { name: 'unit', ...testFiles.unit, setupFiles: ['test/support/built-entries.ts'] },
       },
-      { extends: true, test: { name: 'seeds', include: ['test/**/*.seeds.test.ts'], testTimeout: 300_000 } },
-      { extends: true, test: { name: 'e2e', include: ['test/e2e/**/*.test.ts'] } },
+      { extends: true, test: { name: 'seeds', ...testFiles.seeds, testTimeout: 300_000 } },
+      { extends: true, test: { name: 'e2e', ...testFiles.e2e } },
     ],
   },
 });

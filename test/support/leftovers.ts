@@ -17,16 +17,25 @@ export function setup(): () => Promise<void> {
   // All processes of the run start faster with code that is compiled already. `replab` itself keeps it in the same place.
   const compiled = join(tmpdir(), 'node-compile-cache');
   Object.assign(process.env, { [mark]: run, XDG_STATE_HOME: stateHome, NODE_COMPILE_CACHE: compiled });
+  // After Ctrl-C no test takes its clusters down, and a supervisor does not end with its parent.
+  process.once('exit', () => {
+    for (const line of marked(run)) killQuietly(Number.parseInt(line, 10));
+    rmSync(stateHome, { recursive: true, force: true, maxRetries: 5 });
+  });
   return async () => {
-    try {
-      await until('every process of the tests to end', () => marked(run).length === 0, {
-        deadlineMs: 3000,
-        show: () => marked(run),
-      });
-    } finally {
-      rmSync(stateHome, { recursive: true, force: true });
-    }
+    await until('every process of the tests to end', () => marked(run).length === 0, {
+      deadlineMs: 3000,
+      show: () => marked(run),
+    });
   };
+}
+
+function killQuietly(pid: number): void {
+  try {
+    process.kill(pid, 'SIGKILL');
+  } catch {
+    // It has ended meanwhile.
+  }
 }
 
 /** `pid command` of every process that carries this run's mark and is not the test runner itself. */

@@ -1,7 +1,7 @@
 import { spawn, execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Terminal as Emulator } from '@xterm/headless';
+import xterm from '@xterm/headless';
 import { onTestFinished } from 'vitest';
 import { tempDir, until } from './until.ts';
 
@@ -42,7 +42,7 @@ export function openTerminal(
     env: { ...process.env, TERM: 'xterm-256color', ...env },
     stdio: ['pipe', 'pipe', 'inherit'],
   });
-  const emulator = new Emulator({ cols: columns, rows, allowProposedApi: true });
+  const emulator = new xterm.Terminal({ cols: columns, rows, allowProposedApi: true });
   let written = '';
   child.stdout.setEncoding('utf8');
   child.stdout.on('data', (text: string) => {

@@ -2,7 +2,7 @@ import { PassThrough, Writable } from 'node:stream';
 import { render } from 'ink';
 import { createElement } from 'react';
 import { expect, onTestFinished, test } from 'vitest';
-import { Terminal } from '@xterm/headless';
+import xterm, { type Terminal } from '@xterm/headless';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { App } from '../../../src/app/tui/app.ts';
 import type { ScreenModel } from '../../../src/app/tui/model.ts';
@@ -36,7 +36,7 @@ class FakeTty extends Writable {
     this.columns = columns;
     this.rows = rows;
     // As the kernel does for a terminal: a newline is also a return.
-    this.#emulator = new Terminal({ cols: columns, rows, convertEol: true, allowProposedApi: true });
+    this.#emulator = new xterm.Terminal({ cols: columns, rows, convertEol: true, allowProposedApi: true });
   }
 
   override _write(chunk: Buffer, _encoding: string, done: () => void): void {

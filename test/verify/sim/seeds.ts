@@ -7,7 +7,7 @@ import type { SimReport } from '../../../src/verify/sim/report.ts';
 import { runSim } from '../../../src/verify/sim/run.ts';
 
 /** REPLAB_SEEDS is how many, REPLAB_SEED the first; `npm run test:long` runs those that come after these. */
-export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 300);
+export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 120);
 const first = Number(process.env['REPLAB_SEED'] ?? 1);
 /** No seed takes longer than a few seconds, whatever else the machine does. */
 const perSeedMs = 5000;

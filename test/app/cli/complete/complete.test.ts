@@ -39,8 +39,9 @@ test('commands', async () => {
     'repair',
     'restart',
     'resume',
-    'redis',
     'regions',
+    'redis-server',
+    'redis',
   ]);
   expect(await offered(['nonsense', ''])).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { electing, only } from './planted/conditions.ts';
 type Settings = Readonly<Record<string, string>>;
 
 /** A search for allowed harm ends at the first find. Forbidden harm is also a rule of all other seeds. */
-const searched = { allowed: 400, forbidden: Math.ceil(seeds / 100) };
+const searched = { allowed: 400, forbidden: Math.max(3, Math.ceil(seeds / 100)) };
 
 function findsAnomaly(anomaly: string, count: number, settings: Settings, isAllowed: boolean): boolean {
   // An operator reaches all running nodes, so only dead ones miss a promotion.

@@ -34,8 +34,8 @@ const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
   'write-lost',
 ];
 
-/** None of the first 300 seeds gets there, but one of the next 1,700 does: CI runs those too. */
-const rareMarks: readonly TraceName[] = seeds >= 1700 ? ['writes-resumed'] : [];
+/** Only about one seed in 2,000 gets there, so only `npm run test:long` asks for it. */
+const rareMarks: readonly TraceName[] = seeds >= 2000 ? ['writes-resumed'] : [];
 
 const logMarks = [
   'logical log: write',

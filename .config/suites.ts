@@ -1,0 +1,66 @@
+/** Which test files there are, and which of them `npm test` runs. test/README.md states the budget of time. */
+import { globSync } from 'node:fs';
+import { matchesGlob } from 'node:path';
+
+interface Patterns {
+  readonly include: string[];
+  readonly exclude?: string[];
+}
+
+/** The projects of vitest. */
+export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e', Patterns>> = {
+  unit: {
+    include: ['test/**/*.test.ts'],
+    // The examples are projects of their own: test/e2e/package.test.ts runs them.
+    exclude: ['test/e2e/**', 'test/example/**', 'test/example-apps/**', 'test/**/*.seeds.test.ts'],
+  },
+  seeds: { include: ['test/**/*.seeds.test.ts'] },
+  e2e: { include: ['test/e2e/**/*.test.ts'] },
+};
+
+/** Unit tests are quick, except those that need a browser or start many clusters. */
+const slowUnits: readonly string[] = ['test/app/page/browser.test.ts', 'test/app/library/cluster.test.ts'];
+
+/** Seeds and end-to-end tests are slow, except these. None of them needs more than the clone. */
+const quickOthers: readonly string[] = [
+  'test/verify/sim/slice.seeds.test.ts',
+  'test/e2e/readme.test.ts',
+  'test/e2e/from-up-to-down.test.ts',
+  'test/e2e/own-labs/first.test.ts',
+];
+
+/** These take longest, so they start first. The others follow by their last time, or else by their size. */
+export const longestFirst: readonly string[] = [
+  'test/e2e/paced-labs.test.ts',
+  'test/e2e/own-labs/single-leader.test.ts',
+  'test/e2e/engines/labs.test.ts',
+  'test/e2e/own-labs/leaderless.test.ts',
+  'test/e2e/own-labs/multi-leader.test.ts',
+  'test/e2e/package.test.ts',
+  'test/verify/sim/planted.seeds.test.ts',
+  'test/e2e/advice.test.ts',
+  'test/e2e/examples.test.ts',
+  'test/e2e/docs.test.ts',
+  'test/e2e/engines/conformance.test.ts',
+  'test/verify/sim/single-leader/single-leader.seeds.test.ts',
+  'test/verify/sim/single-leader/promises.seeds.test.ts',
+  'test/verify/sim/multi-leader/multi-leader.seeds.test.ts',
+  'test/verify/sim/leaderless/leaderless.seeds.test.ts',
+  'test/e2e/leaderless-repair.test.ts',
+  'test/e2e/chaos.test.ts',
+  'test/e2e/soak.test.ts',
+  'test/e2e/readme.test.ts',
+  'test/e2e/own-labs/first.test.ts',
+];
+
+/** The two parts of all test files: each file is in exactly one. */
+export function splitTestFiles(root: string): Readonly<Record<'quick' | 'rest', readonly string[]>> {
+  const listFiles = ({ include, exclude = [] }: Patterns): readonly string[] =>
+    globSync(include, { cwd: root }).filter((path) => !exclude.some((one) => matchesGlob(path, one)));
+  const units = listFiles(testFiles.unit);
+  const all = [...units, ...listFiles(testFiles.seeds), ...listFiles(testFiles.e2e)];
+  const gone = [...slowUnits, ...quickOthers, ...longestFirst].filter((path) => !all.includes(path));
+  if (gone.length > 0) throw new Error(`.config/suites.ts names files that are no tests: ${gone.join(', ')}`);
+  const quick = [...units.filter((path) => !slowUnits.includes(path)), ...quickOthers];
+  return { quick, rest: all.filter((path) => !quick.includes(path)) };
+}
