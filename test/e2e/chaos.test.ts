@@ -11,13 +11,20 @@ function untilFirstStep({ seen }: Started): Promise<unknown> {
   return until('the first fault', () => /\n\n[^]*\ds {2}\w/.test(seen.stderr), { deadlineMs: 120_000 });
 }
 
-// The lab `chaos` runs the command in all three modes.
-test('a rough run keeps the promises, and its own cluster goes again', slow, async () => {
-  const { json } = shell();
-  const run = await json('chaos', ...'--mode single-leader --seed 1 --profile rough --for 3s'.split(' '));
-  expect(run).toMatchObject({ verdict: 'valid', held: expect.arrayContaining(['convergence']), broken: [] });
-  expect(await json('ls')).toMatchObject({ clusters: [] });
-});
+test.for(['single-leader', 'multi-leader', 'leaderless'])(
+  '%s keeps its promises, and its cluster goes again',
+  slow,
+  async (mode) => {
+    const { json } = shell();
+    const run = await json('chaos', ...`--mode ${mode} --seed 1 --profile rough --for 3s`.split(' '));
+    expect(run).toMatchObject({
+      verdict: 'valid',
+      held: expect.arrayContaining(['convergence']),
+      broken: [],
+    });
+    expect(await json('ls')).toMatchObject({ clusters: [] });
+  },
+);
 
 test('a counter that changes without a recorded operation breaks a promise', slow, async () => {
   const { ok, start, env } = await cluster('--sync', 'all');

@@ -12,7 +12,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { Elsewhere, Invoked } from '../commands/command.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
-import { fieldsInWord, keptNames, listCheckedFields } from './kept-by-fix.ts';
+import { fieldsInWord, keptNames, listCheckedFields } from './saved-names.ts';
 import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
 import { locateFiles } from './locate-files.ts';
 import { mistake } from './mistake.ts';
@@ -92,7 +92,7 @@ export class LabRun {
   }
 
   /** Waits as a reader does before the next command, or until `signal` aborts. The first command does not wait. */
-  async pause(signal: AbortSignal): Promise<void> {
+  async waitAsReader(signal: AbortSignal): Promise<void> {
     const { paceMs = 0 } = this.#settings;
     if (paceMs === 0 || !this.#hasBegun) return;
     await wait(paceMs, undefined, { signal }).catch((error: unknown) => {

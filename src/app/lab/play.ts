@@ -39,19 +39,19 @@ export async function playChapter(run: LabRun, { sections }: Chapter, playing: P
 async function playBlock(run: LabRun, { mark, commands }: Block, playing: Playing): Promise<Played> {
   if (mark === 'fix' && playing.withoutFix) return 'unfixed';
   for (const command of commands) {
-    await run.pause(playing.signal);
+    await run.waitAsReader(playing.signal);
     if (playing.signal.aborted) return 'stopped';
     const missing = playing.withoutFix ? findUsedResult(command, keptByFix(run.lab)) : null;
     const step = missing === null ? await run.command(command, mark) : unkeptStep(command, mark, missing);
     // Without the fix a check has to fail, so the load of the machine explains nothing.
     const { busy: _busy, ...bare } = step;
-    playing.add(playing.withoutFix && followsFix(run.lab, command) ? bare : step);
+    playing.add(playing.withoutFix && isAfterFix(run.lab, command) ? bare : step);
     if (step.verdict !== 'passed') return 'stopped';
   }
   return 'passed';
 }
 
-function followsFix(lab: Lab, { line }: CommandLine): boolean {
+function isAfterFix(lab: Lab, { line }: CommandLine): boolean {
   return blocksOf(lab).some(
     ({ mark, commands }) => mark === 'fix' && commands.some((one) => one.line < line),
   );

@@ -1,4 +1,4 @@
-import { keptNames, listCheckedFields } from './kept-by-fix.ts';
+import { keptNames, listCheckedFields } from './saved-names.ts';
 import { blocksOf, type CommandLine, type Lab } from './lab.ts';
 
 /**

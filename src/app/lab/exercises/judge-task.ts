@@ -132,7 +132,7 @@ async function runAttempt(
   const { signal } = settings;
   const unready = await runUntilFailure(run, attempt.task.setUp, signal);
   if (unready !== null) return cannotTell(`The set-up failed at \`${unready.text}\`.`, unready);
-  await run.pause(signal);
+  await run.waitAsReader(signal);
   const answered = await runAnswer(run, attempt, commands, late, settings);
   if ('verdict' in answered) return answered;
   const missed = await runUntilFailure(run, attempt.task.goal, signal);
@@ -165,7 +165,7 @@ async function runAnswer(
       steps.push(step);
       if (isMachineFailure(step.document)) return cannotTell(describeFailure(step));
       if (pauseMs > 0) await wait(pauseMs);
-      await run.pause(signal);
+      await run.waitAsReader(signal);
       if (late.signal.aborted)
         return { verdict: 'wrong', why: `The commands ran for more than ${within}.`, step: null };
     }

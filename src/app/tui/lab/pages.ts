@@ -1,7 +1,7 @@
 import { columnsOf, textOfCell } from '../../commands/replica-columns.ts';
 import { isReplaced, leads } from '../../commands/replica-state.ts';
 import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
-import { keptNames } from '../../lab/kept-by-fix.ts';
+import { keptNames } from '../../lab/saved-names.ts';
 import { type Section, blocksOf } from '../../lab/lab.ts';
 import type { Line, Span } from '../line.ts';
 import { commandLines, outputLines, plannedLines } from './command-lines.ts';
