@@ -14,9 +14,9 @@ const signals = /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']);
  * fetch at once or a signal ends this one.
  * @param {Pin} pin
  * @param {string} folder
- * @param {(node: string) => string | null} findFault says why a Node.js is of no use
+ * @param {(node: string) => string | null} whyUnusable says why a Node.js is of no use
  */
-export async function fetchRuntime({ spec, integrity }, folder, findFault) {
+export async function fetchRuntime({ spec, integrity }, folder, whyUnusable) {
   const interrupt = new AbortController();
   /** @param {NodeJS.Signals} name */
   const onSignal = (name) => interrupt.abort(128 + constants.signals[name]);
@@ -34,8 +34,8 @@ export async function fetchRuntime({ spec, integrity }, folder, findFault) {
     if (`sha512-${createHash('sha512').update(readFileSync(file)).digest('base64')}` !== integrity)
       throw new Error('the file from the registry has the wrong checksum.');
     await run('tar', ['-xzof', file, '-C', scratch, 'package/bin/node', 'package/LICENSE'], signal);
-    const fault = findFault(join(scratch, 'package/bin/node'));
-    if (fault !== null) throw new Error(`its program ${fault}.`);
+    const reason = whyUnusable(join(scratch, 'package/bin/node'));
+    if (reason !== null) throw new Error(`its program ${reason}.`);
     publish(join(scratch, 'package'), folder);
   } finally {
     if (scratch !== '') rmSync(scratch, { recursive: true, force: true });

@@ -23,7 +23,7 @@ export async function findRuntime({ mayFetch }) {
     );
 
   const ofClone = join(root, 'node_modules/node/bin/node');
-  if (findFault(ofClone) === null) return ofClone;
+  if (whyUnusable(ofClone) === null) return ofClone;
 
   const pin = readPin();
   const folder = join(cacheFolder(), pin.spec);
@@ -33,7 +33,7 @@ export async function findRuntime({ mayFetch }) {
     process.stderr.write(
       `replab needs Node.js ${oldest} or newer, and this is ${running}. It fetches ${pin.spec} with npm, once, into ${cacheFolder()}.\n`,
     );
-    await fetchRuntime(pin, folder, findFault).catch((/** @type {unknown} */ error) => {
+    await fetchRuntime(pin, folder, whyUnusable).catch((/** @type {unknown} */ error) => {
       const why = `This is Node.js ${running}, and replab could not fetch ${pin.spec}: ${/** @type {Error} */ (error).message}`;
       throw noRuntime(why, `Remove that cause and try again. Or install ${installOne}`);
     });
@@ -60,8 +60,8 @@ function cacheFolder() {
 
 /** @param {string} node @param {string} fix */
 function requireUsable(node, fix) {
-  const fault = findFault(node);
-  if (fault !== null) throw noRuntime(`${node} ${fault}.`, fix);
+  const reason = whyUnusable(node);
+  if (reason !== null) throw noRuntime(`${node} ${reason}.`, fix);
   return node;
 }
 
@@ -70,7 +70,7 @@ function requireUsable(node, fix) {
  * @param {string} node
  * @returns {string | null}
  */
-function findFault(node) {
+function whyUnusable(node) {
   const { error, stdout, stderr } = spawnSync(node, ['--version'], { encoding: 'utf8' });
   if (error !== undefined) return `does not run (${/** @type {NodeJS.ErrnoException} */ (error).code})`;
   const version = /^v(\d+\.\d+\.\d+)/.exec(stdout)?.[1];

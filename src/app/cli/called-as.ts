@@ -1,4 +1,4 @@
-import { accessSync, constants } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { findLink, findNpxSpec, isOfProject } from './installed.ts';
@@ -45,7 +45,7 @@ function userPath(env: Started['env']): readonly string[] {
 function isProgram(path: string): boolean {
   try {
     accessSync(path, constants.X_OK);
-    return true;
+    return statSync(path).isFile();
   } catch {
     return false;
   }
