@@ -8,6 +8,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions } from 'esbuild';
+import { oldest } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
 import { nodeFlags } from '../src/cluster/engines/replab/node-flags.ts';
 import { buildPage } from './build-page.ts';
@@ -43,7 +44,7 @@ const options = {
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node24.10',
+  target: `node${oldest}`,
   // React picks its code by it: the other half is left out.
   define: { 'process.env.NODE_ENV': '"production"' },
   // Only Ink's developer tools ask for the last one.

@@ -201,7 +201,7 @@ describe('what a killed supervisor leaves', () => {
     appendFileSync(join(dir, 'events.ndjson'), '{"seq":99,"tMs":1');
     rmSync(join(dir, 'control.sock'));
     writeFileSync(join(dir, 'control.sock'), 'no socket at all');
-    await ok('up', '-q');
+    expect(await ok('up')).toContain('The cluster uses its kept data again.');
     expect(await ok('get', 'x')).toBe('1\n');
     const seqs = (await ok('events', '--json')).trimEnd().split('\n');
     expect(seqs.map((line) => (JSON.parse(line) as { seq: number }).seq)).toEqual(seqs.map((_, i) => i + 1));

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { installTools } from '../install/node-tools.ts';
 import { createUser, expectWorking, type, ways } from '../install/ways.ts';
 import { root } from '../support/root.ts';
@@ -14,10 +14,11 @@ const hasRegistry = await execa('npm', ['view', 'pg', 'name', '--prefer-online',
   timeout: 60_000,
   reject: false,
 }).then(({ failed }) => !failed);
-if (!hasRegistry) console.warn('tests of the package are skipped, because the npm registry does not answer');
+if (!hasRegistry)
+  console.warn('tests that install the package are skipped, because the npm registry does not answer');
 
-/** The package as `npm publish` would publish it, installed in an empty folder. */
-const installed = { tarball: '', bin: '', files: [] as readonly string[] };
+/** The package as `npm publish` would publish it. */
+const installed = { tarball: '', files: [] as readonly string[] };
 
 /** With this Node.js first, because the library needs it. */
 const PATH = `${dirname(process.execPath)}:${process.env['PATH']}`;
@@ -27,30 +28,46 @@ interface Packed {
   readonly files: readonly { readonly path: string }[];
 }
 
-async function installPackage(): Promise<() => void> {
-  // Not `tempDir`, which ends with a test: this folder serves all tests of the file.
-  const dir = mkdtempSync(join(tmpdir(), 'rl-package-'));
+// Not `tempDir`, which ends with a test: this folder serves all tests of the file.
+const home = mkdtempSync(join(tmpdir(), 'rl-package-'));
+afterAll(() => rmSync(home, { recursive: true }));
+
+beforeAll(async () => {
   // It writes the declarations, and lints the package.
   await execa('npm', ['run', '--silent', 'package'], { cwd: root });
-  const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', dir], {
+  const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', home], {
     cwd: root,
   });
   const [packed] = JSON.parse(stdout) as readonly Packed[];
-  await execa(
-    'npm',
-    ['install', '--prefer-offline', '--no-audit', '--no-fund', join(dir, packed!.filename)],
-    {
-      cwd: dir,
-    },
-  );
-  installed.tarball = join(dir, packed!.filename);
-  installed.bin = join(dir, 'node_modules/.bin/replab');
+  installed.tarball = join(home, packed!.filename);
   installed.files = packed!.files.map(({ path }) => path);
-  return () => rmSync(dir, { recursive: true });
-}
+}, 300_000);
 
-describe.runIf(hasRegistry)('the package', () => {
-  beforeAll(installPackage, 300_000);
+test('the package holds what runs, and what must be said of it: no source, no test', () => {
+  const tops = new Set(installed.files.map((path) => path.split('/')[0]));
+  expect(tops).toEqual(
+    new Set([
+      'CHANGELOG.md',
+      'LICENSE',
+      'README.md',
+      'bin',
+      'dist',
+      'docs',
+      'labs',
+      'node_modules',
+      'package.json',
+    ]),
+  );
+  expect(installed.files).toContain('dist/licenses.txt');
+});
+
+describe.runIf(hasRegistry)('the installed package', () => {
+  beforeAll(async () => {
+    cpSync(join(root, 'test/example'), home, { recursive: true });
+    await execa('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', installed.tarball], {
+      cwd: home,
+    });
+  }, 300_000);
 
   // `npm run test:install` tries all ways with each Node.js.
   test('with Node.js 20, a global install fetches its runtime and works', { timeout: 600_000 }, async () => {
@@ -62,17 +79,12 @@ describe.runIf(hasRegistry)('the package', () => {
   });
 
   test('is a library: the example project runs its own tests with it, and they are typed', async () => {
-    const dir = tempDir();
-    cpSync(join(root, 'test/example'), dir, { recursive: true });
-    await execa('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', installed.tarball], {
-      cwd: dir,
-    });
     const env = { ...shell().env, PATH };
-    const { stdout } = await execa('npm', ['test'], { cwd: dir, env, extendEnv: false });
+    const { stdout } = await execa('npm', ['test'], { cwd: home, env, extendEnv: false });
     expect(stdout).toMatch(/pass 2\n[^]*fail 0/);
     const tsc = join(root, 'node_modules/typescript/bin/tsc');
     const typeRoots = ['--typeRoots', join(root, 'node_modules/@types')];
-    await execa(process.execPath, [tsc, '-p', dir, ...typeRoots]);
+    await execa(process.execPath, [tsc, '-p', home, ...typeRoots]);
   });
 
   test.for([
@@ -87,7 +99,7 @@ describe.runIf(hasRegistry)('the package', () => {
       cpSync(join(root, 'test/example-apps'), dir, { recursive: true });
       // To save time, the project gets the packages that are already installed.
       mkdirSync(join(dir, 'node_modules'));
-      symlinkSync(join(installed.bin, '../../replab'), join(dir, 'node_modules/replab'));
+      symlinkSync(join(home, 'node_modules/replab'), join(dir, 'node_modules/replab'));
       for (const name of ['pg', 'ioredis', 'vitest', '.bin'])
         symlinkSync(join(root, 'node_modules', name), join(dir, 'node_modules', name));
       const env = { ...shell().env, PATH, NO_COLOR: '1' };
@@ -95,22 +107,4 @@ describe.runIf(hasRegistry)('the package', () => {
       expect(stdout).toContain(`${tests} passed (${tests})`);
     },
   );
-
-  test('holds what runs, and what must be said of it: no source, no test', () => {
-    const tops = new Set(installed.files.map((path) => path.split('/')[0]));
-    expect(tops).toEqual(
-      new Set([
-        'CHANGELOG.md',
-        'LICENSE',
-        'README.md',
-        'bin',
-        'dist',
-        'docs',
-        'labs',
-        'node_modules',
-        'package.json',
-      ]),
-    );
-    expect(installed.files).toContain('dist/licenses.txt');
-  });
 });

@@ -7,14 +7,15 @@ test(
   'a slice of the soak: nodes, supervisors and commands killed under load; nothing is lost, damaged or left',
   { timeout: 240_000 },
   () => {
+    // This seed begins with three nodes and `--sync 1`.
     const { status, stdout, stderr } = spawnSync(
       process.execPath,
-      [join(root, 'test/soak/main.ts'), '--kills', '7', '--seed', '3', '--clusters', '1'],
+      [join(root, 'test/soak/main.ts'), '--kills', '7', '--seed', '1', '--clusters', '1'],
       { encoding: 'utf8' },
     );
     expect({ status, stdout, stderr }).toMatchObject({
       status: 0,
-      stdout: expect.stringMatching(/^seed 3[^]*nothing is left running\nagain: npm run soak/),
+      stdout: expect.stringMatching(/^seed 1[^]*nothing is left running\nagain: npm run soak/),
     });
   },
 );

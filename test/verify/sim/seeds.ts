@@ -6,7 +6,7 @@ import { runSimOn } from '../../../src/verify/sim/pool.ts';
 import type { SimReport } from '../../../src/verify/sim/report.ts';
 import { runSim } from '../../../src/verify/sim/run.ts';
 
-/** REPLAB_SEEDS is how many, REPLAB_SEED the first; `npm run test:long` runs those that come after these. */
+/** REPLAB_SEEDS is how many, REPLAB_SEED the first; package.json lets `test:long` begin after these. */
 export const seeds = Number(process.env['REPLAB_SEEDS'] ?? 120);
 const first = Number(process.env['REPLAB_SEED'] ?? 1);
 /** No seed takes longer than a few seconds, whatever else the machine does. */
