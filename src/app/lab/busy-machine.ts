@@ -8,7 +8,7 @@ export interface MachineReading {
   /** The load average of the last minute: the number of threads that run or wait to run. */
   readonly load: number;
   readonly cores: number;
-  /** The longest time for which a timer of this process was late. */
+  /** The longest time for which a timer of this process was late, without the time that its own thread computed. */
   readonly stallMs: number;
 }
 
@@ -21,11 +21,17 @@ const busyLoad = 2;
 const busyStallMs = 300;
 const resolutionMs = 50;
 
+/** A clock that stands still while this thread computes: commands such as `pbs` delay timers on a quiet machine too. */
+function readIdleMs(): number {
+  const { user, system } = process.threadCpuUsage();
+  return performance.now() - (user + system) / 1000;
+}
+
 export const meterMachine: MachineMeter = () => {
   let stallMs = 0;
-  let lookedAt = performance.now();
+  let lookedAt = readIdleMs();
   const look = (): void => {
-    const now = performance.now();
+    const now = readIdleMs();
     stallMs = Math.max(stallMs, now - lookedAt - resolutionMs);
     lookedAt = now;
   };
@@ -68,8 +74,10 @@ export class BusyWatch {
       ...(stallMs < busyStallMs ? [] : [`replab stood still for ${formatDuration(stallMs)}`]),
     ];
     if (facts.length === 0) return {};
+    // Without load, a stall can also come from Ctrl-Z or from a laptop that slept.
+    const state = worst === undefined ? 'busy or asleep' : 'busy';
     const busy =
-      `This machine was busy: ${facts.join(', and ')}. That slows nodes down and fires timeouts, so it may be the cause. ` +
+      `This machine was ${state}: ${facts.join(', and ')}. That slows nodes down and fires timeouts, so it may be the cause. ` +
       'Try the lab again when the machine is quieter.';
     return { busy };
   }

@@ -16,7 +16,7 @@ export interface Front {
 
 /** Reads the fields between the two `---` lines at the start of a lab. Throws `bad-lab`. */
 export function readFront(file: string, source: string): Front {
-  const match = /^---\n(.*?\n)---(?:\n|$)/s.exec(source);
+  const match = /^---[ \t]*\n(.*?\n)---[ \t]*(?:\n|$)/s.exec(source);
   if (match === null) {
     throw mistake(file, 1, 'Expected front matter: `---`, fields such as `title: …`, and `---` again.');
   }

@@ -45,14 +45,18 @@ function run(settings: RunSettings, withoutFix = false): Promise<LabResult> {
 
 describe('a check that fails', () => {
   test.for([
-    ['expect fast.ok', { load: 4 }, 'its load was 4 on 2 cores.'],
-    ['put b', { stallMs: 300 }, 'replab stood still for 300ms.'],
-    ['load set', { load: 21, stallMs: 1500 }, 'its load was 21 on 2 cores, and replab stood still for 1.5s.'],
+    ['expect fast.ok', { load: 4 }, 'busy: its load was 4 on 2 cores.'],
+    ['put b', { stallMs: 300 }, 'busy or asleep: replab stood still for 300ms.'],
+    [
+      'load set',
+      { load: 21, stallMs: 1500 },
+      'busy: its load was 21 on 2 cores, and replab stood still for 1.5s.',
+    ],
   ] as const)('says that the machine was busy during `%s`', async ([line, reading, text]) => {
     const { verdict, steps } = await run(script('expect fast.ok', { [line]: reading }));
     expect(verdict).toBe('failed');
     expect(steps.flatMap(({ busy }) => busy ?? [])).toEqual([
-      expect.stringContaining(`This machine was busy: ${text}`),
+      expect.stringContaining(`This machine was ${text}`),
     ]);
   });
 
@@ -111,10 +115,18 @@ describe('lab step, after a failure', () => {
   });
 });
 
-test('the meter measures how late its timer is', () => {
-  const now = vi.spyOn(performance, 'now').mockReturnValue(1000);
-  onTestFinished(() => now.mockRestore());
-  const end = meterMachine();
-  now.mockReturnValue(1450);
-  expect(end().stallMs).toBe(400);
-});
+test.for([
+  [0, 400],
+  [300, 100],
+] as const)(
+  'the meter: a timer 400 ms late, after %i ms of own work, is a stall of %i ms',
+  ([ownMs, stallMs]) => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(1000);
+    const usage = vi.spyOn(process, 'threadCpuUsage').mockReturnValue({ user: 0, system: 0 });
+    onTestFinished(() => void vi.restoreAllMocks());
+    const end = meterMachine();
+    now.mockReturnValue(1450);
+    usage.mockReturnValue({ user: ownMs * 1000, system: 0 });
+    expect(end().stallMs).toBe(stallMs);
+  },
+);

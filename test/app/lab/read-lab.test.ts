@@ -270,3 +270,9 @@ describe('a mistake is told with its line and what was expected:', () => {
     expect(said).toContain(expected);
   });
 });
+
+test('spaces after the dashes of the front matter change nothing', () => {
+  const lines = [...front, ...body];
+  const read = (source: readonly string[]): Lab => readLab('one', 'one.md', source.join('\n'));
+  expect(read(lines.map((line) => (line === '---' ? '--- \t' : line))).front).toEqual(read(lines).front);
+});
