@@ -1,7 +1,7 @@
 // Finds a Node.js that is new enough. It looks in the same places as bin/replab, in the same order.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { homedir, machine, type } from 'node:os';
+import { homedir, machine, type, userInfo } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import { CannotStart } from './cannot-start.js';
 import { fetchRuntime } from './fetch-runtime.js';
@@ -55,7 +55,7 @@ function readPin() {
 
 function cacheFolder() {
   const given = process.env['XDG_CACHE_HOME'] ?? '';
-  return join(isAbsolute(given) ? given : join(homedir(), '.cache'), 'replab');
+  return join(isAbsolute(given) ? given : join(homedir() || userInfo().homedir, '.cache'), 'replab');
 }
 
 /** @param {string} node @param {string} fix */
