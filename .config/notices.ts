@@ -4,7 +4,7 @@ import { join } from 'node:path';
 
 /**
  * The notices of the packages that `inputs` belong to. `inputs` are paths of files, relative to `root`. Throws if a
- * package has no licence text.
+ * package has no licence text with a copyright line.
  */
 export function collectNotices(root: string, inputs: readonly string[]): string {
   // The last `node_modules` of a path counts, because npm nests a package in another one when versions conflict.
@@ -21,17 +21,17 @@ function readNotice(root: string, folder: string): string {
     string,
     string
   >;
-  // This repository keeps the text for a package that names its licence, but is published without it.
+  // This repository keeps the text for a package that is published without it, or without its copyright line.
   const kept = `.config/licenses/${name}.txt`;
   const texts = [
     readFiles(dir, /^(?:licen[cs]e|copying)/i),
     licenseSection(readFiles(dir, /^readme/i)),
     existsSync(join(root, kept)) ? readText(join(root, kept)) : '',
   ];
-  const text = texts.find((one) => one !== '');
+  const text = texts.find((one) => /^\W*Copyright\b/m.test(one));
   if (text === undefined) {
     throw new Error(
-      `${folder} is bundled, but has no licence text. Put its copyright line and its terms in ${kept}.`,
+      `${folder} is bundled, but has no licence text with a copyright line. Put both in ${kept}.`,
     );
   }
   const parts = [`${name} ${version} (${license})`, text, readFiles(dir, /^(?:notice|third.party)/i)];

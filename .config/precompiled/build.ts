@@ -3,11 +3,10 @@
  * functions. So the process is one script with its bytecode, and an entry that runs them.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type BuildOptions } from 'esbuild';
 import { execa } from 'execa';
-import { bytecodePath } from './bytecode-path.ts';
+import { bytecodePath, readBytecode, withChecksum } from './bytecode.ts';
 
 export interface Precompiled {
   /** The name of the entry in dist/, without `.js`. */
@@ -36,8 +35,8 @@ export async function buildPrecompiled(
   });
   const { text } = outputFiles[0]!;
   // V8 checks only the length of a script against its bytecode, so the name has to tell versions apart.
-  const script = `${name}-${createHash('sha256').update(text).digest('hex').slice(0, 12)}.js`;
-  const built = bytecodePath(join(options.outdir, script));
+  const script = `${name}-${createHash('sha256').update(text).update(flags.join()).digest('hex').slice(0, 12)}.js`;
+  const bytecode = readBytecode(join(options.outdir, script)) ?? (await compile(text, flags));
   const entry = await build({
     ...options,
     entryPoints: [join(import.meta.dirname, 'start.ts')],
@@ -47,7 +46,7 @@ export async function buildPrecompiled(
     // The entry comes last, because a running cluster may start it at any moment.
     files: [
       [script, text],
-      [bytecodePath(script), existsSync(built) ? readFileSync(built) : await compile(text, flags)],
+      [bytecodePath(script), withChecksum(bytecode)],
       [`${name}.js`, entry.outputFiles[0]!.text],
     ],
     inputs: Object.keys(metafile.inputs),

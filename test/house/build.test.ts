@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { collectNotices } from '../../.config/notices.ts';
-import { bytecodePath } from '../../.config/precompiled/bytecode-path.ts';
+import { bytecodePath, readBytecode, withChecksum } from '../../.config/precompiled/bytecode.ts';
 import { nodeFlags } from '../../src/cluster/engines/replab/node-flags.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import lock from '../../package-lock.json' with { type: 'json' };
@@ -25,9 +25,9 @@ function noticesOf(folder: string, files: Readonly<Record<string, string>>): str
 
 describe('notices', () => {
   test('a nested package has its own, with its NOTICE', () => {
-    const files = { 'LICENSE.md': 'The terms.', NOTICE: 'More credit.' };
+    const files = { 'LICENSE.md': 'Copyright 2020: the terms.', NOTICE: 'More credit.' };
     expect(noticesOf('node_modules/outer/node_modules/@scope/inner', files)).toBe(
-      'inner 1.0.0 (MIT)\n\nThe terms.\n\nMore credit.\n',
+      'inner 1.0.0 (MIT)\n\nCopyright 2020: the terms.\n\nMore credit.\n',
     );
   });
 
@@ -37,9 +37,14 @@ describe('notices', () => {
     expect(noticesOf('node_modules/inner', files)).toBe(`inner 1.0.0 (MIT)\n\n${terms}\n`);
   });
 
-  test.for([{}, { LICENSE: '\n' }, { 'README.md': '## License\n\nMIT\n' }])('%j fails the build', (files) => {
+  test.for([
+    {},
+    { LICENSE: '\n' },
+    { LICENSE: 'The above copyright notice stays.' },
+    { 'README.md': '## License\n\nMIT\n' },
+  ])('%j fails the build', (files) => {
     expect(() => noticesOf('node_modules/inner', files)).toThrow(
-      'node_modules/inner is bundled, but has no licence text.',
+      'node_modules/inner is bundled, but has no licence text with a copyright line.',
     );
   });
 
@@ -47,6 +52,7 @@ describe('notices', () => {
     const notices = readBuilt('licenses.txt');
     expect(notices).toMatch(/^signal-exit \S+ \(ISC\)\n\nThe ISC License/m);
     expect(notices).toContain('Lodash');
+    expect(notices).toMatch(/^jsonata .*\n\n© Copyright IBM/m);
     expect(notices).toMatch(/^yoga-layout .*\n\nMIT License\n\nCopyright \(c\) Meta.*\n\nPermission/m);
   });
 });
@@ -74,9 +80,21 @@ test.for([
 ] as const)('V8 accepts the bytecode of %s, under the flags of that process', ([name, flags]) => {
   const built = readdirSync(join(root, 'dist')).find((file) => new RegExp(`^${name}-\\w+\\.js$`).test(file))!;
   const script = join(root, 'dist', built);
-  const check = `new vm.Script(fs.readFileSync(process.argv[1], 'utf8'), { cachedData: fs.readFileSync(process.argv[2]) }).cachedDataRejected`;
-  const args = [...flags, '--print', check, script, bytecodePath(script)];
-  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('false\n');
+  const check = `new vm.Script(fs.readFileSync(process.argv[1], 'utf8'), { cachedData: fs.readFileSync(0) }).cachedDataRejected`;
+  const args = [...flags, '--print', check, script];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8', input: readBytecode(script)! })).toBe(
+    'false\n',
+  );
+});
+
+test('damaged bytecode is not used', () => {
+  const script = join(tempDir(), 'node.js');
+  const file = withChecksum(Buffer.from('code'));
+  const readAs = (contents: Uint8Array): string | undefined => {
+    writeFileSync(bytecodePath(script), contents);
+    return readBytecode(script)?.toString();
+  };
+  expect([file, file.with(-1, 0), Buffer.alloc(0)].map(readAs)).toEqual(['code', undefined, undefined]);
 });
 
 test('the runtime that replab fetches is that of the build, so the bytecode fits it', () => {
