@@ -18,6 +18,7 @@ export function setup(): () => Promise<void> {
   const compiled = join(tmpdir(), 'node-compile-cache');
   Object.assign(process.env, { [mark]: run, XDG_STATE_HOME: stateHome, NODE_COMPILE_CACHE: compiled });
   // After Ctrl-C no test takes its clusters down, and a supervisor does not end with its parent.
+  process.once('SIGHUP', () => process.exit(129));
   process.once('exit', () => {
     for (const line of marked(run)) killQuietly(Number.parseInt(line, 10));
     rmSync(stateHome, { recursive: true, force: true, maxRetries: 5 });
