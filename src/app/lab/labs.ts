@@ -37,7 +37,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
   switch (action) {
     case 'list':
       return asked.coverage
-        ? listCoverage(dir ?? ownLabs())
+        ? listCoverage(dir ?? ownLabs(), aid.columns)
         : listLabs(dir, context.root, aid.columns, engines);
     case 'show': {
       const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);

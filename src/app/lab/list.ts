@@ -94,7 +94,7 @@ function isDone(lab: Lab, progress: LabProgress | undefined): boolean {
   return progress !== undefined && progress.chapter >= chaptersOf(lab).length;
 }
 
-export function listCoverage(dir: string): DocumentResult {
+export function listCoverage(dir: string, columns: number | null): DocumentResult {
   const notes = readNotes(ownLabs());
   const { labs, faulty } = openAll(dir);
   const rows = coverageOf(notes, labs);
@@ -105,14 +105,16 @@ export function listCoverage(dir: string): DocumentResult {
       readonly schema: string;
     },
     text: (style) => {
-      const cells = rows.map(({ ref, text, labs: by, covered }): TableCell[] => [
-        { text: ref, paint: 'bold' },
-        covered ? { text: by.join(' ') || 'its parts', paint: 'good' } : { text: 'open', paint: 'caution' },
-        text.length > 70 ? `${text.slice(0, 69)}…` : text,
+      const indent = Math.max(...rows.map(({ ref }) => ref.length)) + 2;
+      const wrap = (text: string): readonly string[] => fold(text, columns ?? Infinity, indent);
+      // A topic whose parts have the labs is only a heading.
+      const lines = rows.flatMap(({ ref, text, labs: by, covered }) => [
+        ...wrap(text).map((line, i) => (i === 0 ? style.bold(ref) + line.slice(ref.length) : line)),
+        ...(by.length === 0 ? [] : wrap(`labs: ${by.join(' ')}`).map((line) => style.good(line))),
+        ...(covered ? [] : wrap('open: no lab shows it').map((line) => style.caution(line))),
       ]);
       const sum = `${rows.length - open.length} of ${count(rows.length, 'topic')} of the chapter shown, ${open.length} open`;
-      const lines = table(['TOPIC', 'LABS', 'WHAT IT SAYS'], cells, style);
-      return [lines, sum, ...faultyText(faulty, style)].join('\n\n');
+      return [lines.join('\n'), sum, ...faultyText(faulty, style)].join('\n\n');
     },
   };
 }

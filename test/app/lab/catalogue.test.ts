@@ -14,7 +14,7 @@ import {
 } from '../../../src/app/lab/catalogue.ts';
 import { coverageOf, readNotes } from '../../../src/app/lab/coverage.ts';
 import { blocksOf, type Lab } from '../../../src/app/lab/lab.ts';
-import { listLabs } from '../../../src/app/lab/list.ts';
+import { listCoverage, listLabs } from '../../../src/app/lab/list.ts';
 import { fill, placeholdersIn } from '../../../src/app/lab/placeholders.ts';
 import { readProgress, saveProgress } from '../../../src/app/lab/progress.ts';
 import { newLab, skeleton } from '../../../src/app/lab/skeleton.ts';
@@ -191,4 +191,10 @@ describe('progress', () => {
     saveProgress(root, { name: 'a' }, { chapter: 1, answers: [] });
     expect(readProgress(root)).toEqual({});
   });
+});
+
+test('the coverage fits the terminal, and cuts no topic short', () => {
+  const text = listCoverage(ownLabs(), 80).text(plain)!;
+  expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
+  expect(text).toMatch(/^0\.2 +The system .*\n +availability\.\n +labs: why-availability/m);
 });
