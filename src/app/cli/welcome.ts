@@ -62,9 +62,9 @@ function clusterLines(
     fold(typedAs(`${sentence} \`replab ls\` lists all clusters.`, called), width);
   if (total === 0) return ['No cluster is running.'];
   if (running.length === 0) return pointToList('No cluster is running.');
-  const fitting = room - 1 - rowsOf(pointToList(`And ${total} more.`), width);
+  const fitting = room - 1 - rowsOf(pointToList(`And ${total} more, not running.`), width);
   const shown = running.slice(0, Math.max(1, fitting));
-  const others = `And ${total - shown.length} more.`;
+  const others = `And ${total - shown.length} more${shown.length === running.length ? ', not running' : ''}.`;
   // A long path of the program can leave no room to name `ls`.
   const rest = fitting < 1 ? [others] : pointToList(others);
   const [, ...rows] = table(['', '', '', ''], shown.map(cellsOf), style).split('\n');

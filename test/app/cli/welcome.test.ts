@@ -32,7 +32,7 @@ describe('replab without arguments', () => {
         '2 clusters running',
         '  c1    3 nodes  single-leader  engine replab',
         '  shop  3 nodes  single-leader  engine postgres',
-        'And 1 more. `replab ls` lists all clusters.',
+        'And 1 more, not running. `replab ls` lists all clusters.',
       ].join('\n'),
     );
     expect(text).toContain('  replab watch -c c1 ');
