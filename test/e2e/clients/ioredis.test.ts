@@ -1,7 +1,9 @@
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../support/until.ts';
-import { holdAcks, impatient, served } from './served.ts';
+import { holdAcks, impatient, servedCluster } from './served.ts';
+
+const served = servedCluster();
 
 interface Options {
   readonly protocol?: 2 | 3;

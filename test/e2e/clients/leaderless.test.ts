@@ -2,16 +2,17 @@ import { spawnSync } from 'node:child_process';
 import { Redis } from 'ioredis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { installed } from '../../support/installed.ts';
-import { servedBy } from './served.ts';
+import { servedCluster } from './served.ts';
+
+const served = servedCluster('--mode', 'leaderless');
 
 const redisCli = 'redis-cli';
-const up = ['--mode', 'leaderless'] as const;
 const refusal = (answer: Promise<unknown>): Promise<string> =>
   answer.then(JSON.stringify, (error: unknown) => (error as Error).message);
 
 describe('clients of Redis, where there is no leader', () => {
   test('ioredis: every node takes writes, and a SET leaves no sibling', async () => {
-    const { port, json } = await servedBy(up);
+    const { port, json } = await served();
     const [one, two] = ['n1', 'n2'].map((id) => {
       const client = new Redis(port(id), '127.0.0.1');
       onTestFinished(() => client.disconnect());
@@ -44,7 +45,7 @@ describe('clients of Redis, where there is no leader', () => {
   });
 
   test.skipIf(!installed([redisCli], 'on Debian: apt-get install redis-tools'))('redis-cli', async () => {
-    const { port } = await servedBy(up);
+    const { port } = await served();
     const script = 'SET a 1\nSET a 2\nGET a\nEXISTS a\nDEL a\nGET a\n';
     const { stdout } = spawnSync(redisCli, ['-p', String(port('n3'))], {
       input: script,

@@ -1,7 +1,9 @@
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { until } from '../../support/until.ts';
-import { holdAcks, impatient, served } from './served.ts';
+import { holdAcks, impatient, servedCluster } from './served.ts';
+
+const served = servedCluster();
 
 async function connect(port: number, RESP: 2 | 3 = 3) {
   const client = createClient({

@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { installed } from '../../support/installed.ts';
 import { until } from '../../support/until.ts';
-import { holdAcks, impatient, served } from './served.ts';
+import { holdAcks, impatient, servedCluster } from './served.ts';
+
+const served = servedCluster();
 
 const redisTools = 'on Debian: apt-get install redis-tools';
 

@@ -1,26 +1,27 @@
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { reusedCluster, type Shell } from '../replab.ts';
 
-const reused = reusedCluster();
-
 /** A cluster, and where clients reach its nodes: by the links, as people do. */
 export interface Served extends Shell {
   port(id: string): number;
 }
 
-/** Three nodes that n1 leads, empty. `settings`: as `set` takes them. */
-export async function served(...settings: readonly string[]): Promise<Served> {
-  return await servedBy([], settings);
-}
-
-/** Three nodes, empty. `flags`: as `up` takes them. */
-export async function servedBy(flags: readonly string[], settings: readonly string[] = []): Promise<Served> {
-  const shell = await reused(...flags);
-  if (settings.length > 0) await shell.ok('set', ...settings);
-  const { nodes } = await shell.json<Snapshot>('status');
-  return {
-    ...shell,
-    port: (id) => Number(nodes.find((node) => node.id === id)!.address.client!.split(':')[1]),
+/**
+ * One cluster for the file that calls this. The answered function gives its three nodes, empty. `flags`: as `up` takes
+ * them. `settings`: as `set` takes them.
+ */
+export function servedCluster(
+  ...flags: readonly string[]
+): (...settings: readonly string[]) => Promise<Served> {
+  const reused = reusedCluster();
+  return async (...settings) => {
+    const shell = await reused(...flags);
+    if (settings.length > 0) await shell.ok('set', ...settings);
+    const { nodes } = await shell.json<Snapshot>('status');
+    return {
+      ...shell,
+      port: (id) => Number(nodes.find((node) => node.id === id)!.address.client!.split(':')[1]),
+    };
   };
 }
 

@@ -29,7 +29,9 @@ export function testSeeds(mode: ModeName, { marks, never, actions, share = 1 }: 
   let report: SimReport;
 
   beforeAll(async () => {
-    report = await runSimOn(availableParallelism(), { mode, seed: first, seeds: own });
+    // Each thread compiles the simulator anew, which pays only in a long run.
+    const jobs = own > 200 ? availableParallelism() : 1;
+    report = await runSimOn(jobs, { mode, seed: first, seeds: own });
   }, own * perSeedMs);
 
   test(`${own} seeds: every rule holds after every step, and the cluster becomes whole after the heal`, () => {
