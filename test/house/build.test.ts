@@ -15,8 +15,8 @@ const readBuilt = (name: string): string => readFileSync(join(root, 'dist', name
 /** The notices of one bundled package with these files. */
 function noticesOf(folder: string, files: Readonly<Record<string, string>>): string {
   const dir = tempDir();
-  const manifest = JSON.stringify({ name: 'inner', version: '1.0.0', license: 'MIT' });
-  for (const [name, text] of Object.entries({ ...files, 'package.json': manifest })) {
+  const fields = JSON.stringify({ name: 'inner', version: '1.0.0', license: 'MIT' });
+  for (const [name, text] of Object.entries({ ...files, 'package.json': fields })) {
     mkdirSync(dirname(join(dir, folder, name)), { recursive: true });
     writeFileSync(join(dir, folder, name), text);
   }
@@ -94,7 +94,7 @@ test('damaged bytecode is not used', () => {
     writeFileSync(bytecodePath(script), contents);
     return readBytecode(script)?.toString();
   };
-  expect([file, file.with(-1, 0), Buffer.alloc(0)].map(readAs)).toEqual(['code', undefined, undefined]);
+  expect([file, file.with(8, 0), Buffer.alloc(0)].map(readAs)).toEqual(['code', undefined, undefined]);
 });
 
 test('the runtime that replab fetches is that of the build, so the bytecode fits it', () => {

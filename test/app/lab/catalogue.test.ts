@@ -194,7 +194,7 @@ describe('progress', () => {
 });
 
 test('the coverage fits the terminal, and cuts no topic short', () => {
-  const text = listCoverage(ownLabs(), 80).text(plain)!;
+  const text = listCoverage(ownLabs(), 80).text(plain);
   expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
   expect(text).toMatch(/^0\.2 +The system .*\n +availability\.\n +labs: why-availability/m);
 });
