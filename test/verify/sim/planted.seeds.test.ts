@@ -3,9 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sourcesIn } from '../../house/sources.ts';
 import type { SimFailure } from '../../../src/verify/sim/report.ts';
 import { runSeed, type SimRequest } from '../../../src/verify/sim/run.ts';
-import { tempDir } from '../../support/until.ts';
 import { hunt } from './planted/hunt.ts';
-import { plant, type StartWithBug } from './planted/plant.ts';
+import { plant, type LoadWithBug } from './planted/plant.ts';
 import { planted, requestOf, rulesIn } from './planted/planted.ts';
 
 /** Within so many seeds every bug must be found. */
@@ -14,11 +13,10 @@ const seeds = Array.from({ length: 400 }, (_, i) => i + 1);
 const update = process.env['UPDATE_GOLDEN'] === '1';
 
 // A simulator that finds nothing proves nothing until it is seen to find something.
-describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode, bugs]) => {
-  const dir = tempDir();
-  let start: StartWithBug;
+describe.for(Object.entries(planted))('%s: finds', ([mode, bugs]) => {
+  let load: LoadWithBug;
   beforeAll(async () => {
-    start = await plant(bugs, dir);
+    load = await plant(bugs);
   });
 
   /**
@@ -38,10 +36,10 @@ describe.for(Object.entries(planted))('%s: finds', { concurrent: true }, ([mode,
     return clean.get(key)!;
   }
 
-  test.for(bugs)('$bug', async (one) => {
+  test.for(bugs)('$bug', (one) => {
     const first = known[one.bug] ?? [];
     const order = seeds.toSorted((a, b) => Number(first.includes(b)) - Number(first.includes(a)));
-    const broken = await hunt(mode, one, order, start);
+    const broken = hunt(mode, one, order, load);
     expect([...broken.keys()]).toEqual(expect.arrayContaining([...one.caughtBy]));
     const foundBy = [...new Set(one.caughtBy.map((rule) => broken.get(rule)!.seed))];
     found.set(one.bug, foundBy);

@@ -3,7 +3,6 @@ import type { TraceName } from '../../../../src/replication/protocol.ts';
 import type { RefusedCode } from '../../../../src/replication/request.ts';
 import { regionActions } from '../../../../src/verify/sim/multi-leader/operator.ts';
 import { runSim } from '../../../../src/verify/sim/run.ts';
-import { tempDir } from '../../../support/until.ts';
 import { hunt } from '../planted/hunt.ts';
 import { plant } from '../planted/plant.ts';
 import { testSeeds } from '../seeds.ts';
@@ -46,6 +45,6 @@ test('the rules hold while followers copy snapshots, and are promoted', () => {
 
 test('the rules hold while the windows are full, and the topology changes', async () => {
   const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
-  const start = await plant([smallWindows], tempDir());
-  expect([...(await hunt('multi-leader', smallWindows, seeds, start))]).toEqual([]);
+  const load = await plant([smallWindows]);
+  expect([...hunt('multi-leader', smallWindows, seeds, load)]).toEqual([]);
 });

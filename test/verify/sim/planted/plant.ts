@@ -1,31 +1,38 @@
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { Worker } from 'node:worker_threads';
+import { compileFunction } from 'node:vm';
 import { build, type Plugin } from 'esbuild';
+import * as yjs from 'yjs';
+import type * as Run from '../../../../src/verify/sim/run.ts';
 import { root } from '../../../support/root.ts';
 import type { Edit, Planted } from './planted.ts';
 
-/** Starts a thread that runs seeds on code with this one bug. */
-export type StartWithBug = (one: Planted) => Worker;
+/** Loads the simulator with this one bug in it. */
+export type LoadWithBug = (one: Planted) => typeof Run;
 
 /**
- * Builds the simulator once for all bugs, because a build takes longer than the search for a bug. The bundle has a
- * version of each edited file for each bug, and `workerData` chooses among them.
+ * Builds and compiles the simulator once for all bugs, because that takes longer than the search for a bug. The bundle
+ * has a version of each edited file for each bug. It is the body of a function, whose argument chooses among them.
  */
-export async function plant(bugs: readonly Planted[], dir: string): Promise<StartWithBug> {
-  const outfile = join(dir, 'worker.mjs');
-  await build({
-    entryPoints: [join(root, 'src/verify/sim/worker.ts')],
-    outfile,
+export async function plant(bugs: readonly Planted[]): Promise<LoadWithBug> {
+  const { outputFiles } = await build({
+    entryPoints: [join(root, 'src/verify/sim/run.ts')],
     bundle: true,
-    platform: 'node',
-    format: 'esm',
+    format: 'iife',
+    globalName: 'simulator',
     target: 'node24',
+    // Yjs warns if a process loads it twice.
+    external: ['yjs'],
     plugins: [withVersions(bugs)],
     logLevel: 'silent',
+    write: false,
   });
-  return (one) => new Worker(pathToFileURL(outfile), { execArgv: [], workerData: bugs.indexOf(one) });
+  const load = compileFunction(`'use strict';${outputFiles[0]!.text}return simulator;`, [
+    'plantedBug',
+    'require',
+  ]) as (bug: number, require: () => unknown) => typeof Run;
+  return (one) => load(bugs.indexOf(one), () => yjs);
 }
 
 /** `FILE?3` is the file with the edits of bug 3, and `FILE?sound` the file as it is. */
@@ -46,14 +53,13 @@ function withVersions(bugs: readonly Planted[]): Plugin {
   };
 }
 
-/** A module that exports what the file does, from the version for the bug of this thread. */
+/** A module that exports what the file does, from the version for the chosen bug. */
 async function chooserOf(path: string, numbers: readonly number[]): Promise<string> {
   const names = Object.keys((await import(pathToFileURL(path).href)) as object);
   return [
-    `import { workerData } from 'node:worker_threads';`,
     ...['sound', ...numbers].map((one) => `import * as version_${one} from './${basename(path)}?${one}';`),
     `const versions = { ${numbers.map((one) => `${one}: version_${one}`).join(', ')} };`,
-    `export const { ${names.join(', ')} } = versions[workerData] ?? version_sound;`,
+    `export const { ${names.join(', ')} } = versions[plantedBug] ?? version_sound;`,
   ].join('\n');
 }
 
