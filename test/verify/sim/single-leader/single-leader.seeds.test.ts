@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runSeed } from '../../../../src/verify/sim/run.ts';
 import type { TraceName } from '../../../../src/replication/protocol.ts';
 import { operatorActions } from '../../../../src/verify/sim/single-leader/operator.ts';
-import { seeds, testSeeds } from '../seeds.ts';
+import { testSeeds } from '../seeds.ts';
 
 const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
   'promoted',
@@ -34,9 +34,6 @@ const marks: readonly (TraceName | 'behind' | 'write-lost')[] = [
   'write-lost',
 ];
 
-/** Only about one seed in 2,000 gets there, so only `npm run test:long` asks for it. */
-const rareMarks: readonly TraceName[] = seeds >= 2000 ? ['writes-resumed'] : [];
-
 const logMarks = [
   'logical log: write',
   'statement log: write',
@@ -48,7 +45,21 @@ const logMarks = [
 /** No log diverges. */
 const never: readonly TraceName[] = ['halted'];
 
-testSeeds('single-leader', { marks: [...marks, ...rareMarks, ...logMarks], never, actions: operatorActions });
+testSeeds('single-leader', { marks: [...marks, ...logMarks], never, actions: operatorActions });
+
+// Drawn seeds seldom get there: a switchover must be given up while the old leader still leads.
+test('coverage: writes-resumed happened', () => {
+  const chaos = { kinds: ['switchover', 'pause'], gapMs: [20, 200], lastsMs: [1500, 6000] } as const;
+  const resumes = (seed: number): boolean => {
+    const { failure, marks: reached } = runSeed(
+      { mode: 'single-leader', seed, options: { faultsMs: 8000, chaos } },
+      seed,
+    );
+    expect(failure).toBeNull();
+    return 'writes-resumed' in reached;
+  };
+  expect(Array.from({ length: 100 }, (_, i) => i + 1).some(resumes)).toBe(true);
+});
 
 test.for([7696, 8055])('seed %i: two distant followers do not replace each other for ever', (seed) => {
   expect(runSeed({ mode: 'single-leader', seed, log: 'logical' }, seed).failure).toBeNull();
