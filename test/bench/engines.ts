@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { realEngines } from '../../src/cluster/engines/engines.ts';
-import { findFreePorts } from '../../src/cluster/engines/real/run-program.ts';
+import { reservePorts } from '../../src/cluster/engines/real/reserve-ports.ts';
 import { chooseServerUser } from '../../src/cluster/engines/real/server-user.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, timed, type Figure } from './measure.ts';
@@ -46,7 +46,7 @@ async function timePlainCluster(engine: string, server: string): Promise<number>
   copyFileSync(new URL('fixtures/plain-cluster.sh', import.meta.url), script);
   const user = chooseServerUser({ refusesRoot: true });
   await user.adopt(dir);
-  const ports = (await findFreePorts(6)).map(String);
+  const ports = (await reservePorts(6)).map(String);
   const [program, ...args] = [...user.prefix, 'sh', script, engine, server, dir, ...ports];
   const child = execa(program!, args, { cwd: dir, env: { PATH: process.env['PATH'] }, extendEnv: false });
   try {

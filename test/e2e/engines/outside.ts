@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { findRealEngine } from '../../../src/cluster/engines/engines.ts';
 import { withEtcdGateway } from '../../../src/cluster/engines/etcd/single-leader/gateway.ts';
-import { findFreePorts } from '../../../src/cluster/engines/real/run-program.ts';
+import { reservePorts } from '../../../src/cluster/engines/real/reserve-ports.ts';
 import { chooseServerUser } from '../../../src/cluster/engines/real/server-user.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { parentDeathCommand } from '../../../src/cluster/engines/parent-death.ts';
@@ -50,7 +50,7 @@ async function findServer(engine: string): Promise<string> {
 }
 
 export async function startOutsidePostgres(): Promise<Outside> {
-  const [dir, bin, ports] = [tempDir(), dirname(await findServer('postgres')), await findFreePorts(2)];
+  const [dir, bin, ports] = [tempDir(), dirname(await findServer('postgres')), await reservePorts(2)];
   const user = chooseServerUser({ refusesRoot: true });
   const tool = (name: string, ...args: string[]) => [...user.prefix, join(bin, name), ...args];
   const run = async ([program, ...args]: readonly string[]) =>
@@ -99,7 +99,7 @@ export async function startOutsidePostgres(): Promise<Outside> {
 }
 
 export async function startOutsideRedis(): Promise<Outside> {
-  const [server, ports] = [await findServer('redis'), await findFreePorts(2)];
+  const [server, ports] = [await findServer('redis'), await reservePorts(2)];
   const cli = async (i: number, ...words: string[]) =>
     (
       await execa('redis-cli', ['-p', String(ports[i]), ...words], {
@@ -133,7 +133,7 @@ export async function startOutsideRedis(): Promise<Outside> {
 
 /** With TLS and a login. The servers name addresses for clients that do not exist, as behind a NAT. */
 export async function startOutsideEtcd(): Promise<Outside> {
-  const [server, dir, ports] = [await findServer('etcd'), tempDir(), await findFreePorts(4)];
+  const [server, dir, ports] = [await findServer('etcd'), tempDir(), await reservePorts(4)];
   const peer = (i: number): string => `http://127.0.0.1:${ports[2 + i]}`;
   const kills = [0, 1].map((i) =>
     serve([

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
 import { basename } from 'node:path';
 import {
   descendantsOf,
@@ -53,13 +52,4 @@ export async function runProgram(
   if (code === 0) return output;
   const last = (messages.trim() || output.trim()).split('\n').slice(-3).join(' ');
   throw new Error(`${basename(command[0]!)} failed: ${last || `exit code ${code}`}`);
-}
-
-/** Lets the kernel choose ports for a program that cannot report its own choice. Another process may still take one. */
-export async function findFreePorts(count: number): Promise<readonly number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen({ host: '127.0.0.1', port: 0 }));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
-  return ports;
 }

@@ -28,7 +28,8 @@ import { lastWords } from '../log-tail.ts';
 import { parentDeathCommand } from '../parent-death.ts';
 import { continueTree, stopTree } from '../process-tree.ts';
 import type { Endpoint, Installation } from './real-engine.ts';
-import { buildServerEnv, findFreePorts, killTree, runProgram } from './run-program.ts';
+import { reservePorts } from './reserve-ports.ts';
+import { buildServerEnv, killTree, runProgram } from './run-program.ts';
 import { ServerProber, within } from './server-prober.ts';
 import type { ServerUser } from './server-user.ts';
 import type { ServerCommands, ServerControl, ServerNode, ServerRecipe, ServerSetting } from './server.ts';
@@ -128,7 +129,8 @@ export class ServerProcess implements NodeProcess {
   async #describeNode({ self: id, dir, durability }: NodeInit): Promise<ServerNode> {
     const world = this.#world;
     const services = [...new Set(['server', ...(world.recipe.services ?? [])])];
-    const free = await findFreePorts(services.length);
+    const { signal } = this.#ended;
+    const free = await reservePorts(services.length, signal);
     const note: ServerNode['note'] = (name, fields = {}) => this.#start.onEvent(name, fields);
     const view = {
       id,
@@ -139,7 +141,6 @@ export class ServerProcess implements NodeProcess {
       findNode: world.findNode,
       note,
     };
-    const { signal } = this.#ended;
     signal.throwIfAborted();
     const control = world.recipe.control(view);
     const onFailure = (reason: string): void => void (this.#serves && note('settings-failed', { reason }));
