@@ -26,7 +26,7 @@ export async function until<T>(
 ): Promise<Truthy<T>> {
   const end = performance.now() + deadlineMs;
   let last: unknown;
-  for (let pauseMs = 2; ; pauseMs = Math.min(pauseMs * 1.5, 50)) {
+  for (let pauseMs = 2; ; pauseMs = Math.min(pauseMs * 1.5, 100)) {
     try {
       last = await beforeEnd(condition(), end);
       if (last) return last as Truthy<T>;

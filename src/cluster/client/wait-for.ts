@@ -17,8 +17,13 @@ export interface WaitResult {
   readonly waitedMs: number;
 }
 
-/** The pause between two rounds. It can be short, because a round itself asks every node. */
-const betweenRoundsMs = 25;
+/**
+ * The pause between two rounds is a fifth of the time so far, from 25 to 100 ms. So a short wait ends at once, and a long
+ * one leaves the processors to the cluster.
+ */
+function pauseAfter(waitedMs: number): number {
+  return Math.min(100, Math.max(25, waitedMs / 5));
+}
 
 /** Takes fresh snapshots until `condition` holds or `withinMs` are over. It takes at least one. */
 export async function waitFor(
@@ -33,6 +38,6 @@ export async function waitFor(
     const waitedMs = performance.now() - began;
     if (missing === null || waitedMs >= withinMs)
       return { snapshot, missing, rounds, waitedMs: Math.round(waitedMs) };
-    await pause(Math.min(betweenRoundsMs, withinMs - waitedMs));
+    await pause(Math.min(pauseAfter(waitedMs), withinMs - waitedMs));
   }
 }
