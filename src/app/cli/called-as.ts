@@ -1,5 +1,5 @@
-import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, dirname, join, relative } from 'node:path';
+import { isProgram } from '../../cluster/control/is-program.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { findLink, findNpxSpec, isOfProject } from './installed.ts';
 
@@ -40,15 +40,6 @@ function userPath(env: Started['env']): readonly string[] {
   const folders = (env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
   const isOfNpm = env['npm_execpath'] !== undefined;
   return isOfNpm ? folders.filter((folder) => !/node_modules[\\/]\.bin$/.test(folder)) : folders;
-}
-
-function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }
 
 /** Replaces `replab` at the start of the command lines in a text. With `called` = '' the word is left out. */

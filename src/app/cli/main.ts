@@ -125,7 +125,7 @@ function exit(code: number): void {
  * must not look like success. Files are written synchronously, because Node.js takes a partial write to a file for a
  * complete one.
  */
-export function createSink(
+function createSink(
   stream: NodeJS.WriteStream & { readonly fd: number },
   onLost: (error: NodeJS.ErrnoException) => void,
 ): (text: string) => void {

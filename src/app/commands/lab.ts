@@ -163,10 +163,7 @@ function checkAsked(
   { action, names, all, engines, coverage }: LabAsked,
   options: Readonly<Record<Flag, unknown>>,
 ): void {
-  const isGiven = (name: Flag): boolean => {
-    const value = options[name];
-    return name === 'pace' ? value !== 0 : value !== false && value !== null && value !== 1;
-  };
+  const isGiven = (name: Flag): boolean => options[name] !== labCommand.options[name]!.parse(undefined);
   const given = (Object.keys(options) as Flag[]).filter((name) => isGiven(name));
   const wrong = given.find(
     (name) => Object.values(flagsOf).flat().includes(name) && !flagsOf[action].includes(name),

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { findProgram, isProgram, readProgramVersion } from '../real/find-program.ts';
+import { isProgram } from '../../control/is-program.ts';
+import { findProgram, readProgramVersion } from '../real/find-program.ts';
 import type { Installation } from '../real/real-engine.ts';
 
 const tools = ['initdb', 'pg_basebackup', 'pg_rewind'];

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
-import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
+import { isProgram } from '../../control/is-program.ts';
 
 /** Packages install servers in these directories, but not every user has them on the path. */
 const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
@@ -25,15 +25,6 @@ export function findProgram(
 /** The only folders in which replab may look for engines; null if the user has not named any. */
 export function readEnginePath(env: NodeJS.ProcessEnv): string | null {
   return env['REPLAB_ENGINE_PATH'] || null;
-}
-
-export function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }
 
 /** The first version number in the output of `PROGRAM --version`; null if the program does not run. */
