@@ -35,12 +35,12 @@ const before: Readonly<Record<string, readonly string[]>> = {
   'replab down': ['up', '--nodes', '1'],
 };
 
-/** Those that need a cluster of another kind. */
-function otherFlags(run: string): readonly string[] | null {
-  if (run.startsWith('replab node ')) return ['--nodes', '3'];
-  if (/^replab (conflicts|edit|offline|online|topology|home)\b/.test(run)) return ['--mode', 'multi-leader'];
-  if (run.includes('--shard ')) return ['--shards', '2'];
-  return / (--w|--r|--all|hints|repair)\b/.test(run) ? ['--mode', 'leaderless'] : null;
+/** The flags of `up` for those that need a cluster of another kind. */
+function flagsFor(run: string): string {
+  if (run.startsWith('replab node ')) return '--nodes 3';
+  if (/^replab (conflicts|edit|offline|online|topology|home)\b/.test(run)) return '--mode multi-leader';
+  if (run.includes('--shard ')) return '--shards 2';
+  return / (--w|--r|--all|hints|repair)\b/.test(run) ? '--mode leaderless' : '';
 }
 
 /** Those that go on until they are interrupted. */
@@ -144,25 +144,23 @@ async function expectDone({ name, run }: Example, { env, say }: Shell): Promise<
   if (run === first!.run) expect({ run, said: stdout + stderr }).not.toEqual({ run, said: '' });
 }
 
+// The examples of `attach` need servers. They run in engines/attach.test.ts.
+const apart: readonly CommandName[] = [...alone, 'attach'];
+const byFlags = Map.groupBy(
+  await examplesOf(commandNames.filter((name) => !apart.includes(name))),
+  ({ run }) => flagsFor(run),
+);
+
 describe('examples work as they stand', () => {
   test('on a cluster', { timeout: 180_000 }, async () => {
     // Some examples are about regions; distance would only make all of them slower.
     const own = await cluster('--regions', 'us,eu,ap', '--latency', '0ms');
-    const others = new Map<string, Shell>();
     const healthy = await openCluster({ name: 'c1', root: join(own.env['XDG_STATE_HOME']!, 'replab') });
-    // The examples of `attach` need servers. They run in engines/attach.test.ts.
-    const apart: readonly CommandName[] = [...alone, 'attach'];
-    const all = await examplesOf(commandNames.filter((name) => !apart.includes(name)));
-    const ordered = all.toSorted((a, b) => Number(early.includes(b.run)) - Number(early.includes(a.run)));
+    const ordered = byFlags
+      .get('')!
+      .toSorted((a, b) => Number(early.includes(b.run)) - Number(early.includes(a.run)));
     for (const example of ordered) {
       const { run } = example;
-      const flags = otherFlags(run);
-      if (flags !== null) {
-        const other = others.get(flags.join()) ?? (await cluster(...flags));
-        others.set(flags.join(), other);
-        await expectDone(example, other);
-        continue;
-      }
       await restore(healthy);
       await own.ok('put', 'x', '1');
       await own.ok('wait', 'caught-up', '-q');
@@ -172,6 +170,14 @@ describe('examples work as they stand', () => {
     }
     healthy.close();
   });
+
+  test.for([...byFlags].filter(([flags]) => flags !== ''))(
+    'on a cluster with %s',
+    async ([flags, examples]) => {
+      const own = await cluster(...flags.split(' '));
+      for (const example of examples) await expectDone(example, own);
+    },
+  );
 
   test.for(alone)('%s, alone', { timeout: 120_000 }, async (name) => {
     for (const example of await examplesOf([name])) {

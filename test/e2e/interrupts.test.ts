@@ -254,7 +254,7 @@ test('whoever stops reading ends the command, with 0 and without a word', async 
   const own = await cluster('--nodes', '2');
   for (let i = 0; i < 3; i += 1) await own.say(['put', `k${i}`, '-'], { input: 'v'.repeat(200_000) });
   // A document, a stream, a text that fills the pipe, and one that goes on being written.
-  const commands = ['status --json', 'log', 'get k1', '--help', 'sim --seeds 2'];
+  const commands = ['status --json', 'log', 'get k1', '--help', 'sim --seeds 2 --steps 100'];
   for (const command of commands) {
     for (const reader of ['head -c 1', 'true']) {
       const replab = `'${process.execPath}' '${bin}' ${command}`;
