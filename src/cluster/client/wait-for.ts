@@ -17,12 +17,12 @@ export interface WaitResult {
   readonly waitedMs: number;
 }
 
-/**
- * The pause between two rounds is a fifth of the time so far, from 25 to 100 ms. So a short wait ends at once, and a long
- * one leaves the processors to the cluster.
- */
-function pauseAfter(waitedMs: number): number {
-  return Math.min(100, Math.max(25, waitedMs / 5));
+/** The pause between two rounds. It is short, because some commands report how long they waited. */
+const betweenRoundsMs = 25;
+
+/** For waits that may be long: the pause grows to 100 ms, which leaves the processors to the cluster. */
+export function growingPause(waitedMs: number): number {
+  return Math.min(100, Math.max(betweenRoundsMs, waitedMs / 5));
 }
 
 /** Takes fresh snapshots until `condition` holds or `withinMs` are over. It takes at least one. */
@@ -30,6 +30,7 @@ export async function waitFor(
   fresh: () => Promise<Snapshot>,
   condition: (snapshot: Snapshot) => Missing | Promise<Missing>,
   withinMs: number,
+  pauseAfter: (waitedMs: number) => number = () => betweenRoundsMs,
 ): Promise<WaitResult> {
   const began = performance.now();
   for (let rounds = 1; ; rounds += 1) {

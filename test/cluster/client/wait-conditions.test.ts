@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { conditions } from '../../../src/cluster/client/conditions.ts';
-import { waitFor } from '../../../src/cluster/client/wait-for.ts';
+import { growingPause, waitFor } from '../../../src/cluster/client/wait-for.ts';
 import type { NodeObservation } from '../../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
@@ -150,6 +150,10 @@ describe('waitFor', () => {
       0,
     );
     expect(waited).toMatchObject({ missing: 'this', rounds: 1 });
+  });
+
+  test('a growing pause leaves short waits alone, and has a limit', () => {
+    expect([0, 125, 250, 60_000].map((waitedMs) => growingPause(waitedMs))).toEqual([25, 25, 50, 100]);
   });
 
   test('looks again until it holds', async () => {
