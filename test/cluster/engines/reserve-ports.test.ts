@@ -10,11 +10,14 @@ function holder(): AbortController {
   return held;
 }
 
-test('a port is not given twice, although its server has not bound it yet', async () => {
-  const [port] = await reservePorts(1, holder().signal);
-  await expect(reservePorts(1, holder().signal, { first: port!, count: 1 })).rejects.toThrow(
-    `too few of the ports ${port} to ${port} are free`,
-  );
+test('a port that no server has bound yet is given again only after its release', async () => {
+  const held = holder();
+  // The clusters of other tests take no port of this range.
+  const [port] = await reservePorts(1, held.signal, { first: 25_000, count: 500 });
+  const again = () => reservePorts(1, holder().signal, { first: port!, count: 1 });
+  await expect(again()).rejects.toThrow(`too few of the ports ${port} to ${port} are free`);
+  held.abort();
+  expect(await again()).toEqual([port]);
 });
 
 test('a server can bind its port, and then keeps it without the reservation', async () => {

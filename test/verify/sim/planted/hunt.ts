@@ -1,3 +1,5 @@
+import { runInNewContext } from 'node:vm';
+import type { SimReport } from '../../../../src/verify/sim/report.ts';
 import type { LoadWithBug } from './plant.ts';
 import { requestOf, type Planted } from './planted.ts';
 
@@ -21,7 +23,9 @@ export function hunt(
   const { runSeed } = load(one);
   for (const seed of seeds) {
     if (one.caughtBy.every((rule) => broken.has(rule))) break;
-    const { failure } = runSeed(requestOf(mode, one, seed), seed);
+    const run = (): SimReport => runSeed(requestOf(mode, one, seed), seed);
+    // A bug may loop for ever, and the time limit of a test cannot stop that.
+    const { failure } = runInNewContext('run()', { run }, { timeout: 120_000 }) as SimReport;
     if (failure === null) continue;
     const { invariant, step: steps } = failure;
     if (steps < (broken.get(invariant)?.steps ?? Infinity)) broken.set(invariant, { seed, steps });
