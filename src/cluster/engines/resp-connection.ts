@@ -105,5 +105,7 @@ export function speakResp(
 
 function destroy(socket: Socket): void {
   if (socket.destroyed) return;
-  socket.resetAndDestroy();
+  // `resetAndDestroy` would wait for the connection, and first send the commands that have just ended as not sent.
+  if (socket.connecting) socket.destroy();
+  else socket.resetAndDestroy();
 }
