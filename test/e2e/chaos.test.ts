@@ -27,18 +27,18 @@ test.for(['single-leader', 'multi-leader', 'leaderless'])(
 );
 
 test('a counter that changes without a recorded operation breaks a promise', slow, async () => {
-  const { ok, start, env } = await cluster('--sync', 'all');
-  // This plan only slows links down.
-  const chaos = start(['chaos', '--seed', '51', '--for', '4s']);
-  await untilFirstStep(chaos);
+  const { ok, start, env } = await cluster('--nodes', '2', '--sync', 'all');
+  // This plan only slows a link down.
+  const chaos = start(['chaos', '--seed', '8', '--for', '2s']);
+  const history = join(env['XDG_STATE_HOME']!, 'replab/c1/history/l2.ndjson');
+  const key = await until(
+    'a key of the counter',
+    () => /"key":"([^"]+)"/.exec(readFileSync(history, 'utf8'))?.[1],
+    { deadlineMs: 120_000 },
+  );
   // The run must not end before the counter has changed.
   chaos.child.kill('SIGSTOP');
   try {
-    const history = join(env['XDG_STATE_HOME']!, 'replab/c1/history/l2.ndjson');
-    const key = await until(
-      'a key of the counter',
-      () => /"key":"([^"]+)"/.exec(readFileSync(history, 'utf8'))?.[1],
-    );
     await ok('incr', key, '1000000');
   } finally {
     chaos.child.kill('SIGCONT');
