@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { openResp } from '../../src/cluster/engines/resp-connection.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 
@@ -12,8 +14,11 @@ test(
   async () => {
     const { ok, json, say } = await cluster('--sync', '1', '--log-keep', '20KB');
     const value = 'x'.repeat(20_000);
-    for (let i = 0; i < 100; i += 1) await ok('put', `k${i}`, value);
-    await ok('load', 'set', '--background', '--rate', '100/s');
+    const leader = openResp((await json<Snapshot>('status')).nodes[0]!.address.direct!);
+    for (let i = 0; i < 100; i += 1)
+      expect(await leader.ask(['SET', `k${i}`, value], 30_000)).toMatchObject({ value: { text: 'OK' } });
+    leader.close();
+    await ok('load', 'set', '--background', '--rate', '30/s');
     await ok('kill', 'n3', '--wipe');
     // A whole copy would take 40 s on this link, so each kill hits one that has begun and not ended.
     await ok('link', 'n1:n3', '--bandwidth', '50KB/s', '--lane', 'bulk');

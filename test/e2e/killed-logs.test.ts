@@ -23,21 +23,26 @@ test(
     const writing = new AbortController();
     const { nodes } = await json<Snapshot>('status');
     let leader = 0;
-    const write = async (client: number): Promise<void> => {
-      for (let count = 0; !writing.signal.aborted; count += 1) {
-        const id = `${client}-${count}`;
-        // A kill ends a connection for good.
-        const speech = openNodeSpeech(nodes[leader]!.address.client!);
-        if (isDone(await speech.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000)))
-          acknowledged.push(id);
-        speech.close();
-      }
+    let sent = 0;
+    const insert = async (): Promise<boolean> => {
+      const id = `order-${(sent += 1)}`;
+      // A kill ends a connection for good.
+      const speech = openNodeSpeech(nodes[leader]!.address.client!);
+      const isStored = isDone(await speech.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000));
+      speech.close();
+      if (isStored) acknowledged.push(id);
+      return isStored;
+    };
+    // While the leader is down, `until` keeps the clients from spinning.
+    const write = async (): Promise<void> => {
+      while (!writing.signal.aborted)
+        await until('a write', () => writing.signal.aborted || insert(), { deadlineMs: 120_000 });
     };
     const awaitWrites = async (): Promise<void> => {
       const wanted = acknowledged.length + 20;
       await until('more writes are acknowledged', () => acknowledged.length >= wanted);
     };
-    const clients = [0, 1].map(write);
+    const clients = [write(), write()];
     try {
       for (const victim of ['n1', 'n2', 'n1', 'n3', 'n1', 'n2', 'n1', 'n3']) {
         await awaitWrites();
