@@ -6,22 +6,38 @@ import { wordsOf } from './advice/ways-out.ts';
 import { reusedCluster, shell } from './replab.ts';
 import { startInMode } from './typing.ts';
 
-const twoRegions = '--regions eu:n1,n2/us:n3 --latency 10ms';
-const start = (flags: string) => startInMode('multi-leader', flags);
+const twoRegions = (policy = 'lww-hlc') => `--regions eu:n1,n2/us:n3 --latency 10ms --conflict ${policy}`;
 const reused = reusedCluster();
-const startReused = (flags = twoRegions) => startInMode('multi-leader', flags, reused);
+/** Tests with the same flags follow each other, and so share a cluster. */
+const start = (flags = twoRegions()) => startInMode('multi-leader', flags, reused);
 
 test.for([
-  ['lww-hlc', ['1'], 1],
+  ['--conflict custom=missing.ts', 'does not exist'],
+  ['--topology star:mars', '"mars" is no node'],
+  ['--topology n1:n1', 'connects a region with itself'],
+  ['--regions none,us', 'a region cannot have this name'],
+  ['--loop-guard off', 'needs topology=circular'],
+  ['--shards 2', 'has no shards'],
+])('up refuses %s, and leaves nothing', async ([flags, reason]) => {
+  const { say, json } = shell();
+  expect(await say(wordsOf(`up --mode multi-leader ${flags}`))).toMatchObject({
+    exit: 3,
+    stderr: expect.stringContaining(reason!),
+  });
+  expect(await json('ls')).toMatchObject({ clusters: [] });
+});
+
+test.for([
   ['lww-wall', ['1'], 1],
   ['priority', ['2'], 1],
   ['merge', ['1/2'], 0],
   ['record', ['2', '1'], 0],
   ['custom=labs/handlers/highest-bid.ts', ['2'], 1],
+  ['lww-hlc', ['1'], 1],
 ] as const)(
   '%s: a conflict across a partition is listed, and all nodes converge',
   async ([policy, result, lost]) => {
-    const { type, ok, run, say, json } = await start(`${twoRegions} --conflict ${policy}`);
+    const { type, ok, run, say, json } = await start(twoRegions(policy));
     await type('partition eu/us', 'put x 2 --region us --as bob', 'put x 1 --region eu');
     expect(await say(['diff'])).toMatchObject({ exit: 2, stdout: expect.stringContaining('will conflict') });
     expect(await json('conflicts')).toMatchObject({ total: 0, complete: false });
@@ -45,7 +61,7 @@ test.for([
 );
 
 test('an offline region goes on taking edits, and its follower gets them', async () => {
-  const { type, ok, json, say } = await startReused();
+  const { type, ok, json, say } = await start();
   await type('edit note insert 0 b', 'wait converged');
   expect(await json('offline', 'n2')).toMatchObject({ region: 'eu', nodes: ['n1', 'n2'] });
   await type('edit note insert 0 a --region eu', 'wait caught-up n2');
@@ -60,7 +76,7 @@ test('an offline region goes on taking edits, and its follower gets them', async
 });
 
 test('a client in a region without a leader learns why it does not read its write', async () => {
-  const { type, ok, say } = await startReused();
+  const { type, ok, say } = await start();
   await type('kill n1', 'wait suspects');
   expect(await ok('put', 'x', '1', '--region', 'eu')).toContain('eu has no leader');
   expect(await say(wordsOf('get x --region eu'))).toMatchObject({
@@ -70,15 +86,15 @@ test('a client in a region without a leader learns why it does not read its writ
 });
 
 test('get and watch say what a region lacks, and its name stands for its nodes', async () => {
-  const { type, run, json } = await startReused();
+  const { type, run, say, json } = await start();
   await type('isolate us', 'put x 2 --at n3', 'put x 1 --at n1', 'put y 1 --at n1');
-  expect((await run(wordsOf('get y --read n3'))).stderr).toContain('it lacked 2 changes');
+  expect((await say(wordsOf('get y --read n3'))).stderr).toContain('it lacked 2 changes');
   expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/^x .* will conflict$/m);
   expect(await json('pause', 'eu')).toMatchObject({ nodes: [{ id: 'n1' }, { id: 'n2' }] });
 });
 
 test('the writes of a replaced leader return with it', async () => {
-  const { type, ok } = await startReused();
+  const { type, ok } = await start();
   await type(
     'isolate n1',
     'incr c 5 --at n1',
@@ -102,6 +118,27 @@ test('the writes of a replaced leader return with it', async () => {
   expect(await ok('get', 'c', '--read', 'n2')).toBe('8\n');
 });
 
+test('drains that cannot finish leave the home where it was', async () => {
+  const { type, say, json } = await start();
+  await type('set avoid=home homes=a/:eu');
+  await type('partition n1,n2/n3', 'put a/x 1');
+  const drains = await Promise.all([1, 2].map(() => say(wordsOf('home a/ us --drain --timeout 1s'))));
+  expect(drains).toContainEqual(
+    expect.objectContaining({ exit: 5, stderr: expect.stringContaining('the home stays') }),
+  );
+  expect(await json('put', 'a/x', '2', '--region', 'us')).toMatchObject({ node: 'n1' });
+  expect(await json('home')).toMatchObject({ homes: [{ key: 'a/', region: 'eu' }] });
+});
+
+test('a drain waits for the writes of a replaced leader', async () => {
+  const { type, say } = await start();
+  await type('set avoid=home homes=a/:eu');
+  await type('isolate n1', 'put a/x 1 --at n1', 'promote n2 --force');
+  expect(await say(wordsOf('home a/ us --drain --timeout 1s'))).toMatchObject({ exit: 5 });
+  await type('heal', 'home a/ us --drain');
+  expect(await say(wordsOf('get a/x --at n3'))).toMatchObject({ stdout: '1\n' });
+});
+
 test('settings from concurrent commands all count, and outlive the supervisor until a reset', async () => {
   const { type, run, json } = await start('--nodes 3');
   await Promise.all(
@@ -118,25 +155,6 @@ test('settings from concurrent commands all count, and outlive the supervisor un
   ).toHaveLength(3);
   await type('reset');
   expect(await json('topology')).toMatchObject({ topology: 'all-to-all', pairs: { connected: 6, of: 6 } });
-});
-
-test('drains that cannot finish leave the home where it was', async () => {
-  const { type, say, json } = await startReused(`${twoRegions} --avoid home --homes a/:eu`);
-  await type('partition n1,n2/n3', 'put a/x 1');
-  const drains = await Promise.all([1, 2].map(() => say(wordsOf('home a/ us --drain --timeout 1s'))));
-  expect(drains).toContainEqual(
-    expect.objectContaining({ exit: 5, stderr: expect.stringContaining('the home stays') }),
-  );
-  expect(await json('put', 'a/x', '2', '--region', 'us')).toMatchObject({ node: 'n1' });
-  expect(await json('home')).toMatchObject({ homes: [{ key: 'a/', region: 'eu' }] });
-});
-
-test('a drain waits for the writes of a replaced leader', async () => {
-  const { type, say } = await startReused(`${twoRegions} --avoid home --homes a/:eu`);
-  await type('isolate n1', 'put a/x 1 --at n1', 'promote n2 --force');
-  expect(await say(wordsOf('home a/ us --drain --timeout 1s'))).toMatchObject({ exit: 5 });
-  await type('heal', 'home a/ us --drain');
-  expect(await say(wordsOf('get a/x --at n3'))).toMatchObject({ stdout: '1\n' });
 });
 
 test('a drain ends only its own mark, also when its terminal closes', async () => {
@@ -176,8 +194,8 @@ test('a conflict with a deletion is replaced once a later write has changed the 
 });
 
 test('the conflict of a field stays when other fields change', async () => {
-  const { type, json } = await startReused('--nodes 2 --offline n2');
-  await type('edit m set f 1 --at n1', 'edit m set f 2 --at n2', 'online n2', 'wait converged');
+  const { type, json } = await start('--nodes 2');
+  await type('offline n2', 'edit m set f 1 --at n1', 'edit m set f 2 --at n2', 'online n2', 'wait converged');
   await type('edit m set g 3', 'wait converged');
   expect(await json('conflicts')).toMatchObject({
     conflicts: [{ state: 'resolved', result: ['{"f":"2","g":"3"}'] }],
@@ -185,7 +203,8 @@ test('the conflict of a field stays when other fields change', async () => {
 });
 
 test('watch shows where long versions differ', async () => {
-  const { type, run } = await startReused('--nodes 2 --offline n2');
+  const { type, run } = await start('--nodes 2');
+  await type('offline n2');
   const shared = 'the quick brown fox jumps over the very lazy';
   await type(`put x "${shared} dog" --at n1`, `put x "${shared} cat" --at n2`, 'online n2', 'wait converged');
   expect((await run(wordsOf('watch --once --view keys'))).stdout).toMatch(/n1: \S+"dog" .*n2: \S+"cat"/);
@@ -240,20 +259,4 @@ test.for([
   const { type, say } = await start(`--causal ${causal} --forward-after off`);
   await type('cut n1:n3', 'load set --keys 1 --reads 50% --clients 3 --ops 240 --settle 1ms');
   expect(await say(wordsOf('check l1 --as causal'))).toMatchObject({ exit });
-});
-
-test.for([
-  ['--conflict custom=missing.ts', 'does not exist'],
-  ['--topology star:mars', '"mars" is no node'],
-  ['--topology n1:n1', 'connects a region with itself'],
-  ['--regions none,us', 'a region cannot have this name'],
-  ['--loop-guard off', 'needs topology=circular'],
-  ['--shards 2', 'has no shards'],
-])('up refuses %s, and leaves nothing', async ([flags, reason]) => {
-  const { say, json } = shell();
-  expect(await say(wordsOf(`up --mode multi-leader ${flags}`))).toMatchObject({
-    exit: 3,
-    stderr: expect.stringContaining(reason!),
-  });
-  expect(await json('ls')).toMatchObject({ clusters: [] });
 });
