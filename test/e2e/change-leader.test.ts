@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
 import { cluster, reusedCluster } from './replab.ts';
 
+/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 interface Changed {
@@ -14,34 +15,6 @@ interface Changed {
 
 /** The timeout is so long that only commands change the leader. */
 const quorum = ['--nodes', '3', '--sync', '1', '--failover', 'quorum', '--election-timeout', '30s'];
-
-test('under quorum and load, failover and switchover get their votes and lose nothing', async () => {
-  const { ok, json } = await reused(...quorum);
-  await ok('load', 'register', '--background');
-  const first = await json<Changed>('failover');
-  expect(first).toMatchObject({ replaced: 'n1', from: null });
-  expect(await json('switchover', 'n1')).toMatchObject({ node: 'n1', from: first.node });
-  await ok('wait', 'caught-up');
-  expect(await json('failover', '--to', 'n3', '--kill-old')).toMatchObject({ node: 'n3', killed: true });
-  // n2 needs the vote of n3 now.
-  expect(await json('failover')).toMatchObject({ node: 'n2', from: 'n3' });
-  expect(await json('load', 'stop')).toMatchObject({ lostWrites: 0 });
-  await ok('lost');
-});
-
-test('a change that would lack votes, entries or a handover is refused before anything changes', async () => {
-  const { ok, say, json } = await reused(...quorum);
-  const refuse = async (line: string, code: string): Promise<void> =>
-    expect(await say(line.split(' '))).toMatchObject({ exit: 8, document: { error: { code } } });
-  const { event } = await json<{ event: number }>('isolate', 'n3');
-  for (const line of ['promote n3', 'switchover n3', 'failover --to n3', 'failover --kill-old'])
-    await refuse(line, 'no-majority');
-  await ok('put', 'x', '1');
-  await refuse('failover --to n3', 'behind');
-  expect(await ok('events', '--after', String(event))).not.toMatch(/promote|voted|stepped-down|killed/);
-  await ok('kill', 'n1');
-  await refuse('switchover n2', 'no-leader');
-});
 
 test('a switchover waits for a node that has just started, although the leader still suspects it', async () => {
   const { ok, json } = await cluster('--nodes', '2', '--election-timeout', '300ms');
@@ -97,12 +70,6 @@ test('a split brain says how it ends, survives with kept data, and a setting rea
   expect(await ok('status')).not.toContain('shut down');
 });
 
-test('among equal logs, failover chooses a follower that is not cut off', async () => {
-  const { ok, json } = await cluster('--sync', '1');
-  await ok('isolate', 'n2');
-  expect(await json('failover')).toMatchObject({ node: 'n3' });
-});
-
 test('a client waits for an election that needs no vote of a dead joining node', async () => {
   const { ok } = await cluster('--sync', '1', '--failover', 'quorum');
   await ok('put', 'large', '0'.repeat(100_000));
@@ -111,12 +78,22 @@ test('a client waits for an election that needs no vote of a dead joining node',
   expect(await ok('put', 'x', '1')).toMatch(/^ok /);
 });
 
-test('a replaced leader steps down although its disk is full', async () => {
-  const { ok } = await cluster(...quorum);
-  await ok('disk', 'n1', 'full');
-  await ok('failover');
-  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '20s');
-  expect(await ok('events')).not.toContain('recovered');
+test('a repeated change to quorum failover also waits for the member that lacks it', async () => {
+  const { ok, json } = await cluster('--nodes', '3', '--election-timeout', '30s');
+  await ok('wait', 'caught-up');
+  await ok('link', 'n1:n3', '--delay', '1s');
+  const first = ok('set', 'failover=quorum');
+  await ok('expect', 'options.failover = "quorum"', '--within', '20s');
+  const { at } = await json<{ at: string }>('set', 'failover=quorum');
+  const { nodes } = await json<SingleLeaderSnapshot>('status');
+  await first;
+  expect(nodes[2]).toMatchObject({ received: { text: at } });
+});
+
+test('among equal logs, failover chooses a follower that is not cut off', async () => {
+  const { ok, json } = await cluster('--sync', '1');
+  await ok('isolate', 'n2');
+  expect(await json('failover')).toMatchObject({ node: 'n3' });
 });
 
 test('a replaced leader cannot remove the nodes that have the newer writes', async () => {
@@ -131,14 +108,38 @@ test('a replaced leader cannot remove the nodes that have the newer writes', asy
   expect(existsSync(join(env['XDG_STATE_HOME']!, 'replab', 'c1', 'nodes', 'n2'))).toBe(true);
 });
 
-test('a repeated change to quorum failover also waits for the member that lacks it', async () => {
-  const { ok, json } = await cluster('--nodes', '3', '--election-timeout', '30s');
+test('under quorum and load, failover and switchover get their votes and lose nothing', async () => {
+  const { ok, json } = await reused(...quorum);
+  await ok('load', 'register', '--rate', '100/s', '--background');
+  const first = await json<Changed>('failover');
+  expect(first).toMatchObject({ replaced: 'n1', from: null });
+  expect(await json('switchover', 'n1')).toMatchObject({ node: 'n1', from: first.node });
   await ok('wait', 'caught-up');
-  await ok('link', 'n1:n3', '--delay', '1s');
-  const first = ok('set', 'failover=quorum');
-  await ok('expect', 'options.failover = "quorum"', '--within', '20s');
-  const { at } = await json<{ at: string }>('set', 'failover=quorum');
-  const { nodes } = await json<SingleLeaderSnapshot>('status');
-  await first;
-  expect(nodes[2]).toMatchObject({ received: { text: at } });
+  expect(await json('failover', '--to', 'n3', '--kill-old')).toMatchObject({ node: 'n3', killed: true });
+  // n2 needs the vote of n3 now.
+  expect(await json('failover')).toMatchObject({ node: 'n2', from: 'n3' });
+  expect(await json('load', 'stop')).toMatchObject({ lostWrites: 0 });
+  await ok('lost');
+});
+
+test('a change that would lack votes, entries or a handover is refused before anything changes', async () => {
+  const { ok, say, json } = await reused(...quorum);
+  const refuse = async (line: string, code: string): Promise<void> =>
+    expect(await say(line.split(' '))).toMatchObject({ exit: 8, document: { error: { code } } });
+  const { event } = await json<{ event: number }>('isolate', 'n3');
+  for (const line of ['promote n3', 'switchover n3', 'failover --to n3', 'failover --kill-old'])
+    await refuse(line, 'no-majority');
+  await ok('put', 'x', '1');
+  await refuse('failover --to n3', 'behind');
+  expect(await ok('events', '--after', String(event))).not.toMatch(/promote|voted|stepped-down|killed/);
+  await ok('kill', 'n1');
+  await refuse('switchover n2', 'no-leader');
+});
+
+test('a replaced leader steps down although its disk is full', async () => {
+  const { ok, json } = await reused(...quorum);
+  const { event } = await json<{ event: number }>('disk', 'n1', 'full');
+  await ok('failover');
+  await ok('expect', 'nodes[id="n1"].role = "follower"', '--within', '20s');
+  expect(await ok('events', '--after', String(event))).not.toContain('recovered');
 });

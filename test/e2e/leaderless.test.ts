@@ -101,22 +101,6 @@ describe('a cluster without a leader', () => {
     expect(await ok(`${own} --at n2`)).toBe('2\n');
   });
 
-  test('last write wins: a write of a slow clock is lost, and said to be', async () => {
-    const { ok, say } = await typing('--versions', 'lww');
-    await ok('put x new');
-    await ok('skew n3 --offset=-1m');
-    expect(await ok('put x late --at n3')).toMatch(
-      /^ok \S+, confirmed by 2 of 3 replicas \(.*\)\nx keeps a newer value: "new"\n$/,
-    );
-    expect(await ok('del x --at n3')).toMatch(/; deleted 0; x keeps a newer value\n$/);
-    expect(await ok('get x --r all')).toBe('new\n');
-    // Nothing but a read repairs n3, so more time would not help.
-    await ok('link n1:n3 --loss 100% --class store');
-    await ok('put y 1 --at n1');
-    await ok('heal');
-    expect((await say('wait converged --timeout 1s')).stderr).toContain('`replab repair -c t2`');
-  });
-
   test('a user who asks for their own writes does not read a sibling that they deleted', async () => {
     const { ok, say } = await typing();
     await ok('put y 1 --as ann --w all');
@@ -202,5 +186,21 @@ describe('a cluster without a leader', () => {
         said: expect.not.stringMatching(/\b(?:leaders?|followers?)\b/i),
       });
     }
+  });
+
+  test('last write wins: a write of a slow clock is lost, and said to be', async () => {
+    const { ok, say } = await typing('--versions', 'lww');
+    await ok('put x new');
+    await ok('skew n3 --offset=-1m');
+    expect(await ok('put x late --at n3')).toMatch(
+      /^ok \S+, confirmed by 2 of 3 replicas \(.*\)\nx keeps a newer value: "new"\n$/,
+    );
+    expect(await ok('del x --at n3')).toMatch(/; deleted 0; x keeps a newer value\n$/);
+    expect(await ok('get x --r all')).toBe('new\n');
+    // Nothing but a read repairs n3, so more time would not help.
+    await ok('link n1:n3 --loss 100% --class store');
+    await ok('put y 1 --at n1');
+    await ok('heal');
+    expect((await say('wait converged --timeout 1s')).stderr).toContain('`replab repair -c t2`');
   });
 });

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { until } from '../support/until.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
+/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 interface Report {
@@ -75,6 +76,110 @@ describe('load', () => {
       /load-started {2}id=l1 {2}workload=register .*\n.*load-stopped {2}id=l1 {2}ops=600 {2}ok=600/,
     );
     expect(events).toContain(`#${report.event} `);
+  });
+
+  test('over shards: each key at the leader of its shard, and every node read in all of them', async () => {
+    const own = await cluster('--shards', '2');
+    const report = await load(own, 'register', '--ops', '400', '--rate', 'max', '--keys', '20');
+    expect(report).toMatchObject({
+      ok: 400,
+      readsAt: { follower: 0 },
+      lostWrites: 0,
+      finals: ['n1', 'n2', 'n3'],
+    });
+    expect(report.nodes.filter(({ writes }) => writes > 0).map(({ id }) => id)).toEqual(['n1', 'n2']);
+    expect(await own.json('check', 'l1', '--as', 'linearizable,convergence')).toMatchObject({
+      verdict: 'valid',
+    });
+    expect(await own.say(['load', 'set'])).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining('several shards'),
+    });
+  });
+
+  test('from a region: what is near is read there', async () => {
+    const own = await cluster('--nodes', '2', '--regions', 'eu,us');
+    const report = await load(
+      own,
+      'register',
+      '--ops',
+      '20',
+      '--rate',
+      'max',
+      '--reads',
+      '90%',
+      '--region',
+      'us',
+      '--read',
+      'nearest',
+    );
+    expect(report.nodes.map(({ id, reads }) => [id, reads > 0])).toEqual([
+      ['n1', false],
+      ['n2', true],
+    ]);
+    const nowhere = ['load', 'register', '--region', 'mars'];
+    expect(await own.say(nowhere)).toMatchObject({ exit: 4, stderr: expect.stringContaining('mars') });
+  });
+
+  test('a load that is killed leaves a history and an event, and its id is not given again', async () => {
+    const own = await cluster('--nodes', '1');
+    const started = own.start(['load', 'register', '--for', '10m', '--keys', '1']);
+    const file = historyOf(own, 'l1');
+    await until('enough is recorded', () => readFileSync(file, 'utf8').split('"type":"ok"').length > 50);
+    started.child.kill('SIGKILL');
+    await started.ended;
+    await until('the end is known', async () =>
+      (await own.ok('events', '--name', 'load-stopped')).includes('id=l1  lost=true'),
+    );
+    expect(await own.json('check', 'l1', '--as', 'linearizable')).toMatchObject({ verdict: 'valid' });
+    expect(await load(own, 'register', '--ops', '30', '--rate', 'max')).toMatchObject({ id: 'l2' });
+    expect(await own.say(['check'])).toMatchObject({ exit: 3, stderr: expect.stringContaining('l1, l2') });
+    expect(await own.say(['check', 'l9'])).toMatchObject({
+      exit: 4,
+      stderr: expect.stringContaining('l1, l2'),
+    });
+  });
+
+  test('one that is interrupted ends in good order', async () => {
+    const own = await cluster('--nodes', '2');
+    const started = own.start(['load', 'register', '--for', '10m']);
+    await until('it goes on', () => readFileSync(historyOf(own, 'l1'), 'utf8').includes('"type":"ok"'));
+    started.child.kill('SIGINT');
+    expect(await started.ended).toMatchObject({ exit: 130 });
+    expect(await own.ok('events', '--name', 'load-stopped')).toMatch(/id=l1 {2}ops=\d+ /);
+    expect(await own.json('check', 'l1', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
+  });
+
+  test('ids go on over down and up; too little done is thin', async () => {
+    const own = await cluster('--nodes', '1');
+    expect(await load(own, 'counter', '--ops', '3', '--rate', 'max')).toMatchObject({ id: 'l1', thin: true });
+    await own.ok('down', '--keep');
+    await own.ok('up', '-q');
+    expect(await load(own, 'counter', '--ops', '3', '--rate', 'max', '--min', '1')).toMatchObject({
+      id: 'l2',
+      thin: false,
+    });
+  });
+
+  test('what cannot be is said before anything is done', async () => {
+    const own = shell();
+    for (const [args, said] of [
+      [['load', 'registers'], 'Did you mean register?'],
+      [['load', 'register', '--rate', '200'], '--rate is "200"; expected a rate such as 200/s, or max.'],
+      [['load', 'register', '--reads', '0.5'], '--reads is "0.5"; expected a share such as 50%.'],
+    ] as const) {
+      expect(await own.say(args)).toMatchObject({ exit: 3, stderr: expect.stringContaining(said) });
+    }
+    expect(await own.say(['check'])).toMatchObject({
+      exit: 4,
+      stderr: expect.stringContaining('No cluster is up'),
+    });
+    await own.ok('up', '-q', '--nodes', '1');
+    expect(await own.say(['check'])).toMatchObject({
+      exit: 4,
+      stderr: expect.stringContaining('has no history'),
+    });
+    expect(await own.say(['load', 'register', '--read', 'n9'])).toMatchObject({ exit: 4 });
   });
 
   test('anywhere, with a follower cut off, reads are stale, and users miss their own writes', async () => {
@@ -162,49 +267,6 @@ describe('load', () => {
     }
   });
 
-  test('over shards: each key at the leader of its shard, and every node read in all of them', async () => {
-    const own = await cluster('--shards', '2');
-    const report = await load(own, 'register', '--ops', '400', '--rate', 'max', '--keys', '20');
-    expect(report).toMatchObject({
-      ok: 400,
-      readsAt: { follower: 0 },
-      lostWrites: 0,
-      finals: ['n1', 'n2', 'n3'],
-    });
-    expect(report.nodes.filter(({ writes }) => writes > 0).map(({ id }) => id)).toEqual(['n1', 'n2']);
-    expect(await own.json('check', 'l1', '--as', 'linearizable,convergence')).toMatchObject({
-      verdict: 'valid',
-    });
-    expect(await own.say(['load', 'set'])).toMatchObject({
-      exit: 3,
-      stderr: expect.stringContaining('several shards'),
-    });
-  });
-
-  test('from a region: what is near is read there', async () => {
-    const own = await cluster('--nodes', '2', '--regions', 'eu,us');
-    const report = await load(
-      own,
-      'register',
-      '--ops',
-      '20',
-      '--rate',
-      'max',
-      '--reads',
-      '90%',
-      '--region',
-      'us',
-      '--read',
-      'nearest',
-    );
-    expect(report.nodes.map(({ id, reads }) => [id, reads > 0])).toEqual([
-      ['n1', false],
-      ['n2', true],
-    ]);
-    const nowhere = ['load', 'register', '--region', 'mars'];
-    expect(await own.say(nowhere)).toMatchObject({ exit: 4, stderr: expect.stringContaining('mars') });
-  });
-
   test('a leader that is gone: what was refused is counted, and nothing is lost that was not', async () => {
     const own = await reused();
     await own.ok('kill', 'n1');
@@ -222,66 +284,5 @@ describe('load', () => {
     );
     expect(report).toMatchObject({ ok: 0, refused: 40, unknown: 0, successRate: 0, thin: true });
     expect(report.errors).toEqual([{ code: 'no-leader', outcome: 'refused', count: 40 }]);
-  });
-
-  test('a load that is killed leaves a history and an event, and its id is not given again', async () => {
-    const own = await cluster();
-    const started = own.start(['load', 'register', '--for', '10m', '--keys', '1']);
-    const file = historyOf(own, 'l1');
-    await until('enough is recorded', () => readFileSync(file, 'utf8').split('"type":"ok"').length > 50);
-    started.child.kill('SIGKILL');
-    await started.ended;
-    await until('the end is known', async () =>
-      (await own.ok('events', '--name', 'load-stopped')).includes('id=l1  lost=true'),
-    );
-    expect(await own.json('check', 'l1', '--as', 'linearizable')).toMatchObject({ verdict: 'valid' });
-    expect(await load(own, 'register', '--ops', '30', '--rate', 'max')).toMatchObject({ id: 'l2' });
-    expect(await own.say(['check'])).toMatchObject({ exit: 3, stderr: expect.stringContaining('l1, l2') });
-    expect(await own.say(['check', 'l9'])).toMatchObject({
-      exit: 4,
-      stderr: expect.stringContaining('l1, l2'),
-    });
-  });
-
-  test('one that is interrupted ends in good order', async () => {
-    const own = await cluster('--nodes', '2');
-    const started = own.start(['load', 'register', '--for', '10m']);
-    await until('it goes on', () => readFileSync(historyOf(own, 'l1'), 'utf8').includes('"type":"ok"'));
-    started.child.kill('SIGINT');
-    expect(await started.ended).toMatchObject({ exit: 130 });
-    expect(await own.ok('events', '--name', 'load-stopped')).toMatch(/id=l1 {2}ops=\d+ /);
-    expect(await own.json('check', 'l1', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
-  });
-
-  test('ids go on over down and up; too little done is thin', async () => {
-    const own = await cluster('--nodes', '1');
-    expect(await load(own, 'counter', '--ops', '3', '--rate', 'max')).toMatchObject({ id: 'l1', thin: true });
-    await own.ok('down', '--keep');
-    await own.ok('up', '-q');
-    expect(await load(own, 'counter', '--ops', '3', '--rate', 'max', '--min', '1')).toMatchObject({
-      id: 'l2',
-      thin: false,
-    });
-  });
-
-  test('what cannot be is said before anything is done', async () => {
-    const own = shell();
-    for (const [args, said] of [
-      [['load', 'registers'], 'Did you mean register?'],
-      [['load', 'register', '--rate', '200'], '--rate is "200"; expected a rate such as 200/s, or max.'],
-      [['load', 'register', '--reads', '0.5'], '--reads is "0.5"; expected a share such as 50%.'],
-    ] as const) {
-      expect(await own.say(args)).toMatchObject({ exit: 3, stderr: expect.stringContaining(said) });
-    }
-    expect(await own.say(['check'])).toMatchObject({
-      exit: 4,
-      stderr: expect.stringContaining('No cluster is up'),
-    });
-    await own.ok('up', '-q', '--nodes', '1');
-    expect(await own.say(['check'])).toMatchObject({
-      exit: 4,
-      stderr: expect.stringContaining('has no history'),
-    });
-    expect(await own.say(['load', 'register', '--read', 'n9'])).toMatchObject({ exit: 4 });
   });
 });

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { tempDir } from '../support/until.ts';
 import { cluster, reusedCluster, type Shell } from './replab.ts';
 
+/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 interface Got {
@@ -27,6 +28,70 @@ const dirOf = ({ env }: Shell): string => join(env['XDG_STATE_HOME']!, 'replab',
 const sessionFile = (shell: Shell, as: string): string => join(dirOf(shell), 'sessions', `${as}.json`);
 /** At a replica that is behind it is not waited: what is to be seen is where the read goes. */
 const noWait = ['--wait', '0ms'] as const;
+
+test('a session is told once of what is lost, and goes on; so are its writes', async () => {
+  const { ok, json } = await cluster(...named);
+  await ok('put', 'x', 'old', '--as', 'alice');
+  await ok('wait', 'caught-up');
+  await ok('partition', 'n1/n2,n3');
+  await ok('put', 'x', 'gone', '--as', 'alice', '--at', 'n1');
+  await ok('put', 'y', 'gone', '--as', 'bob', '--at', 'n1');
+  await ok('promote', 'n2', '--force');
+  await ok('heal');
+  await ok('wait', 'caught-up');
+  const read = () =>
+    json<Got>('get', 'x', '--as', 'alice', '--guarantee', 'read-your-writes', '--read', 'n3');
+  const lost = [{ node: 'n2', token: '1@n1/4', forkedAt: '1@n1/3' }];
+  expect(await read()).toMatchObject({ value: 'old', lost });
+  expect(await read()).toMatchObject({ value: 'old', lost: [], node: 'n3' });
+  const write = () => json<Written>('put', 'y', 'new', '--as', 'bob', '--guarantee', 'monotonic-writes');
+  expect(await write()).toMatchObject({ lost: [{ token: '1@n1/5', forkedAt: '1@n1/3' }] });
+  expect(await write()).toMatchObject({ lost: [] });
+});
+
+test('over shards, each log is asked for what was written in it', async () => {
+  const { ok, say, json } = await cluster(...named, '--shards', '2');
+  // x is in shard 0, y in shard 1, as the README says; n2 leads that.
+  await ok('put', 'x', '1', '--as', 'alice');
+  await ok('put', 'y', '1', '--as', 'alice');
+  await ok('wait', 'caught-up');
+  await ok('cut', 'n2:n3');
+  await ok('put', 'x', '2', '--as', 'alice');
+  const { at } = await json<{ at: { text: string } }>('put', 'y', '2', '--as', 'alice');
+  await ok('wait', 'caught-up', '--shard', '0');
+  const promised = ['--guarantee', 'read-your-writes', '--read', 'n3', ...noWait];
+  expect(await json('get', 'x', '--as', 'alice', ...promised)).toMatchObject({ value: '2', node: 'n3' });
+  expect(await json('get', 'y', '--as', 'alice', '--read', 'n3')).toMatchObject({ value: '1' });
+  const got = await json<Got>('get', 'y', '--as', 'alice', ...promised);
+  expect(got).toMatchObject({
+    ...{ value: '2', node: 'n2', shard: 1, role: 'leader' },
+    moved: [{ node: 'n3', why: 'not-seen-yet' }],
+  });
+  expect(await json('get', 'y', '--token', `1=${at.text}`, ...promised)).toMatchObject({ value: '2' });
+  expect((await say(['get', 'y', '--token', at.text])).exit).toBe(3);
+  expect(await ok('token', 'show', 'alice')).toContain(`1=${at.text}`);
+});
+
+test('a token is of the data it was made with: kept data take it, data that began later do not', async () => {
+  const shell = await cluster(...named, '--nodes', '1');
+  const { ok, say } = shell;
+  await ok('put', 'x', '1', '--as', 'alice');
+  const saved = readFileSync(sessionFile(shell, 'alice'));
+  const token = await ok('token', 'export', 'alice');
+  await ok('down', '--keep');
+  await ok('up', '-q', ...named);
+  expect(await ok('get', 'x', '--token', token)).toBe('1\n');
+  for (const anew of [[['reset']], [['down'], ['up', '-q', ...named, '--nodes', '1']]]) {
+    for (const words of anew) await ok(...words);
+    const refused = { exit: 3, stdout: '', stderr: expect.stringContaining('It is of earlier data of t1') };
+    expect(await say(['get', 'x', '--token', token])).toMatchObject(refused);
+    expect(await say(['token', 'import', 'alice', token])).toMatchObject(refused);
+    // As a command that was under way meanwhile leaves it.
+    mkdirSync(dirname(sessionFile(shell, 'alice')), { recursive: true });
+    writeFileSync(sessionFile(shell, 'alice'), saved);
+    expect(await say(['token', 'show', 'alice'])).toMatchObject({ exit: 4 });
+  }
+});
 
 describe('a session', () => {
   test('reads its own writes: a follower that lacks them is left for another, or for the leader', async () => {
@@ -75,26 +140,6 @@ describe('a session', () => {
     });
   });
 
-  test('is told once of what is lost, and goes on; so are its writes', async () => {
-    const { ok, json } = await cluster(...named);
-    await ok('put', 'x', 'old', '--as', 'alice');
-    await ok('wait', 'caught-up');
-    await ok('partition', 'n1/n2,n3');
-    await ok('put', 'x', 'gone', '--as', 'alice', '--at', 'n1');
-    await ok('put', 'y', 'gone', '--as', 'bob', '--at', 'n1');
-    await ok('promote', 'n2', '--force');
-    await ok('heal');
-    await ok('wait', 'caught-up');
-    const read = () =>
-      json<Got>('get', 'x', '--as', 'alice', '--guarantee', 'read-your-writes', '--read', 'n3');
-    const lost = [{ node: 'n2', token: '1@n1/4', forkedAt: '1@n1/3' }];
-    expect(await read()).toMatchObject({ value: 'old', lost });
-    expect(await read()).toMatchObject({ value: 'old', lost: [], node: 'n3' });
-    const write = () => json<Written>('put', 'y', 'new', '--as', 'bob', '--guarantee', 'monotonic-writes');
-    expect(await write()).toMatchObject({ lost: [{ token: '1@n1/5', forkedAt: '1@n1/3' }] });
-    expect(await write()).toMatchObject({ lost: [] });
-  });
-
   test('says which key it cannot know after a write of unknown outcome', async () => {
     const { ok, say, json } = await reused(...named);
     await ok('set', 'sync=2', 'write-timeout=200ms');
@@ -117,29 +162,6 @@ describe('a session', () => {
     expect(await json<Written>('put', 'x', '4')).toMatchObject({ seq: null });
     expect(await ok('log', 'n1', '--json')).toMatch(/"client":"alice\.[0-9a-f]{8}"/);
   });
-});
-
-test('over shards, each log is asked for what was written in it', async () => {
-  const { ok, say, json } = await cluster(...named, '--shards', '2');
-  // x is in shard 0, y in shard 1, as the README says; n2 leads that.
-  await ok('put', 'x', '1', '--as', 'alice');
-  await ok('put', 'y', '1', '--as', 'alice');
-  await ok('wait', 'caught-up');
-  await ok('cut', 'n2:n3');
-  await ok('put', 'x', '2', '--as', 'alice');
-  const { at } = await json<{ at: { text: string } }>('put', 'y', '2', '--as', 'alice');
-  await ok('wait', 'caught-up', '--shard', '0');
-  const promised = ['--guarantee', 'read-your-writes', '--read', 'n3', ...noWait];
-  expect(await json('get', 'x', '--as', 'alice', ...promised)).toMatchObject({ value: '2', node: 'n3' });
-  expect(await json('get', 'y', '--as', 'alice', '--read', 'n3')).toMatchObject({ value: '1' });
-  const got = await json<Got>('get', 'y', '--as', 'alice', ...promised);
-  expect(got).toMatchObject({
-    ...{ value: '2', node: 'n2', shard: 1, role: 'leader' },
-    moved: [{ node: 'n3', why: 'not-seen-yet' }],
-  });
-  expect(await json('get', 'y', '--token', `1=${at.text}`, ...promised)).toMatchObject({ value: '2' });
-  expect((await say(['get', 'y', '--token', at.text])).exit).toBe(3);
-  expect(await ok('token', 'show', 'alice')).toContain(`1=${at.text}`);
 });
 
 describe('where a session reads', () => {
@@ -244,27 +266,6 @@ describe('token', () => {
       exit: 3,
       stderr: expect.stringContaining('the cluster t2'),
     });
-  });
-
-  test('a token is of the data it was made with: kept data take it, data that began later do not', async () => {
-    const shell = await cluster(...named, '--nodes', '1');
-    const { ok, say } = shell;
-    await ok('put', 'x', '1', '--as', 'alice');
-    const saved = readFileSync(sessionFile(shell, 'alice'));
-    const token = await ok('token', 'export', 'alice');
-    await ok('down', '--keep');
-    await ok('up', '-q', ...named);
-    expect(await ok('get', 'x', '--token', token)).toBe('1\n');
-    for (const anew of [[['reset']], [['down'], ['up', '-q', ...named, '--nodes', '1']]]) {
-      for (const words of anew) await ok(...words);
-      const refused = { exit: 3, stdout: '', stderr: expect.stringContaining('It is of earlier data of t1') };
-      expect(await say(['get', 'x', '--token', token])).toMatchObject(refused);
-      expect(await say(['token', 'import', 'alice', token])).toMatchObject(refused);
-      // As a command that was under way meanwhile leaves it.
-      mkdirSync(dirname(sessionFile(shell, 'alice')), { recursive: true });
-      writeFileSync(sessionFile(shell, 'alice'), saved);
-      expect(await say(['token', 'show', 'alice'])).toMatchObject({ exit: 4 });
-    }
   });
 
   test('a session is for its user alone, and half a file is said to be one; reset forgets it', async () => {

@@ -7,6 +7,7 @@ import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
+/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 /** Runs each text as one transaction at n1. */
@@ -103,7 +104,7 @@ test('a rule maps a published subset and resolves conflicts; without one the row
   const failed = await own.say(['sink', 'json:desk', '--rule', broken]);
   expect(failed).toMatchObject({ exit: 3, stderr: expect.stringContaining('customers/1: Error: no idea') });
   for (const words of [['json:desk'], ['json:plain', ...rule]])
-    expect(await own.run(['sink', ...words])).toMatchObject({
+    expect(await own.say(['sink', ...words])).toMatchObject({
       exit: 8,
       stderr: expect.stringContaining('with the rule customers.mjs'),
     });
@@ -136,30 +137,6 @@ test('a store holds nothing that its rule leaves out, and its documents outlast 
   expect(await contents(own, dir)).toEqual({ 'customers/@2': { number: 2, fullName: 'Bob' } });
 });
 
-test('unusual names and defaults do not stop a sink, and a mistyped store is not created', async () => {
-  const own = await reused('--nodes', '1');
-  const names = ['pragma_table_info', 'я'.repeat(41), ''];
-  await write(
-    own,
-    ...names.flatMap((name) => [
-      `create table "${name}" (id integer primary key); insert into "${name}" values (1)`,
-      `alter table "${name}" add column city text default "New York"`,
-    ]),
-    'create table t (id integer primary key); insert into t values (1)',
-    `alter table t add a "my-int" default '-1'; alter table t add b default -1.5; alter table t add c default x'00'`,
-  );
-  await own.ok('sink', 'json:names');
-  expect(await contents(own, 'json:names')).toEqual({
-    ...Object.fromEntries(names.map((name) => [`${name}/1`, { id: 1, city: 'New York' }])),
-    't/1': { id: 1, a: -1, b: -1.5, c: { blob: 'AA==' } },
-  });
-  expect(await own.run(['sink', 'show'])).toMatchObject({ exit: 3 });
-  expect(await own.run(['sink', 'json:typo', 'show'])).toMatchObject({
-    exit: 4,
-    stderr: expect.stringContaining('There is no store json:typo.'),
-  });
-});
-
 test('sinks that are killed, or run at the same time, apply each change once', async () => {
   const own = await cluster('--nodes', '1', '--log', 'trigger', '--publish', 'visits');
   const dir = join(tempDir(), 'store');
@@ -184,6 +161,87 @@ test('sinks that are killed, or run at the same time, apply each change once', a
   await own.ok('reset');
   expect((await own.say(['sink', dir, '--json'])).document).toMatchObject({
     error: { code: 'sink-foreign' },
+  });
+});
+
+test('a missing psql and a server that is not there are explained', async () => {
+  const { run, say } = shell();
+  const missing = await run(['sink', 'postgres://127.0.0.1/x', 'show'], { env: { PATH: tempDir() } });
+  expect(missing).toMatchObject({
+    exit: 7,
+    stderr: expect.stringContaining('apt-get install postgresql-client'),
+  });
+  const { exit, stderr } = await say(['sink', 'redis://:secret@127.0.0.1:1', 'show']);
+  expect({ exit, stderr }).toMatchObject({ exit: 8, stderr: expect.stringContaining('ECONNREFUSED') });
+  expect(stderr).not.toContain('secret');
+});
+
+test('a password that is not encoded is explained, and no password is an argument of psql', async () => {
+  const { run, say } = shell();
+  for (const target of ['postgres://u:50%x@h/db', 'postgres://h/db?password=50%x', 'redis://u:50%x@h/0']) {
+    const { exit, stderr } = await say(['sink', target, 'show']);
+    expect({ exit, stderr }).toMatchObject({ exit: 3, stderr: expect.stringContaining('%25') });
+    expect(stderr).not.toContain('50%x');
+  }
+  const PATH = tempDir();
+  writeFileSync(join(PATH, 'psql'), '#!/bin/sh\necho "got $5 and $PGPASSWORD" >&2', { mode: 0o755 });
+  const { stderr } = await run(['sink', 'postgres://h/db?password=a%26b&port=1', 'show'], { env: { PATH } });
+  expect(stderr).toContain('postgres://h/db?port=1 and a&b');
+  const slash = await run(['sink', 'postgres://u:a/b@h/db', 'show'], { env: { PATH } });
+  expect(slash.stderr).toContain('postgres://u@h/db and a/b');
+});
+
+test('only a store that checks the token refuses the old leader of a split brain', async () => {
+  const own = await cluster('--nodes', '2', '--fencing', 'off');
+  await own.ok('put', 'seat', 'free');
+  await own.ok('wait', 'caught-up');
+  await own.ok('isolate', 'n1');
+  await own.ok('promote', 'n2', '--force');
+  await own.ok('put', 'seat', 'Alice', '--at', 'n1');
+  await own.ok('put', 'seat', 'Bob', '--at', 'n2');
+  const seat = async (target: string): Promise<unknown> =>
+    (await own.json('sink', target, 'show', 'kv/seat'))['document'];
+
+  await own.ok('sink', 'json:careful', '--from', 'n2');
+  expect(await own.say(['sink', 'json:careful', '--from', 'n1', '--json'])).toMatchObject({
+    exit: 8,
+    document: { applied: 0, refused: 1, fencedBy: { node: 'n2' } },
+  });
+  expect(await own.run(['sink', 'json:careful', '--from', 'n1', '--follow'])).toMatchObject({ exit: 8 });
+  expect(await seat('json:careful')).toMatchObject({ value: 'Bob' });
+
+  await own.ok('sink', 'json:careless', '--from', 'n2');
+  expect(await own.json('sink', 'json:careless', '--from', 'n1', '--fencing', 'ignore')).toMatchObject({
+    applied: 1,
+  });
+  expect(await seat('json:careless')).toMatchObject({ value: 'Alice' });
+  expect(await own.json('sink', 'json:careless', '--from', 'n2')).toMatchObject({
+    applied: 0,
+    abandoned: [{ node: 'n1' }],
+  });
+});
+
+test('unusual names and defaults do not stop a sink, and a mistyped store is not created', async () => {
+  const own = await reused('--nodes', '1');
+  const names = ['pragma_table_info', 'я'.repeat(41), ''];
+  await write(
+    own,
+    ...names.flatMap((name) => [
+      `create table "${name}" (id integer primary key); insert into "${name}" values (1)`,
+      `alter table "${name}" add column city text default "New York"`,
+    ]),
+    'create table t (id integer primary key); insert into t values (1)',
+    `alter table t add a "my-int" default '-1'; alter table t add b default -1.5; alter table t add c default x'00'`,
+  );
+  await own.ok('sink', 'json:names');
+  expect(await contents(own, 'json:names')).toEqual({
+    ...Object.fromEntries(names.map((name) => [`${name}/1`, { id: 1, city: 'New York' }])),
+    't/1': { id: 1, a: -1, b: -1.5, c: { blob: 'AA==' } },
+  });
+  expect(await own.say(['sink', 'show'])).toMatchObject({ exit: 3 });
+  expect(await own.say(['sink', 'json:typo', 'show'])).toMatchObject({
+    exit: 4,
+    stderr: expect.stringContaining('There is no store json:typo.'),
   });
 });
 
@@ -238,61 +296,4 @@ test('rows may swap their documents, and a table may be rebuilt', async () => {
   await write(own, rebuild.join(';'), ...rebuild);
   expect(await own.json('sink', 'json:seats', '--rule', rule)).toMatchObject({ conflicts: 0 });
   expect(await contents(own, 'json:seats')).toEqual({ 't/1': { id: 2, seat: 1 }, 't/2': { id: 1, seat: 2 } });
-});
-
-test('only a store that checks the token refuses the old leader of a split brain', async () => {
-  const own = await cluster('--nodes', '2', '--fencing', 'off');
-  await own.ok('put', 'seat', 'free');
-  await own.ok('wait', 'caught-up');
-  await own.ok('isolate', 'n1');
-  await own.ok('promote', 'n2', '--force');
-  await own.ok('put', 'seat', 'Alice', '--at', 'n1');
-  await own.ok('put', 'seat', 'Bob', '--at', 'n2');
-  const seat = async (target: string): Promise<unknown> =>
-    (await own.json('sink', target, 'show', 'kv/seat'))['document'];
-
-  await own.ok('sink', 'json:careful', '--from', 'n2');
-  expect(await own.say(['sink', 'json:careful', '--from', 'n1', '--json'])).toMatchObject({
-    exit: 8,
-    document: { applied: 0, refused: 1, fencedBy: { node: 'n2' } },
-  });
-  expect(await own.run(['sink', 'json:careful', '--from', 'n1', '--follow'])).toMatchObject({ exit: 8 });
-  expect(await seat('json:careful')).toMatchObject({ value: 'Bob' });
-
-  await own.ok('sink', 'json:careless', '--from', 'n2');
-  expect(await own.json('sink', 'json:careless', '--from', 'n1', '--fencing', 'ignore')).toMatchObject({
-    applied: 1,
-  });
-  expect(await seat('json:careless')).toMatchObject({ value: 'Alice' });
-  expect(await own.json('sink', 'json:careless', '--from', 'n2')).toMatchObject({
-    applied: 0,
-    abandoned: [{ node: 'n1' }],
-  });
-});
-
-test('a missing psql and a server that is not there are explained', async () => {
-  const { run, say } = shell();
-  const missing = await run(['sink', 'postgres://127.0.0.1/x', 'show'], { env: { PATH: tempDir() } });
-  expect(missing).toMatchObject({
-    exit: 7,
-    stderr: expect.stringContaining('apt-get install postgresql-client'),
-  });
-  const { exit, stderr } = await say(['sink', 'redis://:secret@127.0.0.1:1', 'show']);
-  expect({ exit, stderr }).toMatchObject({ exit: 8, stderr: expect.stringContaining('ECONNREFUSED') });
-  expect(stderr).not.toContain('secret');
-});
-
-test('a password that is not encoded is explained, and no password is an argument of psql', async () => {
-  const { run, say } = shell();
-  for (const target of ['postgres://u:50%x@h/db', 'postgres://h/db?password=50%x', 'redis://u:50%x@h/0']) {
-    const { exit, stderr } = await say(['sink', target, 'show']);
-    expect({ exit, stderr }).toMatchObject({ exit: 3, stderr: expect.stringContaining('%25') });
-    expect(stderr).not.toContain('50%x');
-  }
-  const PATH = tempDir();
-  writeFileSync(join(PATH, 'psql'), '#!/bin/sh\necho "got $5 and $PGPASSWORD" >&2', { mode: 0o755 });
-  const { stderr } = await run(['sink', 'postgres://h/db?password=a%26b&port=1', 'show'], { env: { PATH } });
-  expect(stderr).toContain('postgres://h/db?port=1 and a&b');
-  const slash = await run(['sink', 'postgres://u:a/b@h/db', 'show'], { env: { PATH } });
-  expect(slash.stderr).toContain('postgres://u@h/db and a/b');
 });
