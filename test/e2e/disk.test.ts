@@ -7,15 +7,19 @@ const nodeOf = async (shell: Shell, id: string) =>
   (await shell.json<SingleLeaderSnapshot>('status')).nodes.find((node) => node.id === id)!;
 
 describe('disks', { timeout: 90_000 }, () => {
-  test('kill --wipe: an empty disk with a new id, which catches up by log', async () => {
+  test('kill --wipe: an empty disk with a new id, which catches up by log, and is saved and restored like any other', async () => {
     const own = await cluster('--sync', '2');
     await own.ok('put', 'k', 'v');
     expect(await own.ok('kill', 'n3', '--wipe')).toMatch(/^n3 killed; it has the new empty disk n3\.2/);
     expect((await own.say(['kill', 'n3', '--wipe'])).stdout).toMatch(/the new empty disk n3\.3/);
+    expect(await own.ok('disk', 'n3', 'save', 'empty')).toMatch(/0 bytes/);
     await own.ok('start', 'n3');
     await own.ok('wait', 'caught-up');
     expect(await nodeOf(own, 'n3')).toMatchObject({ disk: 2051, boot: 1, keys: 1 });
     expect(await own.ok('get', 'k', '--read', 'n3')).toBe('v\n');
+    expect(await own.ok('disk', 'n3', 'restore', 'empty')).toMatch(/with the new disk id n3\.4/);
+    await own.ok('wait', 'caught-up');
+    expect(await nodeOf(own, 'n3')).toMatchObject({ disk: 3075, boot: 1, keys: 1 });
   });
 
   test('a wiped node does not count for what its former disk had acknowledged', async () => {
@@ -79,39 +83,27 @@ describe('disks', { timeout: 90_000 }, () => {
   });
 
   test('save and restore: an older copy comes back under a new id, and catches up', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '2');
     await own.ok('put', 'k', 'old');
     await own.ok('wait', 'caught-up');
-    expect(await own.ok('disk', 'n3', 'save', 'A')).toMatch(
-      /^n3 saved as A, \d+ bytes; it was frozen for \d+/,
+    expect(await own.ok('disk', 'n2', 'save', 'A')).toMatch(
+      /^n2 saved as A, \d+ bytes; it was frozen for \d+/,
     );
     await own.ok('put', 'k', 'new');
     await own.ok('wait', 'caught-up');
-    await own.ok('isolate', 'n3');
-    expect(await own.ok('disk', 'n3', 'restore', 'A')).toMatch(/with the new disk id n3\.2/);
-    expect(await own.ok('get', 'k', '--read', 'n3')).toBe('old\n');
+    await own.ok('isolate', 'n2');
+    expect(await own.ok('disk', 'n2', 'restore', 'A')).toMatch(/with the new disk id n2\.2/);
+    expect(await own.ok('get', 'k', '--read', 'n2')).toBe('old\n');
     await own.ok('heal');
     await own.ok('wait', 'caught-up');
-    expect(await own.ok('get', 'k', '--read', 'n3')).toBe('new\n');
+    expect(await own.ok('get', 'k', '--read', 'n2')).toBe('new\n');
     // The very same copy, once more, of a node that is down: it stays down.
-    await own.ok('kill', 'n3');
-    await own.ok('disk', 'n3', 'restore', 'A');
-    expect(await nodeOf(own, 'n3')).toMatchObject({ state: 'killed', disk: 2051 });
-    await own.ok('start', 'n3');
+    await own.ok('kill', 'n2');
+    await own.ok('disk', 'n2', 'restore', 'A');
+    expect(await nodeOf(own, 'n2')).toMatchObject({ state: 'killed', disk: 2050 });
+    await own.ok('start', 'n2');
     await own.ok('wait', 'caught-up');
     expect((await own.say(['diff'])).exit).toBe(0);
-  });
-
-  test('an empty disk is saved and restored like any other', async () => {
-    const own = await cluster('--sync', '1');
-    await own.ok('put', 'k', 'v');
-    await own.ok('kill', 'n3', '--wipe');
-    expect(await own.ok('disk', 'n3', 'save', 'empty')).toMatch(/0 bytes/);
-    await own.ok('start', 'n3');
-    await own.ok('wait', 'caught-up');
-    expect(await own.ok('disk', 'n3', 'restore', 'empty')).toMatch(/with the new disk id n3\.3/);
-    await own.ok('wait', 'caught-up');
-    expect(await nodeOf(own, 'n3')).toMatchObject({ disk: 2051, boot: 1, keys: 1 });
   });
 
   test('a leader whose older copy comes back does not lead, and is discarded nothing it never had', async () => {
@@ -127,13 +119,13 @@ describe('disks', { timeout: 90_000 }, () => {
   });
 
   test('down --keep and up: the present disks, and the copies, are there again', async () => {
-    const own = await cluster();
-    await own.ok('kill', 'n3', '--wipe');
-    await own.ok('disk', 'n2', 'save', 'A');
+    const own = await cluster('--nodes', '2');
+    await own.ok('kill', 'n2', '--wipe');
+    await own.ok('disk', 'n1', 'save', 'A');
     await own.ok('down', '--keep');
     await own.ok('up', '-c', 'c1');
-    expect(await nodeOf(own, 'n3')).toMatchObject({ disk: 1027, role: 'follower' });
-    expect(await own.ok('disk', 'n2', 'restore', 'A')).toMatch(/the new disk id n2\.2/);
+    expect(await nodeOf(own, 'n2')).toMatchObject({ disk: 1026, role: 'follower' });
+    expect(await own.ok('disk', 'n1', 'restore', 'A')).toMatch(/the new disk id n1\.2/);
   });
 
   test('what cannot be done is refused in words, and changes nothing', async () => {
@@ -157,7 +149,7 @@ describe('disks', { timeout: 90_000 }, () => {
 
 describe('pause --for', { timeout: 60_000 }, () => {
   test('a node is away for so long, and goes on by itself; resume and kill end it before', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '2');
     expect(await own.ok('pause', 'n2', '--for', '500ms')).toMatch(/^n2 paused, for 500ms/);
     await until('n2 to go on', async () => (await nodeOf(own, 'n2')).state === 'running');
     // Longer than a timer of Node.js.
@@ -198,7 +190,7 @@ describe('reset', { timeout: 90_000 }, () => {
   });
 
   test('nodes that are down come back, and what a restart finds is the new disk', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '2');
     await own.ok('put', 'k', 'v');
     await own.ok('kill', 'n1');
     await own.ok('reset');

@@ -30,8 +30,8 @@ describe('load --background', () => {
   test('goes on by itself, until it is stopped: then it says what it came to, and says it again', async () => {
     const own = await cluster();
     expect(await own.ok('load', 'ls')).toContain('no loads yet');
-    expect((await own.ok('load', 'register', '--background', '-q')).trim()).toBe('l1');
-    const second = await inBackground(own, 'session');
+    expect((await own.ok('load', 'register', '--rate', '50/s', '--background', '-q')).trim()).toBe('l1');
+    const second = await inBackground(own, 'session', '--rate', '50/s');
     expect(second).toMatchObject({
       schema: 'replab.load-started/1',
       id: 'l2',
@@ -77,9 +77,9 @@ describe('load --background', () => {
   });
 
   test('when nothing is acknowledged, exit 5 says what operations met; and nothing goes on', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '2');
     await own.ok('kill', 'n1');
-    const { exit, stderr } = await own.say(['load', 'register', '--background', '--timeout', '4s']);
+    const { exit, stderr } = await own.say('load register --rate 20/s --background --timeout 4s'.split(' '));
     expect({ exit, stderr }).toMatchObject({
       exit: 5,
       stderr: expect.stringMatching(/Operations met: \d+ no-leader/),
@@ -91,11 +91,11 @@ describe('load --background', () => {
       );
       return loads.every(({ state }) => state === 'ended');
     });
-    expect(await own.ok('doctor')).toContain('c1 is up, with 3 nodes.');
+    expect(await own.ok('doctor')).toContain('c1 is up, with 2 nodes.');
   });
 
   test('one in another terminal is stopped the same way', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '1');
     const started = own.start(['load', 'register', '--for', '10m', '--json']);
     const file = join(own.env['XDG_STATE_HOME']!, 'replab', 'c1', 'history', 'l1.ndjson');
     await until('it goes on', () => readFileSync(file, 'utf8').includes('"type":"ok"'));
@@ -104,7 +104,7 @@ describe('load --background', () => {
   });
 
   test('down ends it; kept, its result is there', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '1');
     const identity = processOf(await inBackground(own, 'register'));
     await own.ok('down', '--keep');
     expect(isAlive(identity)).toBe(false);
@@ -118,7 +118,7 @@ describe('load --background', () => {
   });
 
   test('the supervisor dies, and it too; its history is whole', async () => {
-    const own = await cluster();
+    const own = await cluster('--nodes', '1');
     const started = await inBackground(own, 'register', '--keys', '1');
     const identity = processOf(started);
     const enough = () => readFileSync(started.history, 'utf8').split('"type":"ok"').length > 50;
