@@ -24,18 +24,3 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('copies of the data of a 
     expect(await ok('get', 'later')).toBe('1\n');
   }, 180_000);
 });
-
-describe.skipIf(!(await isEngineInstalled('postgres')))('diff on a real engine', () => {
-  test('an index that only the leader has is a difference', async () => {
-    const { ok, say } = await cluster('--engine', 'postgres', '--nodes', '2', '--log', 'logical');
-    for (const node of ['n1', 'n2'])
-      await ok('sql', 'create table t (id int primary key, v int)', '--at', node);
-    await ok('wait', 'caught-up');
-    await ok('diff');
-    await ok('sql', 'create unique index only_here on t (v)');
-    const { exit, stdout } = await say(['diff']);
-    expect(exit).not.toBe(0);
-    expect(stdout).toContain('only_here');
-    await ok('expect', 'divergence.state = "diverged"', '--within', '30s');
-  }, 180_000);
-});

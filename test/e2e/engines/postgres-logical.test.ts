@@ -24,29 +24,49 @@ async function readRows({ json }: Shell, node: string): Promise<unknown> {
   return (await json<{ value: unknown }>('sql', sql, '--read', node)).value;
 }
 
-describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
-  test('a subscriber waits for its table, halts at a duplicate, and never leads', slow, async () => {
-    const replab = await cluster('--engine', 'postgres', '--log', 'logical', '--nodes', '2');
-    const { ok, say } = replab;
-    await ok('put', 'x', 'copied');
-    await ok('wait', 'caught-up', '--timeout', '60s');
-    expect(await ok('get', 'x', '--read', 'n2')).toContain('copied');
-    const created = await say(['sql', `${createTable}; insert into t values (1, 'a')`]);
-    expect(created.stdout + created.stderr).toContain('does not copy CREATE TABLE');
-    await awaitStatus(replab, /n2 halted.*"public.t" does not exist.*repeat the DDL/);
-    expect((await say(['status'])).stderr).not.toContain('skip');
-    await ok('sql', `${createTable}; insert into t values (2, 'own')`, '--at', 'n2');
-    await ok('sql', "insert into t values (2, 'b')");
-    await ok('sql', "insert into t values (3, 'c')");
-    await awaitStatus(replab, /n2 halted.*Key \(id\)=\(2\)/);
-    expect(await replab.json('skip', 'n2')).toMatchObject({ skipped: 'from n1', halted: null });
-    await awaitStatus(replab, /diverged/);
-    expect(await readRows(replab, 'n2')).toBe('1a 2own 3c');
+/** Leaves the nodes equal. */
+async function expectIndexToDiffer({ ok, say }: Shell): Promise<void> {
+  for (const node of ['n1', 'n2'])
+    await ok('sql', 'create table u (id int primary key, v int)', '--at', node);
+  await ok('wait', 'caught-up');
+  await ok('diff');
+  await ok('sql', 'create unique index only_here on u (v)');
+  const { exit, stdout } = await say(['diff']);
+  expect(exit).not.toBe(0);
+  expect(stdout).toContain('only_here');
+  await ok('expect', 'divergence.state = "diverged"', '--within', '30s');
+  await ok('sql', 'drop index only_here');
+  await ok('expect', 'divergence.state = "equal"', '--within', '30s');
+}
 
-    expect((await say(['put', 'x', '1', '--at', 'n2'])).exit).toBe(8);
-    await ok('kill', 'n1');
-    expect((await say(['failover'])).stderr).toContain('no follower of this engine can become the leader');
-  });
+describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
+  test(
+    'a subscriber differs by an index, waits for its table, halts at a duplicate, and never leads',
+    slow,
+    async () => {
+      const replab = await cluster('--engine', 'postgres', '--log', 'logical', '--nodes', '2');
+      const { ok, say } = replab;
+      await ok('put', 'x', 'copied');
+      await ok('wait', 'caught-up', '--timeout', '60s');
+      expect(await ok('get', 'x', '--read', 'n2')).toContain('copied');
+      await expectIndexToDiffer(replab);
+      const created = await say(['sql', `${createTable}; insert into t values (1, 'a')`]);
+      expect(created.stdout + created.stderr).toContain('does not copy CREATE TABLE');
+      await awaitStatus(replab, /n2 halted.*"public.t" does not exist.*repeat the DDL/);
+      expect((await say(['status'])).stderr).not.toContain('skip');
+      await ok('sql', `${createTable}; insert into t values (2, 'own')`, '--at', 'n2');
+      await ok('sql', "insert into t values (2, 'b')");
+      await ok('sql', "insert into t values (3, 'c')");
+      await awaitStatus(replab, /n2 halted.*Key \(id\)=\(2\)/);
+      expect(await replab.json('skip', 'n2')).toMatchObject({ skipped: 'from n1', halted: null });
+      await awaitStatus(replab, /diverged/);
+      expect(await readRows(replab, 'n2')).toBe('1a 2own 3c');
+
+      expect((await say(['put', 'x', '1', '--at', 'n2'])).exit).toBe(8);
+      await ok('kill', 'n1');
+      expect((await say(['failover'])).stderr).toContain('no follower of this engine can become the leader');
+    },
+  );
 
   test.skipIf(version >= 16)('a mesh is refused if the version lacks origin = none', async () => {
     const { exit, stderr } = await shell().say(['up', ...mesh]);
