@@ -62,7 +62,7 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
     for (const node of ['n1', 'n2']) expect(await keysAt(replab, node)).toEqual(['third']);
     const events = await ok('events');
     expect(events.match(/rewound/g)).toHaveLength(2);
-    expect(events).not.toContain('snapshot-installed');
+    expect(events).not.toMatch(/snapshot-installed|did not answer in time/);
   });
 
   test('a switchover loses no write of a client that overrides the read-only default', async () => {

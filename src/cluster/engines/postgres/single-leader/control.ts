@@ -3,6 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { assert } from '../../../../lib/assert.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
+import { identify, killIdentity } from '../../../control/process-identity.ts';
 import type { ServerNode, ServerView } from '../../real/server.ts';
 import type { FailoverSteps, LeaderControl } from '../../single-leader/control.ts';
 import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig } from '../config.ts';
@@ -128,7 +129,21 @@ export class PhysicalControl implements LeaderControl {
   async #detach(): Promise<void> {
     await this.#setSource(null);
     const hasStopped = "not exists (select from pg_stat_activity where backend_type = 'walreceiver')";
-    await awaitPgCondition(this.#lines.steps, hasStopped, 'stop its WAL receiver');
+    await awaitPgCondition(this.#lines.steps, hasStopped, 'stop its WAL receiver', () =>
+      this.#endWaitingReceiver(),
+    );
+  }
+
+  /**
+   * A receiver whose source has no more WAL on its timeline waits, and no change of the settings ends it. SIGTERM is how
+   * PostgreSQL itself ends a receiver: `pg_terminate_backend` reaches only the processes of clients.
+   */
+  async #endWaitingReceiver(): Promise<void> {
+    const [waiting] = await this.#lines.steps.query<{ pid: string }>(
+      "select pid from pg_stat_wal_receiver where status = 'waiting'",
+    );
+    const receiver = waiting === undefined ? null : identify(Number(waiting.pid));
+    if (receiver !== null) killIdentity(receiver, 'SIGTERM');
   }
 
   async #promote(taken: readonly string[]): Promise<void> {
