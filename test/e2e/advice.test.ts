@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { errorTable, type ErrorCode } from '../../src/cluster/control/error-table.ts';
@@ -32,25 +33,31 @@ test('an error without a recipe has nothing to run in its fix, or is one of few'
 test('on one cluster', { timeout: 300_000 }, async () => {
   const user = newUser();
   await user.shell.ok('up', '-q');
-  const chosen = cases.filter(({ recipe }) => recipe.restarts === undefined);
+  const chosen = cases.filter(({ recipe }) => recipe.up === undefined);
   expect(await tryAll(user, chosen, () => user.ok('reset -c c1'))).toBe('');
 });
 
 test('where clusters come and go', { timeout: 300_000 }, async () => {
   const user = newUser();
-  const renew = async ({ restarts }: Recipe): Promise<void> => {
-    const { clusters } = JSON.parse(await user.ok('ls --json')) as {
-      clusters: { name: string; state: string; nodes: number }[];
-    };
-    const needsOne = restarts === true;
-    if (needsOne && clusters.length === 1 && clusters[0]!.state === 'up' && clusters[0]!.nodes === 1)
-      return void (await user.ok('reset'));
+  const list = async () =>
+    (await user.shell.json<Listed>('ls')).clusters.map(({ name, state, spec }) => ({ name, state, spec }));
+  let last: unknown = null;
+  const renew = async ({ up }: Recipe): Promise<void> => {
+    const clusters = await list();
+    // A `reset` is enough if the last recipe began with the same cluster, and has left it up with the same nodes.
+    if (up !== null && isDeepStrictEqual(last, { up, clusters })) return void (await user.ok('reset'));
     for (const { name } of clusters) await user.ok(`down -c ${name}`);
-    if (needsOne) await user.ok('up -q --nodes 1');
+    if (up !== null) await user.ok(`up -q ${up}`);
+    last = { up, clusters: await list() };
   };
-  const chosen = cases.filter(({ recipe }) => recipe.restarts !== undefined);
+  const own = cases.filter(({ recipe }) => recipe.up !== undefined);
+  const chosen = [...Map.groupBy(own, ({ recipe }) => recipe.up).values()].flat();
   expect(await tryAll(user, chosen, renew)).toBe('');
 });
+
+interface Listed {
+  readonly clusters: readonly { readonly name: string; readonly state: string; readonly spec: unknown }[];
+}
 
 /** Makes the cluster that a recipe begins with. */
 type Renew = (recipe: Recipe) => Promise<unknown>;

@@ -1,9 +1,9 @@
 import type { changeErrors } from '../../../src/cluster/control/change-errors.ts';
-import { inNewCluster, type Advice } from './recipe.ts';
+import { onCluster, type Advice } from './recipe.ts';
 
 export const changeAdvice: Readonly<Record<keyof typeof changeErrors, Advice>> = {
   'no-rows-in-log': [
-    inNewCluster('--nodes 1 --log statement', [], 'log --cdc', ['log --cdc -c rows', 'log -c c1']),
+    onCluster('--nodes 1 --log statement', [], 'log --cdc', ['log --cdc -c rows', 'log -c c1']),
   ],
   'position-discarded': { forPeople: 'how to undo changes in the copy' },
   'position-ahead': { forPeople: 'where the position comes from' },

@@ -7,7 +7,7 @@ import { killIdentity, waitGone } from '../../../src/cluster/control/process-ide
 import { paths } from '../../../src/cluster/control/state-dir.ts';
 import { clusterDirIn, recordIn } from '../remains.ts';
 import type { User } from './user.ts';
-import { waiting, type Advice } from './recipe.ts';
+import { oneNode, waiting, type Advice } from './recipe.ts';
 
 const toSupervisor =
   (signal: 'SIGKILL' | 'SIGSTOP') =>
@@ -54,14 +54,13 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   ],
   'setting-fixed': [
     {
-      restarts: 'without a cluster',
-      before: ['up --mode leaderless --nodes 1'],
+      up: '--mode leaderless --nodes 1',
       line: 'set versions=lww',
       then: [`expect 'options.versions="lww"'`],
     },
     {
-      restarts: 'without a cluster',
-      before: ['up --mode leaderless --regions eu,us --nodes 3 --n 1 --w 1 --r 1', 'node rm n1'],
+      up: '--mode leaderless --regions eu,us --nodes 3 --n 1 --w 1 --r 1',
+      before: ['node rm n1'],
       line: 'set versions=lww',
       then: ['put x 1 --region us'],
     },
@@ -71,29 +70,27 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'bad-history': [
     { line: 'check package.json', then: ['check test/verify/checkers/histories/register.ndjson'] },
   ],
-  'several-clusters': [{ restarts: true, before: ['up -c c2 --nodes 1'], line: 'status' }],
-  'no-cluster': [{ restarts: 'without a cluster', line: 'status' }],
+  'several-clusters': [{ up: oneNode, before: ['up -c c2 --nodes 1'], line: 'status' }],
+  'no-cluster': [{ up: null, line: 'status' }],
   'no-such-cluster': [
-    { restarts: true, line: 'status -c nope', then: ['status -c c1'] },
-    { restarts: true, line: 'status -c c2', then: [undefined, 'status'] },
-    { restarts: true, line: 'down -c nope', then: ['down -c c1'] },
+    { up: oneNode, line: 'status -c nope', then: ['status -c c1'] },
+    { up: oneNode, line: 'status -c c2', then: [undefined, 'status'] },
+    { up: oneNode, line: 'down -c nope', then: ['down -c c1'] },
   ],
-  'cluster-kept': [
-    { restarts: true, before: ['down --keep'], line: 'status -c c1', then: [undefined, 'up'] },
-  ],
+  'cluster-kept': [{ up: oneNode, before: ['down --keep'], line: 'status -c c1', then: [undefined, 'up'] }],
   'supervisor-gone': [
-    { restarts: true, before: toSupervisor('SIGKILL'), line: 'status', then: [undefined, 'up'] },
+    { up: oneNode, before: toSupervisor('SIGKILL'), line: 'status', then: [undefined, 'up'] },
   ],
   'state-lost': { notMade: 'only what is under way then sees it: lost-directory.test.ts starts it anew' },
   'no-such-node': { forPeople: 'which node is meant' },
   'no-such-region': [
-    { restarts: true, line: 'put x 1 --region eu', then: [undefined, 'put x 1 --region eu -c regions'] },
+    { up: oneNode, line: 'put x 1 --region eu', then: [undefined, 'put x 1 --region eu -c regions'] },
   ],
   'selector-empty': [{ before: ['kill n1'], line: 'put x 1 --at @leader' }],
   'no-such-fault': [{ before: ['isolate n2'], line: 'heal f99', then: ['heal all', 'status'] }],
-  'cluster-exists': [{ restarts: true, line: 'up', then: [undefined, 'status -c c1-2'] }],
+  'cluster-exists': [{ up: oneNode, line: 'up', then: [undefined, 'status -c c1-2'] }],
   'kept-differs': [
-    { restarts: true, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
+    { up: oneNode, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
   ],
   stopping: { forPeople: 'it ends by itself' },
   bypassed: { notMade: 'it needs a real engine; test/e2e/engines/direct.test.ts plants a connection' },
@@ -109,18 +106,18 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
     },
   ],
   unresponsive: [
-    { restarts: true, before: toSupervisor('SIGSTOP'), line: 'status --timeout 200ms', then: ['up'] },
+    { up: oneNode, before: toSupervisor('SIGSTOP'), line: 'status --timeout 200ms', then: ['up'] },
   ],
   'wrong-token': { forPeople: 'who started the cluster' },
   'bad-message': { forPeople: 'which version started the cluster' },
   leftovers: { notMade: 'a process that the kernel does not end' },
   'limit-too-low': { forPeople: 'limits are those of their shell' },
   'state-unwritable': { forPeople: 'rights in their own directories' },
-  'state-corrupt': [{ restarts: true, before: damageRecord, line: 'status -c c1', then: ['up'] }],
+  'state-corrupt': [{ up: oneNode, before: damageRecord, line: 'status -c c1', then: ['up'] }],
   'recording-unreadable': { forPeople: 'which run to repeat' },
   'state-foreign': { forPeople: 'files that are not ours' },
   'disk-full': { forPeople: 'which files to remove' },
-  'state-older': [{ restarts: true, before: ageStore, line: 'up' }],
+  'state-older': [{ up: oneNode, before: ageStore, line: 'up' }],
   'state-newer': { forPeople: 'which version to install' },
   'not-written': { forPeople: 'which files to remove' },
   'not-saved': { notMade: 'a disk that fails between a command and its end' },

@@ -1,18 +1,18 @@
 import type { memberErrors } from '../../../src/cluster/control/member-errors.ts';
-import { inNewCluster, type Advice } from './recipe.ts';
+import { onCluster, oneNode, type Advice } from './recipe.ts';
 
 export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> = {
-  'replicas-needed': [inNewCluster('--mode leaderless --nodes 1', [], 'node rm n1')],
-  'keys-not-moved': [inNewCluster('--mode leaderless --nodes 2 --w 1', ['kill n2'], 'node add', ['repair'])],
+  'replicas-needed': [onCluster('--mode leaderless --nodes 1', [], 'node rm n1')],
+  'keys-not-moved': [onCluster('--mode leaderless --nodes 2 --w 1', ['kill n2'], 'node add', ['repair'])],
   'keys-moving': { forPeople: 'whether a fault holds the keys back' },
   'log-trimmed': { forPeople: 'how much of the log is needed' },
   'too-many-nodes': { forPeople: 'what the additional node was for' },
-  'not-joined': [inNewCluster('--nodes 2', ['isolate n1'], 'node add', ['get x --read n3', 'put x 1'])],
-  'last-node': [inNewCluster('--nodes 1', [], 'node rm n1', [undefined, 'ls'])],
+  'not-joined': [onCluster('--nodes 2', ['isolate n1'], 'node add', ['get x --read n3', 'put x 1'])],
+  'last-node': [onCluster(oneNode, [], 'node rm n1', [undefined, 'ls'])],
   'node-needed': [
-    inNewCluster('--nodes 2 --sync 1', [], 'node rm n2'),
-    inNewCluster('--sync n2 --on-sync-lost handover', [], 'node rm n2'),
+    onCluster('--nodes 2 --sync 1', [], 'node rm n2'),
+    onCluster('--sync n2 --on-sync-lost handover', [], 'node rm n2'),
   ],
   'member-absent': [{ before: ['kill n3'], line: 'set --preset consensus' }],
-  'too-few-left': [inNewCluster('--sync 1', ['kill n3'], 'node rm n2')],
+  'too-few-left': [onCluster('--sync 1', ['kill n3'], 'node rm n2')],
 };

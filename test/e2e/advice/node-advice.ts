@@ -3,7 +3,7 @@ import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snap
 import type { nodeErrors } from '../../../src/cluster/control/node-errors.ts';
 import type { leaderErrors } from '../../../src/cluster/control/single-leader/errors.ts';
 import type { User } from './user.ts';
-import { waiting, type Advice, type Recipe } from './recipe.ts';
+import { oneNode, waiting, type Advice, type Recipe } from './recipe.ts';
 
 /** n1 led, is cut off, and n2 leads. */
 const deposed = ['isolate n1', 'promote n2 --force'];
@@ -25,7 +25,7 @@ async function depose(user: User): Promise<void> {
   n1.close();
 }
 
-const otherPages = ['up --log wal --page-size n3=8192'];
+const otherPages = '--log wal --page-size n3=8192';
 
 const quorum = ['set failover=quorum', 'wait caught-up'];
 
@@ -63,22 +63,20 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   })),
   'still-joining': [
     {
-      restarts: 'without a cluster',
-      before: ['up --nodes 2', 'put x 1', 'isolate n1', 'node add --background'],
+      up: '--nodes 2',
+      before: ['put x 1', 'isolate n1', 'node add --background'],
       line: 'switchover n3',
     },
   ],
   'has-subset': [
     {
-      restarts: 'without a cluster',
-      before: ['up --log trigger --publish t', 'kill n1'],
+      up: '--log trigger --publish t',
+      before: ['kill n1'],
       line: 'promote n2',
       then: ['put x 1'],
     },
   ],
-  'not-skippable': [
-    { restarts: 'without a cluster', before: otherPages, line: 'skip n3', then: ['put x 1'] },
-  ],
+  'not-skippable': [{ up: otherPages, line: 'skip n3', then: ['put x 1'] }],
   'no-follower': [{ before: ['kill n2,n3'], line: 'switchover' }],
   'not-reached': [
     { before: ['isolate n3', 'put x 1'], line: 'promote n3' },
@@ -102,7 +100,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
     { before: ['kill n1 --wipe', 'start n1'], line: 'put x 1' },
     { before: ['pause n1', "expect '$count(leaders)=0' --within 5s"], line: 'get x' },
     { before: ['promote n2', 'kill all'], line: 'put x 1' },
-    { restarts: 'without a cluster', before: ['up --shards 2', 'kill n2'], line: 'put y 1' },
+    { up: '--shards 2', before: ['kill n2'], line: 'put y 1' },
   ],
   fenced: [{ before: depose, line: 'put x 2 --at n1' }],
   'stale-leader': { notMade: 'only clients of their own say which epoch they have seen' },
@@ -123,7 +121,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
       then: [undefined, 'wait caught-up'],
     },
   ],
-  stopped: [{ restarts: 'without a cluster', before: otherPages, line: 'get x --read n3', then: ['get x'] }],
+  stopped: [{ up: otherPages, line: 'get x --read n3', then: ['get x'] }],
   'turn-failed': [{ before: ['disk n1 full'], line: 'put x 1' }],
   'not-an-integer': [{ before: ['put x hello'], line: 'incr x' }],
   overflow: [{ before: ['put x 9223372036854775807'], line: 'incr x' }],
@@ -131,7 +129,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'too-large': { forPeople: 'what to leave out' },
   unsupported: [
     { line: 'put x 1 --w 2' },
-    { restarts: true, line: 'conflicts', then: ['conflicts -c multi-leader'] },
+    { up: oneNode, line: 'conflicts', then: ['conflicts -c multi-leader'] },
   ],
   overloaded: { forPeople: 'which of their clients can wait' },
   'cross-shard': { forPeople: 'whether the keys belong together' },

@@ -11,7 +11,7 @@ import { paths } from '../../../src/cluster/control/state-dir.ts';
 import type { versionErrors } from '../../../src/cluster/control/leaderless/errors.ts';
 import { clusterDirIn } from '../remains.ts';
 import type { User } from './user.ts';
-import type { Advice } from './recipe.ts';
+import { oneNode, type Advice } from './recipe.ts';
 
 const brief = 'load register --for 100ms';
 const background = 'load register --background --rate 10/s';
@@ -57,10 +57,10 @@ export const loadAdvice: Readonly<Record<keyof typeof loadErrors, Advice>> = {
   'no-such-run': [{ line: 'watch --once --replay c9', then: ['watch --once --replay c1'] }],
   'several-loads': [{ before: [background, background], line: 'load stop' }],
   'no-such-load': [{ before: [brief], line: 'load stop l9', then: ['load stop l1'] }],
-  'load-running': [{ restarts: 'without a cluster', before: ['up -q --nodes 1', background], line: 'check' }],
-  'load-lost': [{ restarts: 'without a cluster', before: killLoad, line: 'load stop l1', then: ['status'] }],
+  'load-running': [{ up: oneNode, before: [background], line: 'check' }],
+  'load-lost': [{ up: null, before: killLoad, line: 'load stop l1', then: ['status'] }],
   'too-many-clients': canLimit
-    ? [{ restarts: 'without a cluster', before: startLimited, line: 'load register --ops 10 --clients 900' }]
+    ? [{ up: null, before: startLimited, line: 'load register --ops 10 --clients 900' }]
     : { notMade: 'prlimit (util-linux) is not installed' },
   'load-failed': { notMade: 'a process that cannot be started' },
 };
@@ -90,11 +90,10 @@ export const sessionAdvice: Readonly<Record<keyof typeof sessionErrors, Advice>>
   'write-lost': { notMade: 'sessions go on by themselves, and the next answer says what is lost' },
 };
 
-const leaderless = 'up -q --mode leaderless';
+const leaderless = '--mode leaderless';
 
 /** As many users as a key has versions write it, and none has read it. */
 async function writeApart(user: User): Promise<void> {
-  await user.ok(leaderless);
   const { nodes } = JSON.parse(await user.ok('status --json')) as Snapshot;
   const n1 = openResp(nodes[0]!.address.direct!);
   for (let i = 0; i < 64; i += 1) await n1.ask(['RL.PUT', 'x', `${i}`], 5000, [['RL.SESSION', `user${i}`]]);
@@ -104,20 +103,18 @@ async function writeApart(user: User): Promise<void> {
 export const versionAdvice: Readonly<Record<keyof typeof versionErrors, Advice>> = {
   unavailable: [
     {
-      restarts: 'without a cluster',
-      before: [leaderless, 'isolate n1', 'wait suspects'],
+      up: leaderless,
+      before: ['isolate n1', 'wait suspects'],
       line: 'put x 1 --at n1',
     },
   ],
-  'not-repaired': [{ restarts: 'without a cluster', before: [leaderless, 'kill n3'], line: 'repair n3' }],
-  'bad-quorum': [
-    { restarts: 'without a cluster', before: [leaderless], line: 'put x 1 --w 4', then: ['put x 1 --w 3'] },
-  ],
-  'too-many-siblings': [{ restarts: 'without a cluster', before: writeApart, line: 'put x 1 --as alice' }],
+  'not-repaired': [{ up: leaderless, before: ['kill n3'], line: 'repair n3' }],
+  'bad-quorum': [{ up: leaderless, line: 'put x 1 --w 4', then: ['put x 1 --w 3'] }],
+  'too-many-siblings': [{ up: leaderless, before: writeApart, line: 'put x 1 --as alice' }],
   'versions-missing': [
     {
-      restarts: 'without a cluster',
-      before: [leaderless, 'isolate n1', 'put x 1 --as alice --at n1 --w one', 'wait suspects'],
+      up: leaderless,
+      before: ['isolate n1', 'put x 1 --as alice --at n1 --w one', 'wait suspects'],
       line: 'get x --as alice --at n2 --guarantee read-your-writes',
     },
   ],

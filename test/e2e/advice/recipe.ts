@@ -3,10 +3,10 @@ import type { User } from './user.ts';
 /** How people get into the situation that an error is about, and what the ways out of its fix are good for. */
 export interface Recipe {
   /**
-   * It starts or ends clusters, or breaks their supervisor, and may leave what it likes. It begins with c1, which has
-   * one node, or without a cluster.
+   * The flags of `up` for the cluster c1 that it begins with, or null to begin without a cluster. With them it may start
+   * or end clusters, change their nodes or break their supervisor. Without them it shares a cluster of three nodes.
    */
-  readonly restarts?: true | 'without a cluster';
+  readonly up?: string | null;
   /** Command lines, or what no command can do. */
   readonly before?: readonly string[] | ((user: User) => Promise<void>);
   /** The command line that shows the error. */
@@ -19,6 +19,8 @@ export interface Recipe {
    */
   readonly then?: readonly (string | undefined)[];
 }
+
+export const oneNode = '--nodes 1';
 
 /** A write then waits at n1 for followers that do not hear of it. */
 export const waiting: readonly string[] = ['set sync=all write-timeout=20s', 'isolate n1'];
@@ -35,12 +37,11 @@ export interface NotMade {
 
 export type Advice = readonly Recipe[] | ForPeople | NotMade;
 
-/** A `reset` keeps the names of the nodes, so each recipe starts a cluster of its own. */
-export function inNewCluster(
-  flags: string,
+export function onCluster(
+  up: string,
   before: readonly string[],
   line: string,
   then: Recipe['then'] = [],
 ): Recipe {
-  return { restarts: 'without a cluster', before: [`up ${flags}`, ...before], line, then };
+  return { up, before, line, then };
 }
