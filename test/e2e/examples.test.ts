@@ -1,9 +1,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { openCluster, type ClusterConnection } from '../../src/cluster/client/cluster-connection.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
+import { others } from '../app/commands/changing.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
@@ -75,12 +76,9 @@ type Argv = readonly string[];
 const sh = ['sh', '-c'];
 
 function inShell(argv: Argv, script: string, replab: 'real' | 'words', env: Shell['env'] = process.env) {
-  const cwd = tempDir();
-  // `check` is shown with them.
-  if (replab === 'real') cpSync(join(root, 'test/verify/checkers/histories'), cwd, { recursive: true });
   const path = `${join(bins, replab)}:${env['PATH']}`;
   const ran = spawnSync(argv[0]!, [...argv.slice(1), script], {
-    cwd,
+    cwd: tempDir(),
     env: { ...env, PATH: path },
     encoding: 'utf8',
   });
@@ -126,19 +124,25 @@ async function restore(healthy: ClusterConnection): Promise<void> {
     await healthy.request('set', { settings: { sync: 'none', 'write-timeout': '5s' } });
 }
 
-/** They read and write files of the folder that they run in. */
-const inFolder: readonly CommandName[] = ['check', 'lab', 'report'];
+/** Examples read and write files of the folder that they run in, so the test gets a new one. */
+function enterNewFolder(): void {
+  const [former, folder] = [process.cwd(), tempDir()];
+  // `check` is shown with them.
+  cpSync(join(root, 'test/verify/checkers/histories'), folder, { recursive: true });
+  process.chdir(folder);
+  onTestFinished(() => process.chdir(former));
+}
 
 /** They name the first fault and the first load of a cluster, so they come first. */
 const early: readonly string[] = ['replab heal f1', 'replab check l1'];
 
 /**
- * An example that needs a shell or a folder runs as a process. The others run in this one: the tests above prove that a
- * shell passes the same words, and from-up-to-down.test.ts that a process gives the same answer.
+ * An example that needs a shell runs as a process. The others run in this one: the tests above prove that a shell
+ * passes the same words, and from-up-to-down.test.ts that a process gives the same answer.
  */
 async function expectDone({ name, run }: Example, { env, say }: Shell): Promise<void> {
   const [first] = await examplesOf([name]);
-  const isTyped = /[|<]/.test(run) || inFolder.includes(name);
+  const isTyped = /[|<]/.test(run);
   const { exit, stdout, stderr } = isTyped ? inShell(sh, run, 'real', env) : await say(wordsOf(run).slice(1));
   expect({ run, exit, stdout, stderr }).toMatchObject({ exit: 0 });
   if (run === first!.run) expect({ run, said: stdout + stderr }).not.toEqual({ run, said: '' });
@@ -153,17 +157,23 @@ const byFlags = Map.groupBy(
 
 describe('examples work as they stand', () => {
   test('on a cluster', { timeout: 180_000 }, async () => {
+    enterNewFolder();
     // Some examples are about regions; distance would only make all of them slower.
     const own = await cluster('--regions', 'us,eu,ap', '--latency', '0ms');
     const healthy = await openCluster({ name: 'c1', root: join(own.env['XDG_STATE_HOME']!, 'replab') });
     const ordered = byFlags
       .get('')!
       .toSorted((a, b) => Number(early.includes(b.run)) - Number(early.includes(a.run)));
+    let isChanged = true;
     for (const example of ordered) {
-      const { run } = example;
-      await restore(healthy);
-      await own.ok('put', 'x', '1');
-      await own.ok('wait', 'caught-up', '-q');
+      const { name, run } = example;
+      if (isChanged) {
+        await restore(healthy);
+        await own.ok('put', 'x', '1');
+        await own.ok('wait', 'caught-up', '-q');
+      }
+      // The lines of a `shell` may write.
+      isChanged = !others.includes(name) || name === 'shell' || before[run] !== undefined;
       if (before[run] !== undefined) await own.ok(...before[run]);
       if (endless.includes(run)) await expectEndless(run, own);
       else await expectDone(example, own);
@@ -180,10 +190,13 @@ describe('examples work as they stand', () => {
   );
 
   test.for(alone)('%s, alone', { timeout: 120_000 }, async (name) => {
+    enterNewFolder();
     for (const example of await examplesOf([name])) {
       const own = shell();
       if (before[example.run] !== undefined) await own.ok(...before[example.run]!);
       await expectDone(example, own);
+      const { clusters } = await own.json<{ clusters: readonly { name: string }[] }>('ls');
+      for (const one of clusters) await own.ok('down', '-c', one.name);
     }
   });
 });
