@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { PageData } from '../../../src/app/page/page-data.ts';
@@ -12,6 +13,7 @@ import {
   openPage,
   readLabels,
   waitForDrawing,
+  type OpenedPage,
 } from '../../support/browser.ts';
 import { makePage, sampleTimeline } from './sample-page.ts';
 
@@ -27,14 +29,34 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     await browser.close();
   });
 
+  type Options = Pick<BrowserContextOptions, 'viewport' | 'colorScheme' | 'javaScriptEnabled' | 'hasTouch'>;
+
+  /** A new window costs more than a second of processor time, so tests load their page into the same one. */
+  let shared: OpenedPage | undefined;
+
+  async function loadInShared(file: string, { viewport, colorScheme = 'light' }: Options) {
+    shared ??= await openPage(browser, file);
+    const { page } = shared;
+    await page.mouse.move(0, 0);
+    await page.setViewportSize(viewport ?? { width: 1280, height: 1000 });
+    await page.emulateMedia({ media: null, colorScheme });
+    await page.goto(pathToFileURL(file).href);
+    await waitForDrawing(page);
+    return shared;
+  }
+
   /** Every test also fails if its page logs an error or makes a request. */
-  async function open(options: BrowserContextOptions = {}, data: PageData = makePage(sampleTimeline)) {
+  async function open(options: Options = {}, data: PageData = makePage(sampleTimeline)) {
     const file = join(folder, 'page.html');
     writeFileSync(file, await renderPage(data));
-    const { page, problems } = await openPage(browser, file, options);
+    const needsOwn = 'javaScriptEnabled' in options || 'hasTouch' in options;
+    const known = needsOwn ? 0 : (shared?.problems.length ?? 0);
+    const { page, problems } = await (needsOwn
+      ? openPage(browser, file, options)
+      : loadInShared(file, options));
     onTestFinished(async () => {
-      await page.close();
-      expect(problems).toEqual([]);
+      if (needsOwn) await page.close();
+      expect(problems.slice(known)).toEqual([]);
     });
     return page;
   }
