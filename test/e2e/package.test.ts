@@ -33,8 +33,7 @@ const home = mkdtempSync(join(tmpdir(), 'rl-package-'));
 afterAll(() => rmSync(home, { recursive: true }));
 
 beforeAll(async () => {
-  // It writes the declarations, and lints the package.
-  await execa('npm', ['run', '--silent', 'package'], { cwd: root });
+  await execa('npm', ['run', '--silent', 'declarations'], { cwd: root });
   const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', home], {
     cwd: root,
   });
@@ -42,6 +41,13 @@ beforeAll(async () => {
   installed.tarball = join(home, packed!.filename);
   installed.files = packed!.files.map(({ path }) => path);
 }, 300_000);
+
+// As `npm run package`, which would pack it once more.
+test('publint finds nothing wrong with the package', async () => {
+  const options = { cwd: root, preferLocal: true, all: true, reject: false } as const;
+  const { exitCode, all } = await execa('publint', ['run', installed.tarball, '--strict'], options);
+  expect(exitCode, all).toBe(0);
+});
 
 test('the package holds what runs, and what must be said of it: no source, no test', () => {
   const tops = new Set(installed.files.map((path) => path.split('/')[0]));
