@@ -7,7 +7,9 @@ import { maxKeyBytes, maxValueBytes } from '../../src/replication/limits.ts';
 import { tempDir } from '../support/until.ts';
 import { raw, talk } from './raw.ts';
 import { recordIn } from './remains.ts';
-import { cluster } from './replab.ts';
+import { reusedCluster } from './replab.ts';
+
+const reused = reusedCluster();
 
 interface Addresses {
   readonly nodes: readonly { readonly address: { readonly client: string; readonly direct: string } }[];
@@ -34,7 +36,7 @@ const halves: readonly Buffer[] = [
 
 describe('on every socket of a cluster', () => {
   test('garbage, half messages and a wrong token are turned away, and everybody else is served', async () => {
-    const { env, ok, say, json } = await cluster('--nodes', '2', '--sync', '1');
+    const { env, ok, say, json } = await reused('--nodes', '2', '--sync', '1');
     await ok('put', 'x', '1');
     const before = recordIn(env, 'c1');
     const { nodes } = await json<Addresses>('status');
@@ -105,7 +107,7 @@ function listeners(pid: number): readonly string[] {
 }
 
 test('keys and values at their bounds are taken, beyond them refused with the bound', async () => {
-  const { ok, say } = await cluster('--nodes', '2', '--sync', '1');
+  const { ok, say } = await reused('--nodes', '2', '--sync', '1');
   const file = join(tempDir(), 'value');
   writeFileSync(file, 'v'.repeat(maxValueBytes));
   await ok('put', 'k'.repeat(maxKeyBytes), '--file', file);
@@ -131,7 +133,7 @@ test('keys and values at their bounds are taken, beyond them refused with the bo
 });
 
 test('a node is named twice: it counts once, or that is a mistake', async () => {
-  const { ok, say } = await cluster('--nodes', '3');
+  const { ok, say } = await reused('--nodes', '3');
   expect(await ok('kill', 'n2', 'n2,n2')).toMatch(/^n2 killed\nevent \d+\n$/);
   await ok('start', 'n2', 'n2');
   for (const args of [

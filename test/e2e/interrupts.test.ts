@@ -6,7 +6,7 @@ import { listMarked } from '../../src/cluster/control/process-identity.ts';
 import { markOf, readRecord } from '../../src/cluster/control/cluster-record.ts';
 import { tempDir, until } from '../support/until.ts';
 import { folderOf, kept, labOf, labsDir } from './labs.ts';
-import { bin, cluster, shell, type Shell, type Started } from './replab.ts';
+import { bin, cluster, reusedCluster, shell, type Shell, type Started } from './replab.ts';
 import { clusterDirIn, recordIn } from './remains.ts';
 
 /** The cluster has no process and no file any more. Its record was read before. */
@@ -250,8 +250,10 @@ describe.runIf(hasScript)('the terminal is closed', () => {
   });
 });
 
+const reused = reusedCluster();
+
 test('whoever stops reading ends the command, with 0 and without a word', async () => {
-  const own = await cluster('--nodes', '2');
+  const own = await reused('--nodes', '2');
   for (let i = 0; i < 3; i += 1) await own.say(['put', `k${i}`, '-'], { input: 'v'.repeat(200_000) });
   // A document, a stream, a text that fills the pipe, and one that goes on being written.
   const commands = ['status --json', 'log', 'get k1', '--help', 'sim --seeds 2 --steps 100'];
@@ -268,7 +270,7 @@ test('whoever stops reading ends the command, with 0 and without a word', async 
 });
 
 test('a stream whose reader has gone ends with what it would have said next', async () => {
-  const own = await cluster('--nodes', '2');
+  const own = await reused('--nodes', '2');
   for (const command of ['events --follow', 'log --follow']) {
     const script = `'${process.execPath}' '${bin}' ${command} | head -n 1; echo "\${PIPESTATUS[0]}"`;
     const child = spawn('bash', ['-c', script], { env: own.env, stdio: ['ignore', 'pipe', 'inherit'] });

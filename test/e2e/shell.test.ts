@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { installed } from '../support/installed.ts';
 import { openTerminal, type Terminal } from '../support/terminal.ts';
 import { until } from '../support/until.ts';
-import { bin, cluster, reusedCluster, shell, type Shell } from './replab.ts';
+import { bin, reusedCluster, shell, type Shell } from './replab.ts';
 
 const reused = reusedCluster();
 
@@ -13,7 +13,7 @@ describe('a script on standard input', () => {
     start(['shell', ...flags], { input: lines.join('\n') });
 
   test('lines run one after another, echo nothing, and end with the first that fails', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     const all = await run(
       own,
       ['put x 2', '', '# a comment', "put 'a key' 'two", "lines'", 'get x', "get 'a key'"],
@@ -31,14 +31,14 @@ describe('a script on standard input', () => {
   });
 
   test('--keep-going runs them all, and still says that one failed', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     const ran = await run(own, ['nonsense', 'put x 3', 'get x --read n9'], '--keep-going');
     expect(ran).toMatchObject({ exit: 3, stderr: expect.stringMatching(/line 1: exit 3[^]*line 3: exit 4/) });
     expect(await own.ok('get', 'x')).toBe('3\n');
   });
 
   test('! for failures that are meant; exit leaves, with a code', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     expect(await run(own, ['! get x --read n9', 'exit 7', 'nonsense'])).toMatchObject({ exit: 7 });
     expect(await run(own, ['! status'])).toMatchObject({ exit: 1 });
     expect(await run(own, ['exit'])).toMatchObject({ exit: 0 });
@@ -46,7 +46,7 @@ describe('a script on standard input', () => {
   });
 
   test('what only another shell understands, and what would take the lines themselves', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     for (const [line, says] of [
       ['get x | head', '| has no meaning in this shell'],
       ["put x 'open", 'A quote is not closed'],
@@ -58,8 +58,8 @@ describe('a script on standard input', () => {
   });
 
   test('options of the shell are those of its lines; results that are kept are found again', async () => {
-    const own = await cluster('-c', 'other', '--nodes', '1');
-    await own.ok('up', '-q', '-c', 'second', '--nodes', '1');
+    const own = await reused('--nodes', '1');
+    await own.ok('up', '-q', '-c', 'other', '--nodes', '1');
     const lines = ['put x 1', 'get x --save r1', `expect 'r1.value = "1"'`];
     const { stdout, exit } = await run(own, lines, '-c', 'other', '--json');
     expect(exit).toBe(0);
@@ -73,6 +73,7 @@ describe('a script on standard input', () => {
       'replab.expect/1',
     ]);
     expect(documents.every(({ cluster: name }) => name === 'other')).toBe(true);
+    await own.ok('down', '-c', 'other');
   });
 });
 
@@ -93,7 +94,7 @@ describe.skipIf(!installed(['script', 'stty'], 'terminals come from util-linux a
       });
 
     test('a prompt, completion, history over two shells, Ctrl-D', async () => {
-      const own = await reused();
+      const own = await reused('--nodes', '1');
       await own.ok('put', 'x', 'one');
       const first = open(own);
       await first.shows(/^c1> $|^c1>$/);
@@ -131,7 +132,7 @@ describe.skipIf(!installed(['script', 'stty'], 'terminals come from util-linux a
     });
 
     test('Ctrl-C ends what runs, or what is typed, and keeps the shell', async () => {
-      const own = await reused();
+      const own = await reused('--nodes', '1');
       const terminal = open(own);
       await terminal.shows(/^c1>/);
       terminal.type('wait no-leader\r');
@@ -149,14 +150,14 @@ describe.skipIf(!installed(['script', 'stty'], 'terminals come from util-linux a
       await terminal.shows(/^2 {2}at /);
       terminal.type('exit\r');
       await terminal.shows('left with 0');
-      expect((await own.run(['expect', '$count(leaders) = 1'])).exit).toBe(0);
+      expect((await own.say(['expect', '$count(leaders) = 1'])).exit).toBe(0);
     });
 
     test(
       'lines that are pasted together run in turn; a screen gives the prompt back',
       { timeout: 60_000 },
       async () => {
-        const own = await reused();
+        const own = await reused('--nodes', '1');
         const terminal = open(own);
         await terminal.shows(/^c1>/);
         terminal.type('incr n\rincr n\rincr n\r');

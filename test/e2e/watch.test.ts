@@ -123,7 +123,7 @@ describe('watch, in a terminal', () => {
   });
 
   test('Ctrl-Z gives the terminal back and stops, fg comes back', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     const terminal = openTerminal(
       ['set -m', `'${process.execPath}' '${bin}' watch`, 'echo stopped $?; read line; fg; echo over $?'].join(
         '\n',
@@ -148,42 +148,8 @@ describe('watch, in a terminal', () => {
 });
 
 describe('watch ends with the terminal as it was, and says why', () => {
-  test.for([
-    ['Ctrl-C', 130, /Interrupted/, ({ terminal }: Watching): void => terminal.type('\u0003')],
-    ['SIGTERM', 143, /Terminated/, ({ pid }: Watching): void => void process.kill(pid(), 'SIGTERM')],
-    [
-      'Q, and yes',
-      0,
-      /watch ended, because the cluster c1 has ended/,
-      ({ terminal }: Watching): void => terminal.type('Qy'),
-    ],
-  ] as const)('%s', async ([, exit, why, end]) => {
-    const own = await reused();
-    const watching = watch(own);
-    await watching.terminal.shows('[1 overview]');
-    end(watching);
-    await expectEnd(watching, exit, why);
-  });
-
-  test('the cluster is taken down elsewhere', async () => {
-    const own = await cluster('--nodes', '2');
-    const watching = watch(own);
-    await watching.terminal.shows('[1 overview]');
-    await own.ok('down');
-    await expectEnd(watching, 0, /watch ended, because the cluster c1 has ended/);
-  });
-
-  test('its supervisor dies', async () => {
-    const own = await cluster('--nodes', '2');
-    const watching = watch(own);
-    await watching.terminal.shows('[1 overview]');
-    const { clusters } = await own.json<{ clusters: readonly { pid: number }[] }>('ls');
-    process.kill(clusters[0]!.pid, 'SIGKILL');
-    await expectEnd(watching, 4, /The supervisor of c1 does not run any more/);
-  });
-
   test('its supervisor is silent: that is told, and taken back when it answers again', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     const watching = watch(own);
     const { terminal } = watching;
     await terminal.shows('[1 overview]');
@@ -201,11 +167,45 @@ describe('watch ends with the terminal as it was, and says why', () => {
   });
 
   test('a fault of ours, wherever it is thrown', async () => {
-    const own = await reused();
+    const own = await reused('--nodes', '1');
     const fixture = new URL('fixtures/throws-on-usr2.js', import.meta.url);
     const watching = watch(own, '', { node: `--import "${fixture.href}"` });
     await watching.terminal.shows('[1 overview]');
     process.kill(watching.pid(), 'SIGUSR2');
     await expectEnd(watching, 70, /thrown on SIGUSR2/);
+  });
+
+  test.for([
+    ['Ctrl-C', 130, /Interrupted/, ({ terminal }: Watching): void => terminal.type('\u0003')],
+    ['SIGTERM', 143, /Terminated/, ({ pid }: Watching): void => void process.kill(pid(), 'SIGTERM')],
+    [
+      'Q, and yes',
+      0,
+      /watch ended, because the cluster c1 has ended/,
+      ({ terminal }: Watching): void => terminal.type('Qy'),
+    ],
+  ] as const)('%s', async ([, exit, why, end]) => {
+    const own = await reused('--nodes', '1');
+    const watching = watch(own);
+    await watching.terminal.shows('[1 overview]');
+    end(watching);
+    await expectEnd(watching, exit, why);
+  });
+
+  test('the cluster is taken down elsewhere', async () => {
+    const own = await reused('--nodes', '1');
+    const watching = watch(own);
+    await watching.terminal.shows('[1 overview]');
+    await own.ok('down');
+    await expectEnd(watching, 0, /watch ended, because the cluster c1 has ended/);
+  });
+
+  test('its supervisor dies', async () => {
+    const own = await reused('--nodes', '1');
+    const watching = watch(own);
+    await watching.terminal.shows('[1 overview]');
+    const { clusters } = await own.json<{ clusters: readonly { pid: number }[] }>('ls');
+    process.kill(clusters[0]!.pid, 'SIGKILL');
+    await expectEnd(watching, 4, /The supervisor of c1 does not run any more/);
   });
 });
