@@ -28,9 +28,12 @@ function isInstalled(name: string): boolean {
   return spawnSync(name, ['-c', 'true']).status === 0;
 }
 
+/** The test at a terminal loads it as a user does. */
+const forBash = await shell().ok('completion', 'bash');
+
 /** The completions of bash for a line with the cursor at its end. `line` has no single quotes. */
 function inBash(env: Shell['env'], line: string): readonly string[] {
-  const script = `source <(replab completion bash)
+  const script = `${forBash}
 COMP_LINE='${line}'; COMP_POINT=\${#COMP_LINE}
 _replab replab "\${COMP_LINE##*[ @=:]}" ''
 printf '%s\\n' "\${COMPREPLY[@]}"`;

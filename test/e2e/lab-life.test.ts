@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
 import { isAlive } from '../../src/cluster/control/process-identity.ts';
 import { tempDir, until } from '../support/until.ts';
@@ -59,7 +59,7 @@ describe('lab run, ended from outside', () => {
       show: () => identities,
     });
     const [place] = kept(own);
-    const { stdout } = await own.run(['doctor']);
+    const { stdout } = await own.say(['doctor']);
     expect(stdout).toContain(`${place} was left by a run of a lab that was killed`);
     const dir = folderOf({ two: labOf({ weak: bitten }) });
     await own.ok('lab', 'run', 'two', '--dir', dir);
@@ -74,7 +74,7 @@ describe('lab run, ended from outside', () => {
     // Its cluster was bound to it, and ends by itself; its place is what is left.
     await until('the cluster has ended', () => !identities.some(isAlive));
     expect(kept(own)).toHaveLength(1);
-    await own.run(['doctor', '--fix']);
+    await own.say(['doctor', '--fix']);
     expect(kept(own)).toEqual([]);
   });
 });
@@ -130,16 +130,18 @@ describe('lab step, lab new', () => {
 
   test('new: a lab that passes, fails without its fix, and is not written over', async () => {
     const own = shell();
-    const there = { under: ['env', '-C', tempDir()] };
-    expect((await own.run(['lab', 'new', 'mine'], there)).exit).toBe(0);
-    expect((await own.run(['lab', 'list'], there)).stdout).toMatch(/^mine /m);
-    expect((await own.run(['lab', 'run', 'mine'], there)).exit).toBe(0);
-    expect((await own.run(['lab', 'run', 'mine', '--without-fix'], there)).exit).toBe(1);
-    expect(await own.run(['lab', 'new', 'mine'], there)).toMatchObject({
+    const former = process.cwd();
+    process.chdir(tempDir());
+    onTestFinished(() => process.chdir(former));
+    expect((await own.say(['lab', 'new', 'mine'])).exit).toBe(0);
+    expect((await own.say(['lab', 'list'])).stdout).toMatch(/^mine /m);
+    expect((await own.say(['lab', 'run', 'mine'])).exit).toBe(0);
+    expect((await own.say(['lab', 'run', 'mine', '--without-fix'])).exit).toBe(1);
+    expect(await own.say(['lab', 'new', 'mine'])).toMatchObject({
       exit: 8,
       stderr: expect.stringContaining('already exists'),
     });
-    expect((await own.run(['lab', 'new', 'Not a name'], there)).exit).toBe(3);
+    expect((await own.say(['lab', 'new', 'Not a name'])).exit).toBe(3);
   });
 
   test('each command as a process: the same', async () => {
