@@ -8,10 +8,19 @@ import { shell } from './replab.ts';
 describe('lab run', () => {
   test('a lab that holds: 0, its explanation filled from the run, and nothing is left', async () => {
     const own = shell();
-    const dir = folderOf({ one: labOf({ weak: `${bitten}\nget x --read n2` }) });
-    const { verdict, labs } = await runJson(own, 'one', '--dir', dir, '--seed', '7');
+    const weak = [
+      bitten,
+      'get x --read n2',
+      // `last` is the result of the line before, failures too.
+      'put y 1',
+      "expect 'last.at.index = w.at.index + 2'",
+      '! put z 1 --at n2',
+      `expect 'last.exit = 8 and last.error.code = "not-leader"'`,
+    ].join('\n');
+    const dir = folderOf({ one: labOf({ weak }) });
+    const { exit, verdict, labs } = await runJson(own, 'one', '--dir', dir, '--seed', '7');
     expect(labs).toMatchObject([{ name: 'one', verdict: 'passed', dir: null, explained: ['1@n1/3'] }]);
-    expect(verdict).toBe('passed');
+    expect({ exit, verdict }).toEqual({ exit: 0, verdict: 'passed' });
     // The value, and then the node that answered, as a shell shows it.
     expect(labs[0]!.steps.find(({ line }) => line === 25)!.said).toMatch(/^1\nn2 at 1@n1/);
     expect(kept(own)).toEqual([]);
@@ -121,13 +130,6 @@ describe('lab run', () => {
       exit: 1,
       said: 'The run makes 0 of the 2 answers right; expected exactly one.',
     });
-  });
-
-  test('`last` is the result of the line before, failures too', async () => {
-    const own = shell();
-    const weak = `${bitten}\nput y 1\nexpect 'last.at.index = w.at.index + 2'\n! put z 1 --at n2\nexpect 'last.exit = 8 and last.error.code = "not-leader"'`;
-    const { exit } = await runJson(own, 'one', '--dir', folderOf({ one: labOf({ weak }) }));
-    expect(exit).toBe(0);
   });
 
   test.for([
