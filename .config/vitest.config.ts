@@ -23,6 +23,7 @@ export default defineConfig({
   root,
   test: {
     globalSetup: ['test/support/built.ts', 'test/support/leftovers.ts'],
+    setupFiles: ['test/support/built-entries.ts'],
     // A wait in a test has a limit of its own, and says what it waited for. This limit is for a test that hangs: it
     // must not come first, however busy the machine is.
     testTimeout: 60_000,
@@ -36,10 +37,7 @@ export default defineConfig({
     // Node.js loads the files itself. Vite would turn each use of an import into a call, which slows the simulator down.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     projects: [
-      {
-        extends: true,
-        test: { name: 'unit', ...testFiles.unit, setupFiles: ['test/support/built-entries.ts'] },
-      },
+      { extends: true, test: { name: 'unit', ...testFiles.unit } },
       { extends: true, test: { name: 'seeds', ...testFiles.seeds, testTimeout: 300_000 } },
       { extends: true, test: { name: 'e2e', ...testFiles.e2e } },
     ],

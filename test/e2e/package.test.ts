@@ -42,7 +42,6 @@ beforeAll(async () => {
   installed.files = packed!.files.map(({ path }) => path);
 }, 300_000);
 
-// As `npm run package`, which would pack it once more.
 test('publint finds nothing wrong with the package', async () => {
   const options = { cwd: root, preferLocal: true, all: true, reject: false } as const;
   const { exitCode, all } = await execa('publint', ['run', installed.tarball, '--strict'], options);

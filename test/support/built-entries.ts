@@ -1,5 +1,5 @@
 /**
- * The processes that unit tests start run the built package. From source, each would spend half a second of processor
+ * The processes that tests start run the built package. From source, each would spend half a second of processor
  * time on stripping types. So this file, which each worker loads first, takes the place of src/cluster/control/entries.ts.
  */
 import { registerHooks } from 'node:module';
