@@ -17,7 +17,7 @@ export interface WaitResult {
   readonly waitedMs: number;
 }
 
-/** The pause between two rounds. It is short, because some commands report how long they waited. */
+/** The default pause between two rounds. `waitedMs` can be too long by one pause. */
 const betweenRoundsMs = 25;
 
 /** For waits that may be long: the pause grows to 100 ms, which leaves the processors to the cluster. */

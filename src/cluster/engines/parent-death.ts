@@ -1,5 +1,5 @@
-import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { isProgram } from '../control/is-program.ts';
 
 /**
  * A command that runs another command, so that the kernel kills it when its parent dies. A stopped process needs this,
@@ -14,15 +14,6 @@ export function parentDeathCommand(env: NodeJS.ProcessEnv = process.env): readon
   const setpriv = (env.PATH ?? '')
     .split(delimiter)
     .map((dir) => join(dir, 'setpriv'))
-    .find(isExecutable);
+    .find(isProgram);
   return setpriv === undefined ? null : [setpriv, '--pdeathsig', 'KILL', '--'];
-}
-
-function isExecutable(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -70,17 +70,20 @@ export async function reloadPgConfig(line: PgLine, stamp: string): Promise<void>
   await awaitPgCondition(line, isInForce, 'load its settings');
 }
 
-/** Asks until an SQL condition is true. `goal` completes the sentence "PostgreSQL did not …". `urge` runs after each no. */
+/**
+ * Asks until an SQL condition is true, and calls `onFalse` each time it is not. `goal` completes the sentence
+ * "PostgreSQL did not …".
+ */
 export async function awaitPgCondition(
   line: PgLine,
   condition: string,
   goal: string,
-  urge?: () => Promise<void>,
+  onFalse?: () => Promise<void>,
 ): Promise<void> {
   const end = performance.now() + 60_000;
   while ((await line.query(`select where ${condition}`)).length === 0) {
     if (performance.now() > end) throw new Error(`PostgreSQL did not ${goal} within a minute`);
-    await urge?.();
+    await onFalse?.();
     await wait(10);
   }
 }
