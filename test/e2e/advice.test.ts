@@ -8,6 +8,7 @@ import { advice } from './advice/advice.ts';
 import { newUser, type User, type SaidWithCode } from './advice/user.ts';
 import type { Recipe } from './advice/recipe.ts';
 import { waysOut } from './advice/ways-out.ts';
+import { takeDown } from './replab.ts';
 
 /**
  * Every error says how to get out of it. Here each situation is created for real, the fix is taken from what is
@@ -46,7 +47,7 @@ test('where clusters come and go', { timeout: 300_000 }, async () => {
     const clusters = await list();
     // A `reset` is enough if the last recipe began with the same cluster, and has left it up with the same nodes.
     if (up !== null && isDeepStrictEqual(last, { up, clusters })) return void (await user.ok('reset'));
-    for (const { name } of clusters) await user.ok(`down -c ${name}`);
+    await takeDown(user.shell);
     if (up !== null) await user.ok(`up -q ${up}`);
     last = { up, clusters: await list() };
   };

@@ -4,7 +4,6 @@ import { expect, test } from 'vitest';
 import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
 import { cluster, reusedCluster } from './replab.ts';
 
-/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 interface Changed {
@@ -110,7 +109,7 @@ test('a replaced leader cannot remove the nodes that have the newer writes', asy
 
 test('under quorum and load, failover and switchover get their votes and lose nothing', async () => {
   const { ok, json } = await reused(...quorum);
-  await ok('load', 'register', '--rate', '100/s', '--background');
+  await ok('load', 'register', '--background');
   const first = await json<Changed>('failover');
   expect(first).toMatchObject({ replaced: 'n1', from: null });
   expect(await json('switchover', 'n1')).toMatchObject({ node: 'n1', from: first.node });

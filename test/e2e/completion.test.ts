@@ -28,7 +28,7 @@ function isInstalled(name: string): boolean {
   return spawnSync(name, ['-c', 'true']).status === 0;
 }
 
-/** The test at a terminal loads it as a user does. */
+/** The script, made once. Only the test at a terminal gets it from a process. */
 const forBash = await shell().ok('completion', 'bash');
 
 /** The completions of bash for a line with the cursor at its end. `line` has no single quotes. */

@@ -1,14 +1,14 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { openCluster, type ClusterConnection } from '../../src/cluster/client/cluster-connection.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
-import { others } from '../app/commands/changing.ts';
+import { others as notChanging } from '../app/commands/changing.ts';
 import { root } from '../support/root.ts';
-import { tempDir, until } from '../support/until.ts';
+import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
-import { bin, cluster, shell, type Shell } from './replab.ts';
+import { bin, cluster, shell, takeDown, type Shell } from './replab.ts';
 
 /** Those that start or end clusters run where there is none, or one of their own. */
 const alone = [
@@ -126,11 +126,8 @@ async function restore(healthy: ClusterConnection): Promise<void> {
 
 /** Examples read and write files of the folder that they run in, so the test gets a new one. */
 function enterNewFolder(): void {
-  const [former, folder] = [process.cwd(), tempDir()];
   // `check` is shown with them.
-  cpSync(join(root, 'test/verify/checkers/histories'), folder, { recursive: true });
-  process.chdir(folder);
-  onTestFinished(() => process.chdir(former));
+  cpSync(join(root, 'test/verify/checkers/histories'), enterTempDir(), { recursive: true });
 }
 
 /** They name the first fault and the first load of a cluster, so they come first. */
@@ -173,7 +170,7 @@ describe('examples work as they stand', () => {
         await own.ok('wait', 'caught-up', '-q');
       }
       // The lines of a `shell` may write.
-      isChanged = !others.includes(name) || name === 'shell' || before[run] !== undefined;
+      isChanged = !notChanging.includes(name) || name === 'shell' || before[run] !== undefined;
       if (before[run] !== undefined) await own.ok(...before[run]);
       if (endless.includes(run)) await expectEndless(run, own);
       else await expectDone(example, own);
@@ -195,8 +192,7 @@ describe('examples work as they stand', () => {
       const own = shell();
       if (before[example.run] !== undefined) await own.ok(...before[example.run]!);
       await expectDone(example, own);
-      const { clusters } = await own.json<{ clusters: readonly { name: string }[] }>('ls');
-      for (const one of clusters) await own.ok('down', '-c', one.name);
+      await takeDown(own);
     }
   });
 });

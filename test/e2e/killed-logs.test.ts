@@ -33,10 +33,12 @@ test(
       if (isStored) acknowledged.push(id);
       return isStored;
     };
-    // While the leader is down, `until` keeps the clients from spinning.
+    // While the leader is down, `until` keeps the clients from spinning. It would hide an exception.
+    const thrown: unknown[] = [];
+    const tryInsert = () => insert().catch((error: unknown) => void thrown.push(error));
     const write = async (): Promise<void> => {
       while (!writing.signal.aborted)
-        await until('a write', () => writing.signal.aborted || insert(), { deadlineMs: 120_000 });
+        await until('a write', () => writing.signal.aborted || tryInsert(), { deadlineMs: 120_000 });
     };
     const awaitWrites = async (): Promise<void> => {
       const wanted = acknowledged.length + 20;
@@ -60,6 +62,7 @@ test(
       writing.abort();
       await Promise.all(clients);
     }
+    expect(thrown).toEqual([]);
     await ok('wait', 'converged');
     for (const { id } of nodes) {
       const select = (sql: string) => json<{ value: unknown }>('sql', sql, '--read', id);

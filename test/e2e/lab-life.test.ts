@@ -1,10 +1,10 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
 import { isAlive } from '../../src/cluster/control/process-identity.ts';
-import { tempDir, until } from '../support/until.ts';
+import { enterTempDir, until } from '../support/until.ts';
 import { bitten, folderOf, kept, labOf, runJson } from './labs.ts';
 import { identitiesIn } from './remains.ts';
 import { bin, shell, type Shell } from './replab.ts';
@@ -130,9 +130,7 @@ describe('lab step, lab new', () => {
 
   test('new: a lab that passes, fails without its fix, and is not written over', async () => {
     const own = shell();
-    const former = process.cwd();
-    process.chdir(tempDir());
-    onTestFinished(() => process.chdir(former));
+    enterTempDir();
     expect((await own.say(['lab', 'new', 'mine'])).exit).toBe(0);
     expect((await own.say(['lab', 'list'])).stdout).toMatch(/^mine /m);
     expect((await own.say(['lab', 'run', 'mine'])).exit).toBe(0);

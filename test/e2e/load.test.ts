@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { until } from '../support/until.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
-/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 interface Report {

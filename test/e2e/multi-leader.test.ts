@@ -8,7 +8,6 @@ import { startInMode } from './typing.ts';
 
 const twoRegions = (policy = 'lww-hlc') => `--regions eu:n1,n2/us:n3 --latency 10ms --conflict ${policy}`;
 const reused = reusedCluster();
-/** Tests with the same flags follow each other, and so share a cluster. */
 const start = (flags = twoRegions()) => startInMode('multi-leader', flags, reused);
 
 test.for([
@@ -33,6 +32,7 @@ test.for([
   ['merge', ['1/2'], 0],
   ['record', ['2', '1'], 0],
   ['custom=labs/handlers/highest-bid.ts', ['2'], 1],
+  // Last, because the next tests go on with its cluster.
   ['lww-hlc', ['1'], 1],
 ] as const)(
   '%s: a conflict across a partition is listed, and all nodes converge',

@@ -85,7 +85,7 @@ export function shell(stateHome = tempDir()): Shell {
 }
 
 /** Ends all clusters of a shell. */
-async function takeDown({ ok, json }: Shell): Promise<void> {
+export async function takeDown({ ok, json }: Shell): Promise<void> {
   const { clusters } = await json<Listed>('ls');
   for (const { name } of clusters) await ok('down', '-c', name);
 }

@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { tempDir } from '../support/until.ts';
 import { cluster, reusedCluster, type Shell } from './replab.ts';
 
-/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 interface Got {
@@ -51,7 +50,7 @@ test('a session is told once of what is lost, and goes on; so are its writes', a
 
 test('over shards, each log is asked for what was written in it', async () => {
   const { ok, say, json } = await cluster(...named, '--shards', '2');
-  // x is in shard 0, y in shard 1, as the README says; n2 leads that.
+  // x is in shard 0, y in shard 1, as docs/shards.md says; n2 leads that.
   await ok('put', 'x', '1', '--as', 'alice');
   await ok('put', 'y', '1', '--as', 'alice');
   await ok('wait', 'caught-up');

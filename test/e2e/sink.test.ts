@@ -7,7 +7,6 @@ import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 import { cluster, reusedCluster, shell, type Shell } from './replab.ts';
 
-/** The tests that share a cluster come last, so that it does not idle beside the others. */
 const reused = reusedCluster();
 
 /** Runs each text as one transaction at n1. */

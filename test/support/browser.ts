@@ -3,6 +3,8 @@ import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import { installed } from './installed.ts';
 
+export const windowSize = { width: 1280, height: 1000 };
+
 export function hasBrowser(): boolean {
   return installed(['chromium'], 'apt install chromium');
 }
@@ -25,7 +27,7 @@ export async function openPage(
   file: string,
   options: BrowserContextOptions = {},
 ): Promise<OpenedPage> {
-  const page = await browser.newPage({ viewport: { width: 1280, height: 1000 }, ...options });
+  const page = await browser.newPage({ viewport: windowSize, ...options });
   const url = pathToFileURL(file).href;
   const problems: string[] = [];
   page.on('console', (message) => problems.push(`console: ${message.text()}`));

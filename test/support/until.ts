@@ -68,6 +68,14 @@ export function tempDir(): string {
   return dir;
 }
 
+/** Makes a new folder the current one until the test ends. Other files share this process, and expect the former one. */
+export function enterTempDir(): string {
+  const [former, dir] = [process.cwd(), tempDir()];
+  process.chdir(dir);
+  onTestFinished(() => process.chdir(former));
+  return dir;
+}
+
 /** Cleans up when the test ends, or, outside of a test, when the file or `describe` does. */
 export function atEnd(clean: () => void | Promise<void>): void {
   if (TestRunner.getCurrentTest() === undefined) afterAll(clean);

@@ -13,6 +13,7 @@ import {
   openPage,
   readLabels,
   waitForDrawing,
+  windowSize,
   type OpenedPage,
 } from '../../support/browser.ts';
 import { makePage, sampleTimeline } from './sample-page.ts';
@@ -38,7 +39,7 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
     shared ??= await openPage(browser, file);
     const { page } = shared;
     await page.mouse.move(0, 0);
-    await page.setViewportSize(viewport ?? { width: 1280, height: 1000 });
+    await page.setViewportSize(viewport ?? windowSize);
     await page.emulateMedia({ media: null, colorScheme });
     await page.goto(pathToFileURL(file).href);
     await waitForDrawing(page);
@@ -49,14 +50,14 @@ describe.skipIf(!hasBrowser())('a page in a browser', () => {
   async function open(options: Options = {}, data: PageData = makePage(sampleTimeline)) {
     const file = join(folder, 'page.html');
     writeFileSync(file, await renderPage(data));
-    const needsOwn = 'javaScriptEnabled' in options || 'hasTouch' in options;
-    const known = needsOwn ? 0 : (shared?.problems.length ?? 0);
-    const { page, problems } = await (needsOwn
+    const needsOwnWindow = 'javaScriptEnabled' in options || 'hasTouch' in options;
+    const earlierProblems = needsOwnWindow ? 0 : (shared?.problems.length ?? 0);
+    const { page, problems } = await (needsOwnWindow
       ? openPage(browser, file, options)
       : loadInShared(file, options));
     onTestFinished(async () => {
-      if (needsOwn) await page.close();
-      expect(problems.slice(known)).toEqual([]);
+      if (needsOwnWindow) await page.close();
+      expect(problems.slice(earlierProblems)).toEqual([]);
     });
     return page;
   }

@@ -12,7 +12,7 @@ import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';
 import { launchCluster, type Launched } from '../../../src/cluster/supervisor/launch.ts';
 import { tempDir, until } from '../../support/until.ts';
 
-/** A cluster of real processes, from source, that is ended with its test (or its describe) whatever becomes of it. */
+/** A cluster of real processes that is ended with its test (or its describe) whatever becomes of it. */
 export async function launch(root: string, spec: ClusterSpec): Promise<Launched> {
   endAfterTest(root, spec.name);
   return await launchCluster({ root, name: spec.name, spec });

@@ -37,6 +37,7 @@ export interface NotMade {
 
 export type Advice = readonly Recipe[] | ForPeople | NotMade;
 
+/** A recipe with a cluster of its own, in one line. */
 export function onCluster(
   up: string,
   before: readonly string[],
