@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { folderOf, kept, labOf } from './labs.ts';
 import { shell, type Shell } from './replab.ts';
@@ -71,7 +72,10 @@ describe('lab run, in a terminal', () => {
     await terminal.shows('a) Yes.');
     await terminal.shows('Your answer b: ✕ not what happened');
     await terminal.shows('Right predictions: 0 of 1');
-    const [, cluster] = /watch -c (lab-\S+)/.exec(terminal.lines().join('\n'))!;
+    // The path of this terminal has the clone's `bin`, and that of another one may not. A long line is broken.
+    const hint = /in another terminal:\s+([^]*?lab-\S+-[0-9a-f]{4})\b/.exec(terminal.lines().join('\n'))![1]!;
+    const [program, cluster] = hint.replaceAll(/[\s\\]/g, '').split('watch-c');
+    expect(program).toBe(join(root, 'bin/replab'));
     expect(await own.ok('status', '-c', cluster!)).toContain('n1 leads');
     const named = await own.run(['status'], { env: { REPLAB_CLUSTER: cluster! } });
     expect(named.stdout).toContain('n1 leads');

@@ -1,7 +1,7 @@
 import { delimiter, dirname, join, relative } from 'node:path';
 import { isProgram } from '../../cluster/control/is-program.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
-import { findLink, findNpxSpec, isOfProject } from './installed.ts';
+import { findLink, findNpxSpec, isOfProject, leadsTo } from './installed.ts';
 
 export interface Started {
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -16,7 +16,7 @@ export interface Started {
  * npx finds this replab: elsewhere, npx would ask the registry for a package of that name.
  */
 export function calledAs({ env, cwd, program }: Started): string {
-  if (userPath(env).some((folder) => isProgram(join(folder, 'replab')))) return 'replab';
+  if (hasReplab(userPath(env))) return 'replab';
   const from = userFolder(env, cwd);
   if (from !== null && isOfProject(program, from)) return 'npx replab';
   const spec = findNpxSpec(program, from);
@@ -27,6 +27,22 @@ export function calledAs({ env, cwd, program }: Started): string {
   if (near.length >= path.length) return quoteWord(path);
   // A shell looks for a name without a slash on the path only.
   return quoteWord(near.includes('/') ? near : `./${near}`);
+}
+
+/**
+ * The same for another terminal. It may be in another folder, and lacks the `bin` of a clone if the user has put that on
+ * the path only for this one.
+ */
+export function calledElsewhere(started: Started): string {
+  const { env, program } = started;
+  const here = calledAs(started);
+  if (here.startsWith('npx ')) return here;
+  const lasting = userPath(env).filter((folder) => !leadsTo(folder, dirname(program)));
+  return hasReplab(lasting) ? 'replab' : quoteWord(findLink(program) ?? program);
+}
+
+function hasReplab(folders: readonly string[]): boolean {
+  return folders.some((folder) => isProgram(join(folder, 'replab')));
 }
 
 /** npm runs a script in the folder of its package, while the user's shell stays where it was. */

@@ -20,7 +20,7 @@ export interface Host {
   errorColumns?(): number | undefined;
   readonly interrupts: Interrupts;
   /** The start of suggested command lines: see `called-as.ts`. `replab` if absent. */
-  calledAs?(): string;
+  calledAs?(where?: 'in another terminal'): string;
   readonly stdin: Context['stdin'];
   progress(enabled: boolean): ProgressLine;
   /**

@@ -51,7 +51,7 @@ function readManifest(folder: string): NpxManifest {
   }
 }
 
-function leadsTo(link: string, program: string): boolean {
+export function leadsTo(link: string, program: string): boolean {
   try {
     return realpathSync(link) === program;
   } catch {

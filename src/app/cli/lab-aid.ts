@@ -30,6 +30,7 @@ export function labAid(
     self: [process.execPath, process.argv[1]!],
     // In `replab shell` the word `replab` is optional, but users need it in other terminals.
     called: calledAs?.() || 'replab',
+    calledElsewhere: calledAs?.('in another terminal') ?? 'replab',
     columns: columns > 0 ? columns : null,
     width,
     readable: (markdown) => readable(markdown, width, wantsColour(process.stdout, process.env)),

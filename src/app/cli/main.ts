@@ -2,7 +2,7 @@ import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/er
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { ownFile } from '../commands/own-files.ts';
 import { plain } from '../commands/style.ts';
-import { calledAs } from './called-as.ts';
+import { calledAs, calledElsewhere } from './called-as.ts';
 import type { Host } from './host.ts';
 import { printError, wantsColour } from './output.ts';
 import { createProgress } from './progress.ts';
@@ -74,7 +74,10 @@ async function executeLine(): Promise<number> {
     colour: wantsColour(process.stdout, process.env),
     columns: () => process.stdout.columns,
     errorColumns: () => process.stderr.columns,
-    calledAs: () => calledAs({ env: process.env, cwd: currentFolder(), program: ownFile('bin/replab') }),
+    calledAs(where) {
+      const started = { env: process.env, cwd: currentFolder(), program: ownFile('bin/replab') };
+      return where === undefined ? calledAs(started) : calledElsewhere(started);
+    },
     interrupts,
     stdin: async (limit) => (await import('../commands/input.ts')).readWhole(process.stdin, limit),
     progress: (enabled) => createProgress(process.stderr, enabled),

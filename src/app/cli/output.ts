@@ -17,7 +17,7 @@ export interface Output {
   /** The random choices of the command; null before it runs. */
   readonly chance: Chance | null;
   /** As in `Host`. */
-  calledAs?(): string;
+  calledAs?(where?: 'in another terminal'): string;
   /** As in `Host`. */
   columns?(): number | undefined;
   /** As in `Host`. */

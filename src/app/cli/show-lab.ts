@@ -47,7 +47,15 @@ export async function showLab(
       progress.saveProgress(context.root, lab, came);
       said.push(leftText(lab.name, `${called} lab run ${wordFor(lab)}`, came, course.chapters.length));
     };
-    await openLabScreen(course, before, false, { stdin, stdout, colour, called, signal, onOpen, onEnd });
+    await openLabScreen(course, before, false, {
+      stdin,
+      stdout,
+      colour,
+      called: aid.calledElsewhere,
+      signal,
+      onOpen,
+      onEnd,
+    });
   } finally {
     const { dir, left } = await course.close(predictions);
     for (const one of course.failures) {

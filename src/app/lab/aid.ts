@@ -20,6 +20,8 @@ export interface LabAid {
   readonly self: readonly string[];
   /** The start of command lines as the user types them. */
   readonly called: string;
+  /** The same in another terminal. */
+  readonly calledElsewhere: string;
   /** The width of the terminal; null if there is none. */
   readonly columns: number | null;
   /** Text for people is folded to this width. */

@@ -43,7 +43,7 @@ export async function* stepLab(lab: Lab, options: StepOptions): AsyncGenerator<S
     yield said(() => [
       aid.readable('Enter runs the next command. You can also type a command of your own. q leaves.'),
       'To look at the cluster from another terminal:',
-      `  ${aid.called} watch -c ${run.place.cluster}`,
+      `  ${aid.calledElsewhere} watch -c ${run.place.cluster}`,
     ]);
     yield* steps.all();
   } finally {

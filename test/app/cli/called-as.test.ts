@@ -1,7 +1,7 @@
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { calledAs, pageTypedAs, withCommand } from '../../../src/app/cli/called-as.ts';
+import { calledAs, calledElsewhere, pageTypedAs, withCommand } from '../../../src/app/cli/called-as.ts';
 import { tempDir } from '../../support/until.ts';
 
 /** Makes a package in `dir`, and a link to its program if `link` is given. Returns the path of the program. */
@@ -40,6 +40,19 @@ describe('suggested commands begin with what the user’s shell can start', () =
     expect(from(clone, { ...script, INIT_CWD: clone })).toBe('bin/replab');
     expect(from(clone, { ...script, INIT_CWD: join(clone, 'labs') })).toBe('../bin/replab');
     expect(from(clone, { ...underNpm(clone), npm_command: 'exec' })).toBe('bin/replab');
+  });
+
+  test('another terminal has neither the folder of this one, nor a clone on its path', () => {
+    const home = realpathSync(tempDir());
+    const clone = install(join(home, 'clone'));
+    for (const env of [{}, { PATH: dirname(clone) }, { PATH: `${dirname(clone)}/` }])
+      expect(calledElsewhere({ env, cwd: home, program: clone })).toBe(clone);
+    const link = join(home, 'npm/bin/replab');
+    const program = install(join(home, 'npm/lib/node_modules/replab'), link);
+    expect(calledElsewhere({ env: { PATH: dirname(link) }, cwd: home, program })).toBe('replab');
+    expect(calledElsewhere({ env: {}, cwd: home, program })).toBe(link);
+    const project = join(home, 'app');
+    expect(calledElsewhere({ env: {}, cwd: project, program: installIn(project) })).toBe('npx replab');
   });
 
   test('a global prefix that is not on the path', () => {

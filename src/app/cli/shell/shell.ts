@@ -126,7 +126,7 @@ async function runWords(words: readonly string[], { host, interrupts }: ShellOpt
     out: (said) => isOver || host.out(said),
     err: (said) => isOver || host.err(said),
     interrupts,
-    calledAs: () => '',
+    calledAs: (where) => (where === undefined ? '' : (host.calledAs?.(where) ?? 'replab')),
     stdin: () =>
       Promise.reject(shellUsageError('The shell itself reads standard input: use --file instead.')),
     shell: null,

@@ -27,6 +27,7 @@ export interface TaskSessionOptions {
   readonly talk: Talk;
   readonly settings: CourseSettings;
   readonly called: string;
+  readonly calledElsewhere: string;
   /** Called after each change, so that an interruption loses nothing. */
   keep(answer: AnswerFile['tasks'][number]): void;
 }
@@ -123,7 +124,7 @@ export class TaskSession {
 
   /** Starts a new cluster, and runs the set-up and the student's commands on it. */
   async *#restart(): Talking {
-    const { lab, task, talk, settings, called } = this.#options;
+    const { lab, task, talk, settings, calledElsewhere } = this.#options;
     await this.#run?.close(false);
     const run = openTaskRun(lab, settings);
     this.#run = run;
@@ -144,7 +145,7 @@ export class TaskSession {
     }
     if (this.#commands.length > 0) yield this.#showUsed();
     yield talk.text(
-      `To watch from another terminal:\n\n\`\`\`\n${called} watch -c ${run.place.cluster}\n\`\`\``,
+      `To watch from another terminal:\n\n\`\`\`\n${calledElsewhere} watch -c ${run.place.cluster}\n\`\`\``,
     );
   }
 

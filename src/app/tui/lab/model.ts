@@ -43,7 +43,7 @@ export interface LabModelOptions {
   readonly course: Pick<Course, 'lab' | 'chapters'>;
   readonly progress: LabProgress;
   readonly ascii: boolean;
-  /** The beginning of a command line where the user types it. */
+  /** The beginning of a command line that the user types in another terminal. */
   readonly called: string;
   readonly size: Size;
 }
