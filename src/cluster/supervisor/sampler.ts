@@ -41,6 +41,8 @@ export class Sampler {
   #latest: Round = { seq: 0, reports: new Map() };
   /** The reference of each shard: the replica that the others are compared with. */
   #references: readonly (NodeId | null)[];
+  /** When the latest round ended (`performance.now`). */
+  #latestAtMs = -Infinity;
   #beginnings = 0;
   #running: Promise<Round> | null = null;
   #next: Promise<Round> | null = null;
@@ -104,11 +106,14 @@ export class Sampler {
   }
 
   #schedule(everyMs: number): void {
-    this.#timer = setTimeout(() => void this.#look(), everyMs);
+    const ageMs = performance.now() - this.#latestAtMs;
+    const { seq } = this.#latest;
+    this.#timer = setTimeout(() => void this.#look(seq), Math.max(0, everyMs - ageMs));
   }
 
-  async #look(): Promise<void> {
-    await this.fresh();
+  /** `seq` is the latest round when the timer was set. If a command has caused a newer one, that replaces the regular round. */
+  async #look(seq: number): Promise<void> {
+    if (this.#latest.seq === seq) await this.fresh();
     for (const watcher of this.#watchers) watcher();
     const isBusy = this.#watchers.size > 0 || this.#options.observer.isMoving();
     if (this.#timer !== null) this.#schedule(pace(isBusy, this.#options.nodes.length));
@@ -152,6 +157,7 @@ export class Sampler {
     this.#references = this.#findReferences(answers);
     const reports = new Map([...answers].map(([id, { report }]) => [id, report]));
     this.#latest = { seq: this.#latest.seq + 1, reports };
+    this.#latestAtMs = performance.now();
     if (beginnings === this.#beginnings) {
       observer.note([...answers].map(answerOf));
       for (const listener of this.#listeners) listener(this.#latest);

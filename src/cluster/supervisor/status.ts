@@ -50,6 +50,9 @@ export function buildWithCounters(
   counters: ProxyCounters,
 ): Snapshot {
   const { spec } = world;
+  // Each read of a node's state opens a file in /proc, so the view and the judgement share one read.
+  const nodes = world.nodes.map((node) => observe(node, round, world));
+  const seen = nodes.map((node) => seenNode(node, node.report));
   return buildSnapshot({
     cluster: spec.name,
     mode: spec.mode,
@@ -59,8 +62,8 @@ export function buildWithCounters(
     nowMs: performance.now(),
     phase: world.phase(),
     events: world.events.last,
-    nodes: world.nodes.map((node) => observe(node, round, world)),
-    report: judgeRound(world, round),
+    nodes,
+    report: world.observer.report(seen, performance.now()),
     fields: findModeOf(spec)!.fields,
     addresses: world.addresses,
     links: counters.links,
