@@ -16,7 +16,7 @@ export interface Started {
  * npx finds this replab: elsewhere, npx would ask the registry for a package of that name.
  */
 export function calledAs({ env, cwd, program }: Started): string {
-  if (hasReplab(userPath(env))) return 'replab';
+  if (userPath(env).some((folder) => isProgram(join(folder, 'replab')))) return 'replab';
   const from = userFolder(env, cwd);
   if (from !== null && isOfProject(program, from)) return 'npx replab';
   const spec = findNpxSpec(program, from);
@@ -33,16 +33,9 @@ export function calledAs({ env, cwd, program }: Started): string {
  * The same for another terminal. It may be in another folder, and lacks the `bin` of a clone if the user has put that on
  * the path only for this one.
  */
-export function calledElsewhere(started: Started): string {
-  const { env, program } = started;
-  const here = calledAs(started);
-  if (here.startsWith('npx ')) return here;
+export function calledElsewhere({ env, program }: Started): string {
   const lasting = userPath(env).filter((folder) => !leadsTo(folder, dirname(program)));
-  return hasReplab(lasting) ? 'replab' : quoteWord(findLink(program) ?? program);
-}
-
-function hasReplab(folders: readonly string[]): boolean {
-  return folders.some((folder) => isProgram(join(folder, 'replab')));
+  return calledAs({ env: { PATH: lasting.join(delimiter) }, cwd: null, program });
 }
 
 /** npm runs a script in the folder of its package, while the user's shell stays where it was. */

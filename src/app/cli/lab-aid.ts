@@ -28,7 +28,7 @@ export function labAid(
       return createProgress({ isTTY, columns: room, write: err }, !quiet);
     },
     self: [process.execPath, process.argv[1]!],
-    // In `replab shell` the word `replab` is optional, but users need it in other terminals.
+    // In `replab shell` the word `replab` is optional, but the user may type these hints after the shell has ended.
     called: calledAs?.() || 'replab',
     calledElsewhere: calledAs?.('in another terminal') ?? 'replab',
     columns: columns > 0 ? columns : null,

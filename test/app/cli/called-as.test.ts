@@ -52,7 +52,10 @@ describe('suggested commands begin with what the user’s shell can start', () =
     expect(calledElsewhere({ env: { PATH: dirname(link) }, cwd: home, program })).toBe('replab');
     expect(calledElsewhere({ env: {}, cwd: home, program })).toBe(link);
     const project = join(home, 'app');
-    expect(calledElsewhere({ env: {}, cwd: project, program: installIn(project) })).toBe('npx replab');
+    // Outside of the project, `npx replab` would ask the registry.
+    expect(calledElsewhere({ env: {}, cwd: project, program: installIn(project) })).toBe(
+      join(project, 'node_modules/.bin/replab'),
+    );
   });
 
   test('a global prefix that is not on the path', () => {
