@@ -6,7 +6,7 @@ import {
   type Expectation,
 } from '../../cluster/client/expectation/expectation.ts';
 import type { ExpectationVerdict } from '../../cluster/client/expectation/judge.ts';
-import { growingPause, waitFor } from '../../cluster/client/wait-for.ts';
+import { waitFor } from '../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 
 /**
@@ -36,7 +36,6 @@ export async function judgeExpectation(
       return verdict.truth === true ? null : 'not true';
     },
     withinMs,
-    growingPause,
   );
   return { verdict: verdict!, round: snapshot.seq, rounds, waitedMs };
 }

@@ -4,7 +4,7 @@ import { adviseOnHalt } from '../../cluster/client/engines/halts.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
 import { selectNodes } from '../../cluster/client/selectors.ts';
 import { findingTrouble } from '../../cluster/client/trouble.ts';
-import { growingPause, nodeMissing, waitFor } from '../../cluster/client/wait-for.ts';
+import { nodeMissing, waitFor } from '../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
 import { findRealEngine } from '../../cluster/engines/engines.ts';
@@ -71,7 +71,6 @@ export const waitCommand = defineCommand({
           return missing;
         },
         context.timeoutMs,
-        growingPause,
       );
       const { snapshot, missing, rounds, waitedMs } = waited;
       if (missing !== null) {

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { growingPause } from '../control/growing-pause.ts';
 import type { Missing } from './condition.ts';
 
 /** The node that does not meet the condition yet. A text about a node begins with the node's name. */
@@ -17,20 +18,17 @@ export interface WaitResult {
   readonly waitedMs: number;
 }
 
-/** The default pause between two rounds. `waitedMs` can be too long by one pause. */
-const betweenRoundsMs = 25;
+const leastPauseMs = 25;
 
-/** For waits that may be long: the pause grows to 100 ms, which leaves the processors to the cluster. */
-export function growingPause(waitedMs: number): number {
-  return Math.min(100, Math.max(betweenRoundsMs, waitedMs / 5));
-}
-
-/** Takes fresh snapshots until `condition` holds or `withinMs` are over. It takes at least one. */
+/**
+ * Takes fresh snapshots until `condition` holds or `withinMs` are over. It takes at least one. `waitedMs` can be too long
+ * by one pause. The pauses grow, unless `isTimed` says that the caller reports the time as a measurement.
+ */
 export async function waitFor(
   fresh: () => Promise<Snapshot>,
   condition: (snapshot: Snapshot) => Missing | Promise<Missing>,
   withinMs: number,
-  pauseAfter: (waitedMs: number) => number = () => betweenRoundsMs,
+  { isTimed = false }: { readonly isTimed?: boolean } = {},
 ): Promise<WaitResult> {
   const began = performance.now();
   for (let rounds = 1; ; rounds += 1) {
@@ -39,6 +37,7 @@ export async function waitFor(
     const waitedMs = performance.now() - began;
     if (missing === null || waitedMs >= withinMs)
       return { snapshot, missing, rounds, waitedMs: Math.round(waitedMs) };
-    await pause(Math.min(pauseAfter(waitedMs), withinMs - waitedMs));
+    const pauseMs = isTimed ? leastPauseMs : growingPause(waitedMs, leastPauseMs);
+    await pause(Math.min(pauseMs, withinMs - waitedMs));
   }
 }

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { isOnRealEngine } from '../client/engines/drivers.ts';
 import { readServerKeys } from '../client/engines/server-keys.ts';
@@ -13,6 +12,8 @@ import { doubtSilentNodes, type FinalPlan, type FinalReading } from './final-rea
 import type { HistoryFile } from './history-file.ts';
 import { loadRules } from './modes.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
+import type { Missing } from '../client/condition.ts';
+import { waitFor } from '../client/wait-for.ts';
 
 export interface Finals {
   /** A complete repair came before the reads. */
@@ -36,7 +37,6 @@ export interface FinalsOptions {
   readonly plan: Pick<LoadPlan, 'settleMs' | 'levels' | 'repair'>;
 }
 
-const pauseMs = 20;
 const pageKeys = 1000;
 
 /**
@@ -78,12 +78,9 @@ function noneRead({ nodes }: Snapshot): string {
 }
 
 async function settle(cluster: ClusterConnection, settleMs: number): Promise<Snapshot> {
-  const end = performance.now() + settleMs;
-  for (;;) {
-    const snapshot = await cluster.freshSnapshot();
-    if (nodesToAwait(snapshot).every(isSettled) || performance.now() >= end) return snapshot;
-    await wait(pauseMs);
-  }
+  const findMissing = (seen: Snapshot): Missing =>
+    nodesToAwait(seen).every(isSettled) ? null : 'a node is behind';
+  return (await waitFor(cluster.freshSnapshot, findMissing, settleMs)).snapshot;
 }
 
 /** Nodes that are down or paused do not catch up, so they are not waited for. */

@@ -1,10 +1,10 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../control/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { endProcesses } from '../control/leftovers.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
 import { count } from '../../lib/text.ts';
 import type { ClusterReport } from '../../replication/observer.ts';
+import { beginPauses } from '../control/growing-pause.ts';
 import type { RunningCluster } from './cluster.ts';
 import { judgeRound } from './status.ts';
 import { verifyLinks } from './verify-links.ts';
@@ -48,8 +48,8 @@ async function awaitAnswers({ nodes, sampler }: RunningCluster): Promise<void> {
 export async function catchUp(cluster: RunningCluster, kept: boolean, progress: Progress): Promise<void> {
   const { nodes, sampler, events, spec, roster } = cluster;
   const end = performance.now() + catchUpMs;
-  const pauseMs = 5 + nodes.length;
-  for (let said = ''; ; await wait(pauseMs)) {
+  const pause = beginPauses(5 + nodes.length);
+  for (let said = ''; ; await pause()) {
     const round = await sampler.fresh();
     roster.changes.refuseIfClosed();
     if (kept) await cluster.operator.finishEarlier(round);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { conditions } from '../../../src/cluster/client/conditions.ts';
-import { growingPause, waitFor } from '../../../src/cluster/client/wait-for.ts';
+import { waitFor } from '../../../src/cluster/client/wait-for.ts';
+import { growingPause } from '../../../src/cluster/control/growing-pause.ts';
 import type { NodeObservation } from '../../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
@@ -153,7 +154,7 @@ describe('waitFor', () => {
   });
 
   test('a growing pause leaves short waits alone, and has a limit', () => {
-    expect([0, 125, 250, 60_000].map((waitedMs) => growingPause(waitedMs))).toEqual([25, 25, 50, 100]);
+    expect([0, 125, 250, 60_000].map((waitedMs) => growingPause(waitedMs, 25))).toEqual([25, 25, 50, 100]);
   });
 
   test('looks again until it holds', async () => {

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { withLeaders } from './snapshot.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Losses } from '../modes.ts';
@@ -7,13 +6,13 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { lossLines } from '../../../replication/single-leader/observer/loss-lines.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { count } from '../../../lib/text.ts';
+import { beginPauses } from '../../control/growing-pause.ts';
 
 /** The command that lists lost writes with their values. */
 export function listLost(cluster: string): string {
   return `replab lost -c ${cluster}`;
 }
 
-const pauseMs = 20;
 const patienceMs = 2000;
 
 /**
@@ -23,9 +22,10 @@ const patienceMs = 2000;
 export async function lossesSince(cluster: ClusterConnection, whole: Snapshot): Promise<Losses> {
   const before = withLeaders(whole, 'log');
   const end = performance.now() + patienceMs;
+  const pause = beginPauses(20);
   let snapshot = withLeaders(await cluster.freshSnapshot(), 'log');
   while (isGivingUp(snapshot) && performance.now() < end) {
-    await wait(pauseMs);
+    await pause();
     snapshot = withLeaders(await cluster.freshSnapshot(), 'log');
   }
   const { lost } = snapshot;

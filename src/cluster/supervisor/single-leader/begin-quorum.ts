@@ -1,17 +1,16 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
 import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
 import { ReplabError } from '../../control/errors.ts';
 import type { OperatorDependencies } from '../operator.ts';
+import { beginPauses } from '../../control/growing-pause.ts';
 import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 
 type ShardLeader = AnsweredNode & { readonly shard: number };
 
 const confirmMs = 10_000;
-const lookEveryMs = 10;
 
 /**
  * A member that misses the change to quorum failover can still become the leader without votes, and undo writes that a
@@ -43,7 +42,7 @@ export async function awaitQuorumEverywhere(
   const open = new Set<NodeId>(
     fullMembersOf(leader.status.membership).filter((id) => !isRepeated || lacking.includes(id)),
   );
-  for (; ; await wait(lookEveryMs)) {
+  for (const pause = beginPauses(10); ; await pause()) {
     for (const node of logsOf((await sampler.fresh()).reports, leader.shard))
       if (usesQuorum(node) && (isRepeated || node.status.settingsAt > leader.status.settingsAt))
         open.delete(node.id);

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import {
   successorOf,
@@ -8,6 +7,7 @@ import {
 import { shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies } from '../operator.ts';
 import type { Round } from '../sampler.ts';
+import { beginPauses } from '../../control/growing-pause.ts';
 import { logsOf } from './logs.ts';
 
 /** A slow node may be the only one with the data, so the supervisor waits this long for the answers of all nodes. */
@@ -20,13 +20,12 @@ export async function shardsWithoutEpoch({
   spec,
 }: OperatorDependencies): Promise<readonly number[]> {
   const end = performance.now() + askMs;
-  for (;;) {
+  for (const pause = beginPauses(5 + nodes.length); ; await pause()) {
     const { reports } = await sampler.fresh();
     const known = shardsOf(spec.shards).map((shard) => knowNoEpoch(nodes.length, logsOf(reports, shard)));
     const hasEnded = nodes.some((node) => node.process === null);
     if (!known.includes(null) || performance.now() >= end || hasEnded)
       return shardsOf(spec.shards).filter((shard) => known[shard] === true);
-    await wait(5 + nodes.length);
   }
 }
 

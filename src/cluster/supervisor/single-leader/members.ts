@@ -21,6 +21,7 @@ import type {
   Removal,
   SettingTexts,
 } from '../operator.ts';
+import { beginPauses } from '../../control/growing-pause.ts';
 import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';
@@ -29,7 +30,7 @@ import { shardField } from './running-node.ts';
 const confirmMs = 10_000;
 /** A leader has this long to reach a node that has just started, or whose links have just healed. */
 const reconnectMs = 3000;
-const lookEveryMs = 10;
+const leastPauseMs = 10;
 /** An old leader lives on for this time and sends its clients to the new one. A write that meets its end is unknown. */
 const redirectMs = 500;
 
@@ -90,12 +91,13 @@ async function awaitReconnection(
   removal: Removal,
 ): Promise<readonly LedShard[]> {
   const endMs = performance.now() + reconnectMs;
+  const pause = beginPauses(leastPauseMs);
   let shards = await findLeaders(dependencies);
   if (shards.some(suspectsReachableNode))
     removal.item({ progress: 'waiting until the leader hears all nodes that run' });
   while (shards.some(suspectsReachableNode) && performance.now() < endMs) {
     removal.refuseIfEnded();
-    await wait(lookEveryMs);
+    await pause();
     shards = await findLeaders(dependencies);
   }
   return shards;
@@ -139,7 +141,7 @@ async function awaitRemoval(
   const { name: cluster, regions } = dependencies.spec;
   const endMs = performance.now() + confirmMs + 4 * longestRoundTripMs(regions);
   removal.item({ progress: `waiting until the other nodes no longer count on ${node}` });
-  for (; ; await wait(lookEveryMs)) {
+  for (const pause = beginPauses(leastPauseMs); ; await pause()) {
     const open = (await lookAtShards(dependencies)).map((seen) =>
       seen === null ? { detail: 'the leader was lost during the change' } : findUnconfirmed(node, seen),
     );

@@ -1,4 +1,3 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatEpoch } from '../../../../replication/position.ts';
 import type { ModeOptions } from '../../../../replication/protocol.ts';
@@ -14,6 +13,7 @@ import type { ManagedNode } from '../../node.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 import type { Round } from '../../sampler.ts';
 import { judgeRound } from '../../status.ts';
+import { beginPauses } from '../../../control/growing-pause.ts';
 
 export interface LiveServer extends AnsweredServer {
   readonly node: ManagedNode;
@@ -53,7 +53,7 @@ export async function lookUntil(
   isDone: (look: ServersLook) => boolean,
 ): Promise<ServersLook> {
   const endMs = performance.now() + withinMs;
-  for (; ; await wait(15)) {
+  for (const pause = beginPauses(15); ; await pause()) {
     const look = lookAtRound(dependencies, await dependencies.sampler.fresh());
     dependencies.roster.changes.refuseIfClosed();
     if (isDone(look) || performance.now() >= endMs) return look;
