@@ -1,5 +1,5 @@
 // What replab needs before it can load: its build, and a Node.js that is new enough.
-import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** The nodes call `setAuthorizer` of node:sqlite, which this release added. */
@@ -21,14 +21,4 @@ export function howToBuild() {
   return existsSync(`${root}src`)
     ? `Run \`npm ci\` in ${root}`
     : 'Install replab again, and let npm run its scripts: they build it.';
-}
-
-/** @param {string} path */
-export function isProgram(path) {
-  try {
-    accessSync(path, constants.X_OK);
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
 }

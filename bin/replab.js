@@ -2,12 +2,13 @@
 // Runs the command line: in this process if this Node.js can, else under another one. Node.js 20 must be able to load
 // all files in this folder.
 import module from 'node:module';
-import { isBuilt, isNewEnough, isProgram } from './needs.js';
+import { isBuilt, isNewEnough } from './needs.js';
 
 const { env } = process;
 // A Node.js that is new enough runs the command itself, but it does not hide a mistake in REPLAB_NODE.
 const named = env['REPLAB_NODE'] ?? '';
-const isMisnamed = named !== '' && !isProgram(named);
+const isMisnamed =
+  named !== '' && named !== process.execPath && (await import('./runtime.js')).whyUnusable(named) !== null;
 
 if (isBuilt && isNewEnough(process.versions.node) && !isMisnamed) {
   if (env['REPLAB_HANDED_OVER'] !== undefined) endWithParent();

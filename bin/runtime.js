@@ -70,8 +70,8 @@ function requireUsable(node, fix) {
  * @param {string} node
  * @returns {string | null}
  */
-function whyUnusable(node) {
-  const { error, stdout, stderr } = spawnSync(node, ['--version'], { encoding: 'utf8' });
+export function whyUnusable(node) {
+  const { error, stdout, stderr } = spawnSync(resolve(node), ['--version'], { encoding: 'utf8' });
   if (error !== undefined) return `does not run (${/** @type {NodeJS.ErrnoException} */ (error).code})`;
   const version = /^v(\d+\.\d+\.\d+)/.exec(stdout)?.[1];
   if (version === undefined)

@@ -107,9 +107,11 @@ describe('bin/replab', () => {
   test.for([
     { named: 'missing', why: /missing does not run \(ENOENT\)/ },
     { named: 'old/node', why: /old\/node is Node.js 24.9.0/ },
+    { named: 'true', why: /true does not run as Node.js/ },
   ])('refuses REPLAB_NODE=$named', async ({ named, why }) => {
     const { home, run } = setUp({ version: '24.10.0' });
     writeNode(join(home, 'old'), '24.9.0');
+    writeFileSync(join(home, 'true'), '#!/bin/sh\n', { mode: 0o755 });
     const ran = await run([], { more: { REPLAB_NODE: join(home, named) } });
     expect(ran).toMatchObject({ exitCode: 7, stdout: '', stderr: expect.stringMatching(why) });
   });
