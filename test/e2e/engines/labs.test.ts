@@ -4,14 +4,18 @@ import { bitten, folderOf, labOf, runJson } from '../labs.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
-/** The measures that are the same in every run, by lab. Each lab checks the rest itself. */
+/** The measures that every run must have, by lab. Each lab checks the rest itself. */
 type Expected = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
 
 const withOneLeader = (isRedis: boolean): Expected => ({
   'leader-follower': {},
   'sync-async': {},
   'new-follower': { 'data of the two nodes': 'equal' },
-  'follower-catch-up': { 'full copies, long log and a crash': isRedis ? 1 : 0 },
+  'follower-catch-up': {
+    'full copies, long log and a crash': isRedis ? 1 : 0,
+    'time to catch up, short log (ms)': expect.any(Number),
+    'time to catch up, long log (ms)': expect.any(Number),
+  },
   failover: { 'automatic, new leader': 'n3' },
   'failover-lost-writes': {
     'asynchronous, acknowledged and lost': 3,
@@ -34,7 +38,7 @@ const expected: Readonly<Record<string, Expected>> = {
     },
     'conflict-detection': { 'two updates, title at n1': 'C', 'two updates, title at n2': 'B' },
     'conflict-avoidance': { 'sudden move, city at n1 and n2': ['Boston', 'Rome'] },
-    'topology-circular': { 'counter after one round': '1' },
+    'topology-circular': { 'counter after one round': '1', 'time to catch up (ms)': expect.any(Number) },
   },
   etcd: {
     consensus: { 'weak, leader was unseated': true, 'safe, leader was unseated': false },
