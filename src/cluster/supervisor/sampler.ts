@@ -76,8 +76,8 @@ export class Sampler {
   }
 
   /**
-   * Calls `watcher` after each regular round. The returned function ends that. With a watcher, rounds are as frequent
-   * as while replicas change.
+   * Calls `watcher` after each regular round, or the one that replaced it. The returned function ends that. With a
+   * watcher, rounds are as frequent as while replicas change.
    */
   watch(watcher: () => void): () => void {
     this.#watchers.add(watcher);
@@ -113,9 +113,11 @@ export class Sampler {
 
   /** `seq` is the latest round when the timer was set. If a command has caused a newer one, that replaces the regular round. */
   async #look(seq: number): Promise<void> {
-    if (this.#latest.seq === seq) await this.fresh();
+    const isReplaced = this.#latest.seq !== seq;
+    if (!isReplaced) await this.fresh();
     for (const watcher of this.#watchers) watcher();
-    const isBusy = this.#watchers.size > 0 || this.#options.observer.isMoving();
+    // A requested round may follow the last one too closely to see a change, so it must not slow the pace.
+    const isBusy = isReplaced || this.#watchers.size > 0 || this.#options.observer.isMoving();
     if (this.#timer !== null) this.#schedule(pace(isBusy, this.#options.nodes.length));
   }
 

@@ -21,9 +21,12 @@ test('a requested round replaces the regular one, and a watcher hears of it', as
   await sampler.fresh();
   await vi.advanceTimersByTimeAsync(250);
   unwatch();
-  await vi.advanceTimersByTimeAsync(2000);
+  await vi.advanceTimersByTimeAsync(2100);
+  // Only a regular round can show that nothing changes.
+  await sampler.fresh();
+  await vi.advanceTimersByTimeAsync(1300);
   sampler.stop();
 
-  expect(roundsAtMs).toEqual([0, 200, 350, 550, 750, 1750]);
+  expect(roundsAtMs).toEqual([0, 200, 350, 550, 750, 1750, 2700, 2900, 3900]);
   expect(watched).toEqual([2, 3, 4]);
 });
