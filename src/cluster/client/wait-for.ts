@@ -22,13 +22,13 @@ const leastPauseMs = 25;
 
 /**
  * Takes fresh snapshots until `condition` holds or `withinMs` are over. It takes at least one. `waitedMs` can be too long
- * by one pause. The pauses grow, unless `isTimed` says that the caller reports the time as a measurement.
+ * by one pause. The pauses grow, except for a command that must report its own duration exactly (`keepsShortPause`).
  */
 export async function waitFor(
   fresh: () => Promise<Snapshot>,
   condition: (snapshot: Snapshot) => Missing | Promise<Missing>,
   withinMs: number,
-  { isTimed = false }: { readonly isTimed?: boolean } = {},
+  { keepsShortPause = false }: { readonly keepsShortPause?: boolean } = {},
 ): Promise<WaitResult> {
   const began = performance.now();
   for (let rounds = 1; ; rounds += 1) {
@@ -37,7 +37,7 @@ export async function waitFor(
     const waitedMs = performance.now() - began;
     if (missing === null || waitedMs >= withinMs)
       return { snapshot, missing, rounds, waitedMs: Math.round(waitedMs) };
-    const pauseMs = isTimed ? leastPauseMs : growingPause(waitedMs, leastPauseMs);
+    const pauseMs = keepsShortPause ? leastPauseMs : growingPause(waitedMs, leastPauseMs);
     await pause(Math.min(pauseMs, withinMs - waitedMs));
   }
 }

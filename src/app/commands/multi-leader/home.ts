@@ -181,7 +181,7 @@ async function awaitDrain(
     if (missing !== null) context.progress(`draining ${someOf(olds)}: ${missing}`);
     return missing;
   };
-  return (await waitFor(cluster.freshSnapshot, report, Infinity, { isTimed: true })).waitedMs;
+  return (await waitFor(cluster.freshSnapshot, report, Infinity, { keepsShortPause: true })).waitedMs;
 }
 
 function usage(message: string): ReplabError {

@@ -62,7 +62,7 @@ export async function awaitJoin(
       throw new ReplabError('not-joined', { ...facts, awaited: node, detail });
     },
     Number.POSITIVE_INFINITY,
-    { isTimed: true },
+    { keepsShortPause: true },
   );
 }
 

@@ -1,3 +1,4 @@
+import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatEpoch } from '../../../../replication/position.ts';
 import type { ModeOptions } from '../../../../replication/protocol.ts';
@@ -13,7 +14,6 @@ import type { ManagedNode } from '../../node.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 import type { Round } from '../../sampler.ts';
 import { judgeRound } from '../../status.ts';
-import { beginPauses } from '../../../control/growing-pause.ts';
 
 export interface LiveServer extends AnsweredServer {
   readonly node: ManagedNode;
@@ -46,14 +46,14 @@ export function lookAtRound(dependencies: OperatorDependencies, round: Round): S
   };
 }
 
-/** Probes until `isDone` or the end of the time, and returns the last look. */
+/** Probes until `isDone` or the end of the time, and returns the last look. The pause stays short, because writes may wait. */
 export async function lookUntil(
   dependencies: OperatorDependencies,
   withinMs: number,
   isDone: (look: ServersLook) => boolean,
 ): Promise<ServersLook> {
   const endMs = performance.now() + withinMs;
-  for (const pause = beginPauses(15); ; await pause()) {
+  for (; ; await wait(15)) {
     const look = lookAtRound(dependencies, await dependencies.sampler.fresh());
     dependencies.roster.changes.refuseIfClosed();
     if (isDone(look) || performance.now() >= endMs) return look;
