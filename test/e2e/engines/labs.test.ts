@@ -1,6 +1,10 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { root } from '../../support/root.ts';
 import { tempDir } from '../../support/until.ts';
 import { bitten, folderOf, labOf, runJson } from '../labs.ts';
+import { expectFailureWithoutFix } from '../own-labs/controls.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 
@@ -65,6 +69,16 @@ for (const [engine, labs] of Object.entries(expected)) {
       expect(ran).toMatchObject({ engine, verdict: 'passed' });
       expect(Object.fromEntries(ran.measures.map(({ name, value }) => [name, value]))).toMatchObject(values);
     });
+
+    // own-labs/ has this control for the other files. Redis runs the same labs as PostgreSQL, and starts faster.
+    const withOwnFile = Object.keys(labs).filter((lab) =>
+      existsSync(join(root, 'labs/engines', `${lab}.md`)),
+    );
+    test.for(engine === 'postgres' ? [] : withOwnFile)(
+      '%s fails without its fix',
+      { timeout: 180_000 },
+      (lab) => expectFailureWithoutFix(lab, '--engine', engine),
+    );
   });
 }
 

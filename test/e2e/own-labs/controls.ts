@@ -28,12 +28,11 @@ export function testControls(names: readonly string[]): void {
       expect({ exit: ran.exit, wrong: wrong(ran) }).toEqual({ exit: 0, wrong: [] });
     });
 
-    test('does not without its fix', async () => {
-      const ran = await runJson(shell(), name, '--without-fix');
-      expect({ exit: ran.exit, wrong: wrong(ran) }).toMatchObject({
-        exit: 1,
-        wrong: [{ verdict: 'failed' }],
-      });
-    });
+    test('does not without its fix', () => expectFailureWithoutFix(name));
   });
+}
+
+export async function expectFailureWithoutFix(name: string, ...flags: readonly string[]): Promise<void> {
+  const ran = await runJson(shell(), name, ...flags, '--without-fix');
+  expect({ exit: ran.exit, wrong: wrong(ran) }).toMatchObject({ exit: 1, wrong: [{ verdict: 'failed' }] });
 }
