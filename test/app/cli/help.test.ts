@@ -53,7 +53,8 @@ describe('help', () => {
     for (const topic of topics) {
       expect(commandNames).not.toContain(topic.name);
       expect(general).toContain(`  ${topic.name} `);
-      expect(topic.text).toMatch(/^# .+\n/);
+      // A title is a phrase of its own: with the topic before it, it would read "Log-kinds: …".
+      expect(topic.text).toMatch(/^# [^:\n]+\n/);
       const text = readable(topic.text, 80, false);
       expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
       // Four backquotes enclose a Markdown file to copy, so it must keep every mark.
