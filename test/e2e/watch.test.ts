@@ -40,7 +40,7 @@ describe('watch, in a terminal', () => {
     terminal.type('q1');
     await terminal.shows('[1 overview]');
     terminal.type('q');
-    await expectEnd(watching, 0, /The cluster c1 goes on/);
+    await expectEnd(watching, 0, /The cluster c1 goes on[^]* status -c c1`[^]* down -c c1`/);
     expect(await own.ok('get', 'x')).toBe('one two\n');
   });
 

@@ -100,10 +100,13 @@ class Screen {
         return;
       case 'run':
         return void this.#run(effect.words);
-      case 'leave':
+      case 'leave': {
+        // Without the name, `down` would end the user's own cluster instead of that of a lab.
+        const { name } = this.#screen.cluster;
         return this.#terminal.end(
-          `The cluster ${this.#screen.cluster.name} goes on. \`replab status\` shows it, \`replab down\` ends it.`,
+          `The cluster ${name} goes on.\n\`replab status -c ${name}\` shows it.\n\`replab down -c ${name}\` ends it.`,
         );
+      }
       case 'interrupt':
         return this.#terminal.fail(new ReplabError('interrupted'));
       case 'suspend':
