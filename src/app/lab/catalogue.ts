@@ -23,7 +23,7 @@ export function labNameFault(name: string): string | null {
  * replab, then in the current folder. Throws `no-such-lab`, `bad-lab`.
  */
 export function openLab(dir: string | null, asked: string): Lab {
-  if (asked.endsWith('.md')) return readFrom(resolve(asked), asked);
+  if (/\.md$/i.test(asked)) return readFrom(resolve(asked), asked);
   const folder = dir ?? ownLabs();
   const names = labNames(folder);
   if (names.includes(asked)) return readFrom(join(folder, `${asked}.md`), asked);
@@ -134,7 +134,7 @@ export function compareRefs(a: string, b: string): number {
 }
 
 function readFrom(path: string, asked: string): Lab {
-  const name = basename(path, '.md');
+  const name = basename(path).replace(/\.md$/i, '');
   const fault = labNameFault(name);
   if (fault !== null) throw mistake(fileText(path), 1, fault);
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined)

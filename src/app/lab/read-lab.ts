@@ -25,7 +25,7 @@ const language = 'replab';
  */
 export function readLab(name: string, file: string, text: string, engine: string | null = null): Lab {
   // Some editors begin a file with a byte order mark.
-  const source = text.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n');
+  const source = text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
   const { front, body, bodyLine } = readFront(file, source);
   const runsOn = front.engines.find((one) => one === engine) ?? front.engines[0]!;
   const reader = new BodyReader(file, front.engines, runsOn);

@@ -36,6 +36,7 @@ describe('the catalogue', () => {
     const dir = folder(['stale-reads.md']);
     expect(openLab(dir, 'stale-reads')).toMatchObject({ name: 'stale-reads' });
     expect(openLab('/nowhere', join(dir, 'stale-reads.md'))).toMatchObject({ name: 'stale-reads' });
+    expect(openLab(null, join(folder(['one.MD']), 'one.MD'))).toMatchObject({ name: 'one' });
     expect(() => openLab(dir, 'stale-read')).toThrow('no-such-lab');
     expect(() => openLab(dir, 'none.md')).toThrow('no-such-lab');
     expect(wordFor(openLab(dir, 'stale-reads'))).toBe(join(dir, 'stale-reads.md'));

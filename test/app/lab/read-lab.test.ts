@@ -147,8 +147,8 @@ describe('a lab', () => {
     expect(chapter?.sections.map(({ kind }) => kind)).toEqual(['prose', 'predict', 'prose', 'explain']);
   });
 
-  test('may have Windows line ends', () => {
-    expect(readLab('one', 'one.md', `\uFEFF${[...front, ...body].join('\r\n')}`).sections).toEqual(
+  test.for(['\r\n', '\r'])('may have a BOM, and %j as line end', (end) => {
+    expect(readLab('one', 'one.md', `\uFEFF${[...front, ...body].join(end)}`).sections).toEqual(
       lab().sections,
     );
   });
