@@ -111,10 +111,12 @@ test('(e) 8: what changes something answers with its event, and others can wait 
   const killed = await json<{ event: number }>('kill', 'n2');
   expect(killed.event).toBeGreaterThan(event);
   await ok('wait', 'leader', '--after', String(killed.event));
-  expect(await say(['wait', 'leader', '--after', '100000', '--timeout', '200ms'])).toMatchObject({
-    exit: 5,
-    stderr: expect.stringContaining('Event 100000 has not happened'),
-  });
+  for (const condition of ['leader', 'no-leader']) {
+    expect(await say(['wait', condition, '--after', '100000', '--timeout', '200ms'])).toMatchObject({
+      exit: 5,
+      stderr: expect.stringMatching(/Event 100000 has not happened[^]*fix: End the fault/),
+    });
+  }
   const names = async (...filters: readonly string[]) =>
     (await ok('events', '--json', ...filters))
       .trim()

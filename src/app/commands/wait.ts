@@ -80,7 +80,7 @@ export const waitCommand = defineCommand({
           what: `Waiting for ${args.condition}`,
           within: formatDuration(context.timeoutMs),
           detail: missing,
-          ...wayOut(args.condition, asked, snapshot, missing),
+          ...(snapshot.events < options.after ? {} : wayOut(args.condition, asked, snapshot, missing)),
         });
       }
       return {
