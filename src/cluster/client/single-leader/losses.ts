@@ -45,7 +45,9 @@ function earlierText(before: LostView, now: LostView): readonly string[] {
   const [earlier, all] = [sumOf(before), sumOf(now)];
   if (earlier === 0 || all === 0) return [];
   return [
-    earlier < all ? `the count was ${earlier} before this command` : 'replab had already counted this loss',
+    earlier < all
+      ? `the count was ${earlier} before this command`
+      : 'the status showed this loss before this command too',
   ];
 }
 
