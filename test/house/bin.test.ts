@@ -162,7 +162,7 @@ describe('with an old Node.js', () => {
     expect(readdirSync(cache)).toEqual([]);
   });
 
-  test('the next fetch removes what a killed one left, and an empty runtime is no success', async () => {
+  test('the next fetch removes what a killed one left, and a damaged runtime is refused', async () => {
     const { cache, setNpm, run } = setUp();
     setNpm(
       '[ -e "$HOME/killed" ] || { : >"$HOME/killed"; kill -KILL $PPID; exit; }; cp "$HOME/node.tgz" "$4"',
@@ -170,8 +170,13 @@ describe('with an old Node.js', () => {
     expect((await run([])).signal).toBe('SIGKILL');
     expect((await run([])).exitCode).toBe(0);
     expect(readdirSync(cache)).toEqual(['node@24.50.0']);
-    writeFileSync(join(cache, 'node@24.50.0/bin/node'), '');
-    expect(await run([])).toMatchObject({ exitCode: 7, stderr: expect.stringContaining('fetches it again') });
+    for (const damaged of ['', '#!/bin/sh\nkill -KILL $$\n']) {
+      writeFileSync(join(cache, 'node@24.50.0/bin/node'), damaged);
+      expect(await run([])).toMatchObject({
+        exitCode: 7,
+        stderr: expect.stringContaining('fetches it again'),
+      });
+    }
   });
 
   test.for(['SIGTERM', 'SIGKILL'] as const)('%s ends the command that it was handed to', async (signal) => {
