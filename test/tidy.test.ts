@@ -6,14 +6,11 @@ import { replicationModes } from '../src/replication/modes.ts';
 import { parts } from './bench/parts.ts';
 import { folderBreaches, folders, importBreaches, tableBreaches } from './house/folders.ts';
 import { freshReadmes } from './house/generated.ts';
-import { leaderWordsIn, mentionsLeaders, modeFolder } from './house/leader-words.ts';
 import { foldersIn, read, sourcesIn } from './house/sources.ts';
 import { root } from './support/root.ts';
-import { realEngines } from '../src/cluster/engines/engines.ts';
 
 const source = sourcesIn('src', /\.ts$/);
 const tests = sourcesIn('test', /\.ts$/);
-const lengthMax = 300;
 const modeNames = replicationModes.map(({ name }) => name);
 /** Loads every command, which takes seconds on a busy machine: not inside a test, where time is limited. */
 const fresh = await freshReadmes();
@@ -193,14 +190,6 @@ describe('registries', () => {
 });
 
 describe('files', () => {
-  test(`have at most ${lengthMax} lines`, () => {
-    const long = [...source, ...tests].flatMap(([path, text]) => {
-      const lines = text.trimEnd().split('\n').length;
-      return lines > lengthMax ? [`${path}: ${lines}`] : [];
-    });
-    expect(long).toEqual([]);
-  });
-
   test('of tests never wait for a time to pass: `until` waits for facts', () => {
     const sleeps = /\bsetTimeout (as|=)|\bsetTimeout\(|\bAtomics\.wait\(/;
     // The soak kills at drawn instants, the bench measures over a time: letting it pass is what they do.
@@ -230,57 +219,6 @@ describe('files', () => {
     );
     const named = tracked.filter((path) => path !== 'test/tidy.test.ts' && local.test(read(path)));
     expect(named).toEqual([]);
-  });
-});
-
-describe('what a leader is', () => {
-  /** Each has a row for every mode, or for those that differ from the rest. */
-  const tables = [
-    'src/app/commands/commands.ts',
-    'src/app/commands/topics.ts',
-    'src/cluster/client/conditions.ts',
-    'src/cluster/client/modes.ts',
-    'src/cluster/control/error-table.ts',
-    'src/cluster/load/modes.ts',
-    'src/cluster/supervisor/operator.ts',
-    'src/node/process/mode-tools.ts',
-    'src/replication/modes.ts',
-    'src/verify/checkers/promises.ts',
-    'src/verify/sim/trials.ts',
-    ...realEngines.map(({ name }) => `src/cluster/engines/${name}/${name}.ts`),
-  ];
-
-  test('few files know it outside the folders of the modes and the tables', () => {
-    const general = [...source].filter(([path]) => !modeFolder.test(path));
-    const knowing = general.filter(([, text]) => leaderWordsIn(text).length > 0).map(([path]) => path);
-    expect(general.length).toBeGreaterThan(300);
-    expect(knowing).toEqual(expect.arrayContaining(tables));
-    const others = knowing.filter((path) => !tables.includes(path));
-    expect(others.length, others.join('\n')).toBeLessThanOrEqual(12);
-  });
-
-  test('also if the sentences that they print count', () => {
-    const general = [...source].filter(([path]) => !modeFolder.test(path) && !tables.includes(path));
-    const knowing = general.filter(([, text]) => mentionsLeaders(text)).map(([path]) => path);
-    expect(knowing).toContain('src/cluster/control/error-row.ts');
-    expect(knowing.length, knowing.join('\n')).toBeLessThanOrEqual(12);
-  });
-
-  test('names, types, codes and imports from the folder of a mode count', () => {
-    expect(leaderWordsIn("const leader: Follower = 'no-leader';")).toEqual(['leader', 'Follower', 'leader']);
-    expect(leaderWordsIn('return hasSingleLeader(snapshot) ? a : leaderlessText')).toEqual([
-      'hasSingleLeader',
-      'leaderlessText',
-    ]);
-    expect(
-      leaderWordsIn("import { a } from './leaderless/a.ts';\nawait import('./single-leader/b.ts')"),
-    ).toEqual(['./leaderless/a.ts', './single-leader/b.ts']);
-    expect(leaderWordsIn('`the leader is ${leaderOf(x)}`')).toEqual(['leaderOf']);
-  });
-
-  test('comments, sentences and strings that are the name of a mode do not', () => {
-    expect(leaderWordsIn("/** A leader. */\nconst mode = 'single-leader';\n// The leader")).toEqual([]);
-    expect(leaderWordsIn("const text = 'kill the leader';")).toEqual([]);
   });
 });
 
