@@ -96,7 +96,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'cluster/engines': {
     from: ['cluster/control', 'node/process', 'node/store', ...model],
-    packages: ['pg', 'mysql2', 'mysql2/promise'],
+    packages: ['pg', 'pg-connection-string', 'mysql2', 'mysql2/promise'],
   },
   'cluster/control': { from: model },
   'cluster/proxy': { from: ['node/process', ...model] },
