@@ -79,7 +79,7 @@ async function executeLine(): Promise<number> {
       return where === undefined ? calledAs(started) : calledElsewhere(started);
     },
     interrupts,
-    stdin: async (limit) => (await import('../commands/input.ts')).readWhole(process.stdin, limit),
+    stdin: async (limit) => (await import('../commands/input.ts')).readStandardInput(limit),
     progress: (enabled) => createProgress(process.stderr, enabled),
     show: (screen, output, signal) =>
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),

@@ -5,9 +5,10 @@ import { formatServerAddress, ownKeyPrefix } from '../../cluster/engines/attache
 import { contactServers } from '../../cluster/engines/attached/first-contact.ts';
 import { parseServerUrls } from '../../cluster/engines/attached/server-urls.ts';
 import { launchCluster } from '../../cluster/supervisor/launch.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { maxNodes } from '../../model/spec.ts';
 import { defineCommand, type Context } from './command.ts';
-import { inputLimits, readInput } from './input.ts';
+import { readText } from './input.ts';
 import { flag, several, text } from './params.ts';
 import { statusText } from './status-text.ts';
 
@@ -90,5 +91,5 @@ async function readUrls(context: Context, given: readonly string[], file: string
   // The error for a missing file would print the name, and with it the password.
   if (file.includes('://'))
     throw usageError('attach', '--from takes the name of a file that contains the URLs, and not a URL.');
-  return (await readInput(context, file, inputLimits.urls)).toString();
+  return await readText(context, file, inputLimits.urls);
 }

@@ -2,7 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { isUtf8 } from 'node:buffer';
+import { decodeUserText, tooLarge } from '../../cluster/control/user-files.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { checkers } from '../../verify/checkers/checkers.ts';
 import { kinds } from '../../verify/checkers/subject.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
@@ -17,7 +18,7 @@ import { checkInThread } from './check-thread.ts';
 import { defineCommand, type Context } from './command.ts';
 import { listOf } from './completes.ts';
 import { historyFile, historyWords } from './histories.ts';
-import { inputLimits, readInput } from './input.ts';
+import { nameInput, readInput } from './input.ts';
 import { withLogsNow } from './logs-now.ts';
 import { completing, duration, oneOf, optional, text, UsageError } from './params.ts';
 
@@ -138,16 +139,18 @@ async function textOf(context: Context, file: string): Promise<string> {
   const bytes = await readInput(context, file, inputLimits.history);
   const packed = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const plain = packed ? await unpack(bytes, file) : bytes;
-  if (!isUtf8(plain)) throw usage(`${file} is not valid UTF-8; a history is text.`);
-  if (plain.toString('utf8').trim() === '') throw usage(`${file} is empty; expected a history.`);
-  return plain.toString('utf8');
+  const history = decodeUserText(plain, nameInput(file), { allowNul: true });
+  if (history.trim() === '') throw usage(`${nameInput(file)} is empty; expected a history.`);
+  return history;
 }
 
 async function unpack(bytes: Buffer, file: string): Promise<Buffer> {
   try {
     return await promisify(gunzip)(bytes, { maxOutputLength: inputLimits.history.bytes });
   } catch (error) {
-    throw usage(`${file} cannot be decompressed: ${codeOf(error)}.`);
+    if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE')
+      throw tooLarge(`${nameInput(file)}, when decompressed,`, inputLimits.history);
+    throw usage(`${nameInput(file)} cannot be decompressed: ${codeOf(error)}.`);
   }
 }
 

@@ -2,8 +2,9 @@ import { openCluster, type ClusterConnection } from '../../cluster/client/cluste
 import type { Beside } from '../../cluster/client/expectation/expectation.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { readSaved } from '../../cluster/control/saved-results.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import type { Context } from './command.ts';
-import { inputLimits, readInput } from './input.ts';
+import { nameInput, readText } from './input.ts';
 import { opening } from './opening.ts';
 
 /** The inputs of an expectation: a cluster, its saved results, and the document `last`. */
@@ -15,10 +16,7 @@ export interface Inputs {
 
 /** `from`: a file, `-` for standard input, or null. An expectation can use the document in it as `last`. */
 export async function openInputs(context: Context, from: string | null): Promise<Inputs> {
-  const given =
-    from === null
-      ? null
-      : documentIn((await readInput(context, from, inputLimits.document)).toString('utf8'), from);
+  const given = from === null ? null : documentIn(await readText(context, from, inputLimits.document), from);
   const cluster = given === null ? await openCluster(opening(context)) : await openOrNull(context);
   const last = given ?? context.last;
   const saved = cluster === null ? {} : readSaved(cluster.dir);
@@ -40,7 +38,7 @@ async function openOrNull(context: Context): Promise<ClusterConnection | null> {
 
 /** A document without an exit code comes from a command that succeeded. */
 function documentIn(text: string, from: string): object {
-  const source = from === '-' ? 'Standard input' : from;
+  const source = nameInput(from);
   let value: unknown;
   try {
     value = JSON.parse(text);

@@ -1,33 +1,44 @@
-import { constants as bufferLimits } from 'node:buffer';
 import { closeSync, constants, createReadStream, fstatSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { isatty, ReadStream } from 'node:tty';
 import { explainReadError, ReplabError } from '../../cluster/control/errors.ts';
-import { maxValueBytes } from '../../replication/limits.ts';
+import { decodeUserText, tooLarge } from '../../cluster/control/user-files.ts';
+import type { DecodeOptions } from '../../lib/decode-file.ts';
+import type { InputLimit } from '../../lib/input-limits.ts';
 import type { Context } from './command.ts';
-
-/** The size limit of an input. replab refuses a larger one before it fills the memory. */
-export interface InputLimit {
-  readonly what: string;
-  readonly bytes: number;
-}
-
-export const inputLimits = {
-  value: { what: 'A value', bytes: maxValueBytes },
-  sql: { what: 'A text of SQL', bytes: maxValueBytes },
-  /** A longer text does not fit in one string. */
-  history: { what: 'A history', bytes: bufferLimits.MAX_STRING_LENGTH },
-  document: { what: 'A document', bytes: 256 * 1024 * 1024 },
-  token: { what: 'A token', bytes: 1024 * 1024 },
-  answers: { what: 'A file of answers', bytes: 1024 * 1024 },
-  urls: { what: 'A list of URLs', bytes: 1024 * 1024 },
-  latency: { what: 'A table of latencies', bytes: 1024 * 1024 },
-} as const satisfies Record<string, InputLimit>;
 
 type Reader = Pick<Context, 'signal' | 'stdin'>;
 
-/** Reads a whole file, or all of standard input for `-`. */
+/** Reads the text of a file, or of standard input for `-`. */
+export async function readText(
+  context: Reader,
+  path: string,
+  limit: InputLimit,
+  options: DecodeOptions = {},
+): Promise<string> {
+  return decodeUserText(await readInput(context, path, limit), nameInput(path), options);
+}
+
+/** Like `readText`, but only for a file. Throws the system's error if the file cannot be read. */
+export async function readTextFile(
+  context: Pick<Context, 'signal'>,
+  path: string,
+  limit: InputLimit,
+): Promise<string> {
+  return decodeUserText(await readInputFile(context, path, limit), path);
+}
+
+export function nameInput(path: string): string {
+  return path === '-' ? 'Standard input' : path;
+}
+
+export async function readStandardInput(limit: InputLimit): Promise<Buffer> {
+  checkKnownSize(0, '-', limit);
+  return await readWhole(process.stdin, '-', limit);
+}
+
+/** Reads the bytes of a whole file, or all of standard input for `-`. */
 export async function readInput(context: Reader, path: string, limit: InputLimit): Promise<Buffer> {
   if (path === '-') return await context.stdin(limit);
   try {
@@ -41,34 +52,34 @@ export async function readInput(context: Reader, path: string, limit: InputLimit
   }
 }
 
-/** Like `readInput`, but only for a file. Throws the system's error if the file cannot be read. */
-export async function readInputFile(
+async function readInputFile(
   { signal }: Pick<Context, 'signal'>,
   path: string,
   limit: InputLimit,
 ): Promise<Buffer> {
-  const stream = openInput(path);
+  const stream = openInput(path, limit);
   const end = (): void => void stream.destroy(signal.reason as Error);
   signal.addEventListener('abort', end, { once: true });
   try {
     signal.throwIfAborted();
-    return await readWhole(stream, limit);
+    return await readWhole(stream, path, limit);
   } finally {
     signal.removeEventListener('abort', end);
     stream.destroy();
   }
 }
 
-export async function readWhole(stream: Readable, { what, bytes: most }: InputLimit): Promise<Buffer> {
+function checkKnownSize(fd: number, path: string, limit: InputLimit): void {
+  const file = fstatSync(fd);
+  if (file.isFile() && file.size > limit.bytes) throw tooLarge(nameInput(path), limit);
+}
+
+async function readWhole(stream: Readable, path: string, limit: InputLimit): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > most) {
-      throw new ReplabError('too-large', {
-        detail: `${what} has at most ${Math.floor(most / 1024 / 1024)} MiB`,
-      });
-    }
+    if (length > limit.bytes) throw tooLarge(nameInput(path), limit);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks, length);
@@ -78,9 +89,10 @@ export async function readWhole(stream: Readable, { what, bytes: most }: InputLi
  * A pipe or a terminal may stay silent for ever. Node.js reads files in threads, and the process cannot end while one
  * of them waits. So pipes and terminals are read like sockets, which can be closed at any time.
  */
-function openInput(path: string): Readable {
+function openInput(path: string, limit: InputLimit): Readable {
   const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
+    checkKnownSize(fd, path, limit);
     if (isatty(fd)) return new ReadStream(fd);
     if (fstatSync(fd).isFIFO()) return new Socket({ fd, readable: true, writable: false });
     return createReadStream(path, { fd });

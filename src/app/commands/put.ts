@@ -1,4 +1,5 @@
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { maxKeyBytes, maxValueBytes } from '../../replication/limits.ts';
 import { defineCommand, type Context } from './command.ts';
@@ -10,7 +11,7 @@ import { siblingsIn } from '../../cluster/client/speech.ts';
 import { files } from './completes.ts';
 import { quoted } from './quoted.ts';
 import { writeLevel } from './replica-options.ts';
-import { inputLimits, readInput } from './input.ts';
+import { readInput } from './input.ts';
 import { completing, mayBeEmpty, optional, required, text } from './params.ts';
 
 export const putCommand = defineCommand({

@@ -1,3 +1,4 @@
+import { inputLimits } from '../../lib/input-limits.ts';
 import { defaultLatency, isLatency, latencyPresets, parseLatency } from '../../model/latency.ts';
 import {
   parseRegions,
@@ -9,7 +10,7 @@ import {
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Context } from './command.ts';
-import { inputLimits, readInputFile } from './input.ts';
+import { readTextFile } from './input.ts';
 
 export const presetNames = Object.keys(latencyPresets);
 
@@ -58,7 +59,7 @@ async function readLatency(context: Context, text: string, names: readonly strin
 
 async function fileAt(context: Context, path: string): Promise<string> {
   try {
-    return (await readInputFile(context, path, inputLimits.latency)).toString('utf8');
+    return await readTextFile(context, path, inputLimits.latency);
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     const code = (error as NodeJS.ErrnoException).code ?? 'unknown error';

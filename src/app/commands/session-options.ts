@@ -7,13 +7,14 @@ import {
 import { badToken, parseToken, type SessionToken } from '../../cluster/client/session/token.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { identityPattern } from '../../cluster/control/state-dir.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { parseShards } from '../../replication/token.ts';
 import { formatPosition } from '../../replication/position.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { files, guaranteesToComplete, identityWords } from './completes.ts';
 import type { Context } from './command.ts';
-import { inputLimits, readInputFile } from './input.ts';
+import { readTextFile } from './input.ts';
 import { completing, duration, flag, text, UsageError } from './params.ts';
 
 /** The options of all commands on keys that set the user and the guarantees. */
@@ -101,7 +102,7 @@ export async function tokenIn(
   }
   if (word.trimStart().startsWith('{')) return parseToken(word, 'the token');
   try {
-    return parseToken((await readInputFile(context, word, inputLimits.token)).toString('utf8'), word);
+    return parseToken(await readTextFile(context, word, inputLimits.token), word);
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     throw badToken(

@@ -13,11 +13,12 @@ import {
 } from '../../cluster/client/session/token.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { identitiesIn } from '../../cluster/control/state-dir.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { count } from '../../lib/text.ts';
 import { namedVersions } from '../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from './command.ts';
 import { fixed, identityWords } from './completes.ts';
-import { inputLimits } from './input.ts';
+import { readText } from './input.ts';
 import { opening } from './opening.ts';
 import { completing, notOneOf, optional, required } from './params.ts';
 import { parseIdentity, tokenIn } from './session-options.ts';
@@ -202,7 +203,7 @@ async function sourced(context: Context, cluster: ClusterConnection, source: str
     return tokenOf(cluster, seen, contexts);
   }
   const isPiped = source === '-';
-  const word = isPiped ? (await context.stdin(inputLimits.token)).toString('utf8') : source;
+  const word = isPiped ? (await readText(context, source, inputLimits.token)).trim() : source;
   return await tokenIn(context, word, cluster);
 }
 

@@ -5,6 +5,7 @@ import { resultAs } from '../../../cluster/client/speech.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
 import { usageError } from '../../../cluster/control/errors.ts';
 import { exactDuration } from '../../../lib/duration.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 import { count } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
 import { viewAnswerPlace } from '../answer-place.ts';
@@ -12,7 +13,7 @@ import { changesSchema, onlyReads, splitStatements } from '../../../replication/
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { completesRead, files, nodeWords } from '../completes.ts';
-import { inputLimits, readInput } from '../input.ts';
+import { readText } from '../input.ts';
 import {
   lostNote,
   nameWrite,
@@ -29,7 +30,7 @@ import { leaveOpen } from './sql-background.ts';
 import { escapeControls } from '../quoted.ts';
 import { formatResults } from '../sql-text.ts';
 import type { Style } from '../style.ts';
-import { checkWord, valueOfBytes } from '../values.ts';
+import { checkWord } from '../values.ts';
 
 const schema = 'replab.sql/1';
 
@@ -116,7 +117,7 @@ async function readStatements(context: Context, word: string | null, file: strin
       'sql',
       'The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.',
     );
-  return valueOfBytes(await readInput(context, path, inputLimits.sql), file ?? 'Standard input');
+  return await readText(context, path, inputLimits.sql, { keepLineEnds: true });
 }
 
 function parseParams(json: string | null): unknown {

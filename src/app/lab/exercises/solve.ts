@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import packageJson from '../../../../package.json' with { type: 'json' };
+import { inputLimits } from '../../../lib/input-limits.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
-import { inputLimits, readInput } from '../../commands/input.ts';
+import { readText } from '../../commands/input.ts';
 import { table } from '../../commands/table.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/exit-codes.ts';
@@ -129,7 +130,7 @@ function hasSameParts(a: AnswerFile, b: AnswerFile): boolean {
 }
 
 async function readScript(context: Context, path: string): Promise<TypedLines> {
-  const lines = (await readInput(context, path, inputLimits.answers)).toString('utf8').split('\n');
+  const lines = (await readText(context, path, inputLimits.answers)).split('\n');
   return { isTerminal: false, next: () => Promise.resolve(lines.shift() ?? null), close() {} };
 }
 
