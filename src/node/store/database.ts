@@ -3,8 +3,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { corruptStore, toStoreError, foreignStore, StoreError } from './store-error.ts';
 
 /** `RLAB` in ASCII: the application id in the header of each database of replab. */
-const applicationId = 0x524c4142;
-const schemaVersion = 6;
+export const applicationId = 0x524c4142;
+/** To raise it, add a step to `migrations/steps.ts`. */
+export const schemaVersion = 6;
 
 export interface DatabaseOptions {
   readonly file: string;
@@ -69,10 +70,7 @@ function isFresh(sql: DatabaseSync, file: string, cluster: string): boolean {
   const id = readHeader(sql, 'application_id');
   const version = readHeader(sql, 'user_version');
   if (id !== applicationId) throw foreignStore(file, 'is a database of another program');
-  if (version !== schemaVersion) {
-    const says = `${file} has schema ${version}, and this replab reads only schema ${schemaVersion}.`;
-    throw new StoreError(version > schemaVersion ? 'newer-schema' : 'older-schema', says);
-  }
+  if (version !== schemaVersion) throw otherSchema(file, version);
   const owner = sql.prepare('select cluster from replab_owner').get() as
     | { readonly cluster: string }
     | undefined;
@@ -80,6 +78,11 @@ function isFresh(sql: DatabaseSync, file: string, cluster: string): boolean {
   return false;
 }
 
-function readHeader(sql: DatabaseSync, field: 'application_id' | 'user_version'): number {
+export function otherSchema(file: string, version: number): StoreError {
+  const says = `${file} has schema ${version}, and this replab has schema ${schemaVersion}.`;
+  return new StoreError(version > schemaVersion ? 'newer-schema' : 'older-schema', says);
+}
+
+export function readHeader(sql: DatabaseSync, field: 'application_id' | 'user_version'): number {
   return (sql.prepare(`pragma ${field}`).get() as Record<typeof field, number>)[field];
 }

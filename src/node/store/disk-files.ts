@@ -8,6 +8,7 @@ import { copyFile, mkdir, open, readdir, rm, stat, truncate } from 'node:fs/prom
 import { join } from 'node:path';
 import type { DiskId } from '../../replication/node-id.ts';
 import { nodeFileName } from './disk-names.ts';
+import { migrateDisk } from './migrations/migrate.ts';
 import { renameDisk } from './node-file.ts';
 import { corruptStore } from './store-error.ts';
 import { bytesOfFrames, checkpointedFrames, readWal, type Wal } from './wal-file.ts';
@@ -45,7 +46,10 @@ export async function copyDisk(from: string, to: string, as: DiskId | null): Pro
     bytes += (await stat(join(to, name))).size;
     await syncFile(join(to, name));
   }
-  if (as !== null && there.length > 0) renameDisk(join(to, nodeFileName), as);
+  if (as === null || there.length === 0) return bytes;
+  // `up` leaves out a saved disk that it cannot migrate.
+  migrateDisk(to);
+  renameDisk(join(to, nodeFileName), as);
   return bytes;
 }
 

@@ -7,6 +7,10 @@ export function dataFileName(shard: number): string {
   return shard === 0 ? 'data.db' : `data-${shard}.db`;
 }
 
+export function isDataFileName(name: string): boolean {
+  return /^data(?:-\d+)?\.db$/.test(name);
+}
+
 /** The file that a wal log copies: `pages.db` for the first shard, `pages-1.db` for the second. */
 export function pageFileName(shard: number): string {
   return dataFileName(shard).replace('data', 'pages');

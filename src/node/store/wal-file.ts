@@ -71,6 +71,30 @@ export function readCommit(
   }
 }
 
+/** The first `length` bytes of each committed image of a database's first page, oldest first. No file changes. */
+export function readFirstPages(database: string, length: number): readonly Buffer[] {
+  const own = withOpenFile(database, (handle) => readAt(handle, 0, length));
+  const wal = readWal(`${database}-wal`);
+  const pages = own === null ? [] : [own];
+  if (wal === null) return pages;
+  return withOpenFile(`${database}-wal`, (handle) => {
+    for (let n = 0; n < (wal.commits.at(-1) ?? 0); n += 1) {
+      const frame = readAt(handle, bytesOfFrames(wal, n), frameHeaderBytes + length);
+      if (frame?.readUInt32BE(0) === 1) pages.push(frame.subarray(frameHeaderBytes));
+    }
+    return pages;
+  });
+}
+
+function withOpenFile<T>(file: string, read: (handle: number) => T): T {
+  const handle = openSync(file, 'r');
+  try {
+    return read(handle);
+  } finally {
+    closeSync(handle);
+  }
+}
+
 export function bytesOfFrames({ pageSize }: Wal, frames: number): number {
   return headerBytes + frames * (frameHeaderBytes + pageSize);
 }
