@@ -135,7 +135,8 @@ function observeByPs(pid: number): Observed | 'unknown' | null {
   try {
     const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], {
       encoding: 'utf8',
-      env: { ...process.env, LC_ALL: 'C' },
+      // The time is part of the identity, so neither the user's language nor the time zone may change its text.
+      env: { ...process.env, LC_ALL: 'C', TZ: 'UTC' },
       stdio: ['ignore', 'pipe', 'ignore'],
     }).trim();
     const [, stat, started] = /^(\S+)\s+(.+)$/.exec(line) ?? [];
