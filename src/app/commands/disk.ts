@@ -1,8 +1,7 @@
-import { readdirSync } from 'node:fs';
 import { withCluster } from '../../cluster/client/cluster-connection.ts';
 import { selectNode } from '../../cluster/client/selectors.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { clusterDir, copyNamePattern, paths } from '../../cluster/control/state-dir.ts';
+import { clusterDir, copyNamePattern, savedDisksOf } from '../../cluster/control/state-dir.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { defineCommand, type Context, type DocumentResult } from './command.ts';
@@ -34,9 +33,9 @@ const copyWords: Completes = {
 
 function copiesOf(dir: string, node: NodeId): readonly string[] {
   try {
-    return readdirSync(paths.savedDisk(dir, node, '')).filter((copyName) => copyNamePattern.test(copyName));
+    return savedDisksOf(dir, node);
   } catch {
-    // There are no copies, or the directory cannot be read. Completion then offers nothing.
+    // The directory cannot be read. Completion then offers nothing.
     return [];
   }
 }

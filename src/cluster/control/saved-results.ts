@@ -1,10 +1,10 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { snapshotShape } from '../../model/snapshot-shape.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { onlyCluster } from './attach.ts';
 import { ReplabError } from './errors.ts';
-import { clusterDir, documentsIn, listClusters, makePrivateDir, paths } from './state-dir.ts';
+import { namedFile, namesOfFiles } from './file-names.ts';
+import { clusterDir, listClusters, makePrivateDir, paths } from './state-dir.ts';
 
 /**
  * The results that `--save NAME` has kept for later expectations, one file each. Expectations use them next to the
@@ -40,10 +40,10 @@ export function saveResult(root: string, cluster: string | null, name: string, r
   const exists = listClusters(root).some((one) => one.name === owner);
   if (!exists) throw notSaved(name, owner, 'The cluster has no directory any more');
   const dir = paths.saved(clusterDir(root, owner));
-  const path = join(dir, `${name}.json`);
-  const temporary = `${path}.${process.pid}`;
   try {
     makePrivateDir(dir);
+    const path = namedFile(dir, name, '.json');
+    const temporary = `${path}.${process.pid}`;
     writeFileSync(temporary, `${JSON.stringify(result)}\n`, { mode: 0o600 });
     renameSync(temporary, path);
   } catch (error) {
@@ -55,9 +55,9 @@ export function saveResult(root: string, cluster: string | null, name: string, r
 export function readSaved(clusterDirectory: string): SavedResults {
   const dir = paths.saved(clusterDirectory);
   return Object.fromEntries(
-    documentsIn(dir).map((name) => [
+    namesOfFiles(dir, '.json').map((name) => [
       name,
-      JSON.parse(readFileSync(join(dir, `${name}.json`), 'utf8')) as SavedResult,
+      JSON.parse(readFileSync(namedFile(dir, name, '.json'), 'utf8')) as SavedResult,
     ]),
   );
 }

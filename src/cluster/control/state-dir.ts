@@ -8,6 +8,7 @@ import { closestWord } from '../../lib/closest-word.ts';
 import { lifeOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { readRecord, type ReadRecord } from './cluster-record.ts';
 import { ReplabError, stateFileError } from './errors.ts';
+import { namedFile, namesOfFiles } from './file-names.ts';
 import { whyNotPrivate, refuseUnsafe, whyRootUnsafe, whyUnsafe } from './trust.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
@@ -69,8 +70,10 @@ export const paths = {
   nodeData: (dir: string, node: NodeId, disk: DiskId): string =>
     join(dir, 'nodes', node, `disk-${lifeOf(disk)}`),
   nodeHome: (dir: string, node: NodeId): string => join(dir, 'nodes', node),
+  savedDisks: (dir: string, node: NodeId): string => join(dir, 'nodes', node, 'saved'),
   /** A copy from `disk NODE save NAME`. */
-  savedDisk: (dir: string, node: NodeId, name: string): string => join(dir, 'nodes', node, 'saved', name),
+  savedDisk: (dir: string, node: NodeId, name: string): string =>
+    namedFile(paths.savedDisks(dir, node), name),
 } as const;
 
 /** Creates a directory, and its parents, that only this user may enter. */
@@ -177,20 +180,12 @@ function makePrivateDirInShared(path: string): void {
 
 /** The users that have a session in this cluster. */
 export function identitiesIn(dir: string): readonly string[] {
-  return documentsIn(paths.sessions(dir));
+  return namesOfFiles(paths.sessions(dir), '.json');
 }
 
-/** The names of the JSON files in a directory, without `.json`; empty when there is no such directory. */
-export function documentsIn(dir: string): readonly string[] {
-  try {
-    return readdirSync(dir)
-      .filter((file) => file.endsWith('.json'))
-      .map((file) => file.slice(0, -'.json'.length))
-      .toSorted();
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
+/** The names of the complete copies of a node's disk. */
+export function savedDisksOf(dir: string, node: NodeId): readonly string[] {
+  return namesOfFiles(paths.savedDisks(dir, node)).filter((name) => copyNamePattern.test(name));
 }
 
 /** The id of the history of single commands, such as `replab put`. */

@@ -2,7 +2,7 @@ import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
-import { paths } from '../control/state-dir.ts';
+import { paths, savedDisksOf } from '../control/state-dir.ts';
 import {
   nothingSynced,
   type EngineDisk,
@@ -86,7 +86,7 @@ export class NodeDisk {
    * confirmed.
    */
   async prepareCopy(name: string): Promise<{ readonly next: NextDisk; readonly bytes: number }> {
-    await this.#refuseIfMissing(name);
+    this.#refuseIfMissing(name);
     const from = paths.savedDisk(this.#world.dir, this.node, name);
     let bytes = 0;
     const next = await this.#prepare(async ({ id, dir }) => {
@@ -154,10 +154,9 @@ export class NodeDisk {
   }
 
   /** Throws `no-such-copy` if there is no copy of that name. */
-  async #refuseIfMissing(name: string): Promise<void> {
+  #refuseIfMissing(name: string): void {
     const { cluster, dir } = this.#world;
-    const all = await readdir(paths.savedDisk(dir, this.node, '')).catch(() => []);
-    const names = all.filter((one) => !one.endsWith(aside)).toSorted();
+    const names = savedDisksOf(dir, this.node);
     if (names.includes(name)) return;
     throw new ReplabError('no-such-copy', { cluster, node: this.node, name, names: names.join(', ') });
   }
@@ -215,7 +214,7 @@ export async function freeze(process: NodeProcess | null): Promise<() => void> {
 
 /** Removes what a dead supervisor has left: disks that do not belong to the node, and incomplete copies. */
 export async function removeOtherDisks(dir: string, node: NodeId, disk: DiskId): Promise<void> {
-  const [home, saved] = [paths.nodeHome(dir, node), paths.savedDisk(dir, node, '')];
+  const [home, saved] = [paths.nodeHome(dir, node), paths.savedDisks(dir, node)];
   const copies = await readdir(saved).catch(() => []);
   const others = [
     ...(await readdir(home)).filter((name) => /^disk-[1-9]\d*$/.test(name)).map((name) => join(home, name)),

@@ -20,7 +20,7 @@ const record = {
 } as unknown as ClusterRecord;
 const root = tempDir();
 mkdirSync(paths.savedDisk(clusterDir(root, 'c1'), 'n3', 'before'), { recursive: true });
-mkdirSync(paths.savedDisk(clusterDir(root, 'c1'), 'n3', 'half.new'));
+mkdirSync(`${paths.savedDisk(clusterDir(root, 'c1'), 'n3', 'half')}.new`);
 const known: Known = { root, cluster: () => record };
 const alone: Known = { ...known, cluster: () => null };
 

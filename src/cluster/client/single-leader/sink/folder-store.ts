@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { lockFile } from '../../../control/dir-lock.ts';
 import { ReplabError } from '../../../control/errors.ts';
+import { decodeFileName, encodeFileName } from '../../../control/file-names.ts';
 import {
   hashOf,
   storeFailure,
@@ -117,13 +118,8 @@ function pathOf(dir: string, { collection, id }: DocumentKey): string {
   return join(dir, fileName(collection), `${fileName(id)}.json`);
 }
 
-/** A name has no dot and no slash. `Bob` becomes `+bob`, because some file systems ignore the case of letters. */
 function fileName(name: string): string {
-  const encoded = name.replaceAll(/[^a-z0-9_,@-]/gu, (sign) =>
-    /[A-Z]/.test(sign)
-      ? `+${sign.toLowerCase()}`
-      : Buffer.from(sign).toString('hex').replaceAll(/../g, '%$&'),
-  );
+  const encoded = encodeFileName(name);
   // The name of a file has 1 to 255 bytes, including `.json`.
   return encoded !== '' && encoded.length <= 250 ? encoded : `~${hashOf(name)}`;
 }
@@ -137,6 +133,6 @@ function namesIn(dir: string, collection: string | null): readonly string[] {
     .flatMap((name) => {
       if (name.startsWith('~')) return readText(join(dir, namesFolder, name)) ?? [];
       if (!/^(?:[a-z0-9_,@+-]|%[0-9a-f]{2})+$/.test(name)) return [];
-      return decodeURIComponent(name.replaceAll(/\+(.)/g, (_, letter: string) => letter.toUpperCase()));
+      return decodeFileName(name);
     });
 }
