@@ -19,6 +19,8 @@ export interface ClusterConnection {
    * Identifies the cluster's present data. It changes with a `reset`, and differs for another cluster of the same name.
    */
   life(): string;
+  /** See `ClusterRecord`. */
+  readonly unnamedLife?: string | undefined;
   /**
    * Works like `ControlClient.request`. The signal of this connection ends the request, unless `options` has another
    * one.
@@ -58,7 +60,7 @@ export async function openCluster({
   root = stateRoot(),
   withinMs = helloMs,
 }: OpenOptions): Promise<ClusterConnection> {
-  const { client, spec, life, dir, attached } = await attach(
+  const { client, spec, life, unnamedLife, dir, attached } = await attach(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs),
@@ -70,6 +72,7 @@ export async function openCluster({
     dir,
     attached,
     progress,
+    unnamedLife,
     life() {
       const now = readRecord(dir);
       return now.type === 'record' ? now.record.life : life;

@@ -44,6 +44,7 @@ import {
   tokenOf,
   withoutLost,
   type SeenKind,
+  type IssuedToken,
   type SessionToken,
 } from './session/token.ts';
 import { keysOf, shardOfOp, type ClientOp, type ClientRead } from './speech.ts';
@@ -91,7 +92,7 @@ class ClusterSession implements Session {
     return { ...this.#state, contexts: this.#contexts.all };
   }
 
-  token(): SessionToken {
+  token(): IssuedToken {
     return tokenOf(this.#cluster, this.#state.seen, this.#contexts.all);
   }
 

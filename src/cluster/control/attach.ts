@@ -24,6 +24,7 @@ export interface Attached {
   readonly spec: ClusterSpec;
   /** The id of its data (see `ClusterRecord`) at the time of attaching. */
   readonly life: string;
+  readonly unnamedLife: ClusterRecord['unnamedLife'];
   readonly dir: string;
 }
 
@@ -46,8 +47,8 @@ export async function attach(root: string, name: string, deadlineMs = helloMs): 
       throw new ReplabError('supervisor-gone', { cluster: name, reaped: ended });
     }
     const client = await connect(name, record, Math.max(1, end - performance.now()));
-    if (client !== null)
-      return { client, dir, spec: record.spec, life: record.life, attached: record.attached };
+    const { spec, life, unnamedLife, attached } = record;
+    if (client !== null) return { client, dir, spec, life, unnamedLife, attached };
     if (performance.now() > end) throw unresponsiveError(name, record);
     // The supervisor does not listen yet, or no longer. Look again.
     await wait(20);
@@ -192,7 +193,7 @@ export function recordOrThrow(read: ReadRecord, cluster: string, root: string): 
     case 'foreign':
       throw new ReplabError('state-foreign', { cluster, detail: read.reason });
     case 'newer':
-      throw new ReplabError('state-newer', { cluster, schema: read.schema });
+      throw new ReplabError('state-newer', { cluster, schema: read.schema, version: read.version });
     default:
       return unreachable(read);
   }

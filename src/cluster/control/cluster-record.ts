@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { isNewerFormat } from '../../lib/format-version.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
@@ -12,12 +13,21 @@ import type { Attachment } from './attachment.ts';
 
 export const recordSchema = 'replab.cluster/1';
 
+/** The formats of the files that only grow by lines. They have no header, so the record names their versions. */
+export const lineFormats: readonly string[] = [
+  'replab.events/1',
+  'replab.recording/1',
+  'replab.command-log/1',
+];
+
 /**
  * The content of `cluster.json` in a cluster's directory. Only the holder of the directory's lock writes it, through a
  * temporary file and a rename. It does so before it acts, so that the record always names everything that may exist.
  */
 export interface ClusterRecord {
   readonly schema: typeof recordSchema;
+  /** The `lineFormats` of the replab that last started the cluster. Absent: all have version 1. */
+  readonly formats?: readonly string[];
   readonly spec: ClusterSpec;
   /** Secret of the cluster, checked on the control socket and between nodes. It stays the same as long as the data. */
   readonly token: string;
@@ -25,6 +35,8 @@ export interface ClusterRecord {
    * Identifies the data. `up` and `reset` begin new data, and positions in the log of older data are then meaningless.
    */
   readonly life: string;
+  /** The `life` of data that the release f0f1354 has made. Its sessions and tokens do not name one. */
+  readonly unnamedLife?: string;
   /** `kept`: the cluster was taken down with `--keep`. It has data, but no processes. */
   readonly phase: 'starting' | 'ready' | 'stopping' | 'kept';
   readonly supervisor: ProcessIdentity;
@@ -80,7 +92,8 @@ export type ReadRecord =
   | { readonly type: 'corrupt'; readonly reason: string }
   /** A file of another program. Commands must not change anything in this directory. */
   | { readonly type: 'foreign'; readonly reason: string }
-  | { readonly type: 'newer'; readonly schema: string };
+  /** `version`: that of the replab that wrote it, if the record says so. */
+  | { readonly type: 'newer'; readonly schema: string; readonly version: string | null };
 
 export function newToken(): string {
   return randomBytes(16).toString('hex');
@@ -152,8 +165,10 @@ function parseRecord(value: unknown): ReadRecord {
   if (typeof schema !== 'string' || !schema.startsWith('replab.cluster/')) {
     return { type: 'foreign', reason: 'Its cluster.json is not a record of replab' };
   }
-  if (schema !== recordSchema) return { type: 'newer', schema };
-  // Under its earlier name, the field must not make the record look damaged: the nodes say that their data are older.
+  const newer = schema === recordSchema ? findNewerFormat(record.formats) : schema;
+  if (newer !== undefined)
+    return { type: 'newer', schema: newer, version: record.recording?.version ?? null };
+  // The release f0f1354 has another name for this field.
   if ('highestBallot' in record && !Object.hasOwn(record, 'highestEpoch'))
     return parseRecord({ ...record, highestEpoch: record.highestBallot });
   const missing = Object.entries(fieldChecks).find(
@@ -164,11 +179,17 @@ function parseRecord(value: unknown): ReadRecord {
   return { type: 'record', record: addMissingFields(record as ClusterRecord) };
 }
 
+function findNewerFormat(formats: unknown): string | undefined {
+  const found = Array.isArray(formats) ? formats.filter(isText) : [];
+  return found.find((one) => lineFormats.some((known) => isNewerFormat(one, known)));
+}
+
 /** Adds fields that older versions did not write: they had one shard, and their token also identified the data. */
 function addMissingFields(record: ClusterRecord): ClusterRecord {
   const { shards = 1 } = record.spec as Partial<ClusterSpec>;
-  const { life = markOf(record.token) } = record as Partial<ClusterRecord>;
-  return { ...record, life, spec: { ...record.spec, shards } };
+  const unnamedLife = markOf(record.token);
+  const { life = unnamedLife } = record as Partial<ClusterRecord>;
+  return { ...record, life, ...(life === unnamedLife && { unnamedLife }), spec: { ...record.spec, shards } };
 }
 
 export function isSpec(value: unknown): boolean {
@@ -191,9 +212,11 @@ export function isSpec(value: unknown): boolean {
  */
 const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => boolean } = {
   schema: isText,
+  formats: (value) => value === undefined || isList(value, isText),
   spec: isSpec,
   token: (value) => isText(value) && value.length >= 16,
   life: (value) => value === undefined || isText(value),
+  unnamedLife: (value) => value === undefined || isText(value),
   phase: (value) => isText(value) && ['starting', 'ready', 'stopping', 'kept'].includes(value),
   supervisor: isIdentity,
   socket: isText,

@@ -1,3 +1,4 @@
+import packageJson from '../../../package.json' with { type: 'json' };
 import { c, detail, row, seeStatus, type ErrorRow } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
@@ -39,13 +40,14 @@ export const fileErrors = {
     refused,
     (f) => `The state of ${f.cluster} was written by a newer replab.`,
     (f) => detail(f, `It has the schema ${f.schema}.`),
-    'Use that version.',
+    (f) =>
+      `Use ${typeof f.version === 'string' && f.version !== packageJson.version ? `replab ${f.version}` : 'that version'}. This is replab ${packageJson.version}, and it has not changed the data.`,
   ),
   'state-older': row(
     refused,
-    (f) => `The data of ${f.cluster} were written by an earlier replab.`,
+    (f) => `The data of ${f.cluster} were written by an earlier build of replab that is not a release.`,
     (f) => detail(f, 'This one cannot read them.'),
-    (f) => `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that version.`,
+    (f) => `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build.`,
   ),
   'not-written': row(
     internal,

@@ -62,7 +62,8 @@ export function processesOf(
 export async function removeCluster(root: string, name: string): Promise<EndedProcesses> {
   return await withLock(root, name, async (dir) => {
     const read = readRecord(dir);
-    if (read.type === 'newer') throw new ReplabError('state-newer', { cluster: name, schema: read.schema });
+    if (read.type === 'newer')
+      throw new ReplabError('state-newer', { cluster: name, schema: read.schema, version: read.version });
     if (read.type !== 'record') {
       await removeClusterDir(dir, null);
       return { ended: 0 };

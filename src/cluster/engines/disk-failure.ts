@@ -1,5 +1,6 @@
+import type { ErrorCode } from '../control/error-table.ts';
 import { ReplabError, stateFileError } from '../control/errors.ts';
-import { StoreError } from '../../node/store/store-error.ts';
+import { StoreError, type StoreErrorCode } from '../../node/store/store-error.ts';
 
 interface DiskFacts {
   readonly cluster: string;
@@ -11,11 +12,16 @@ interface DiskFacts {
 /** The error code SQLITE_FULL. */
 const sqliteFull = 13;
 
+export function codeOfStoreError(code: StoreErrorCode): ErrorCode {
+  if (code === 'newer-schema') return 'state-newer';
+  return code === 'older-schema' ? 'state-older' : 'store-unusable';
+}
+
 /** Turns an error of the store or the file system into a `ReplabError`. Returns other errors unchanged. */
 export function toDiskError(error: unknown, { path, ...facts }: DiskFacts): unknown {
   if (error instanceof StoreError) {
     const { errcode } = (error.cause ?? {}) as { readonly errcode?: number };
-    const code = errcode === sqliteFull ? 'disk-full' : 'store-unusable';
+    const code = errcode === sqliteFull ? 'disk-full' : codeOfStoreError(error.code);
     return new ReplabError(code, { ...facts, path, detail: error.message }, { cause: error });
   }
   const isFromSystem = error instanceof Error && 'syscall' in error;

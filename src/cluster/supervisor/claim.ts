@@ -5,6 +5,7 @@ import { formatRegions } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { recordOrThrow } from '../control/attach.ts';
 import {
+  lineFormats,
   newLife,
   newToken,
   readRecord,
@@ -33,6 +34,7 @@ import { continueAxis } from './recording-axis.ts';
 import { sweepServers } from './sweep-servers.ts';
 import { completeSpec } from './spec.ts';
 import type { Attachment } from '../control/attachment.ts';
+import { migrateCluster, type MigrationWatch } from './migrate-cluster.ts';
 import { keepKnownOptions } from './attached.ts';
 
 /** The directory of a cluster, which this process has locked. */
@@ -54,7 +56,7 @@ export async function claimCluster(
   dir: string,
   name: string,
   spec: ClusterSpec | null,
-  attached?: Attachment,
+  { attached, ...watch }: MigrationWatch & { readonly attached?: Attachment | undefined } = {},
 ): Promise<Claim> {
   refuseForeignDirectory(dir);
   const lock = await lockMade(dir);
@@ -70,11 +72,10 @@ export async function claimCluster(
     const reaped = existing === null ? 0 : (await endProcesses(name, existing)).ended;
     // The reaper may have died with the supervisor.
     if (existing?.reaper !== undefined) await sweepServers(dir);
-    const record = openRecordFile(
-      dir,
-      existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec),
-      lock,
-    );
+    const next = existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec);
+    // This comes before the first write, so that data which it refuses stay as they are.
+    if (existing !== null) await migrateCluster(dir, existing, watch);
+    const record = openRecordFile(dir, next, lock);
     for (const node of record.now.nodes) {
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));
       await removeOtherDisks(dir, node.id, node.disk);
@@ -110,6 +111,7 @@ function freshRecord(dir: string, spec: ClusterSpec, attached: Attachment | unde
   const complete = completeSpec(spec);
   return {
     schema: recordSchema,
+    formats: lineFormats,
     ...(attached === undefined ? { spec: complete } : { spec: keepKnownOptions(complete), attached }),
     token: newToken(),
     life: newLife(),
@@ -131,6 +133,7 @@ function takenOver(dir: string, record: ClusterRecord, spec: ClusterSpec | null)
   if (spec !== null) refuseIfDifferent(record.spec, completeSpec(spec));
   return {
     ...record,
+    formats: lineFormats,
     phase: 'starting',
     supervisor: self(),
     socket: chooseSocketPath(dir),

@@ -17,6 +17,7 @@ export interface ToSupervisor {
 }
 
 export type FromSupervisor =
+  | { readonly type: 'progress'; readonly line: string }
   | {
       readonly type: 'listening';
       readonly spec: ClusterSpec;

@@ -32,7 +32,7 @@ export interface LaunchOptions {
   readonly isRecorded?: boolean;
   /** An abort takes down the cluster that is starting, and `launchCluster` rejects with the reason of the signal. */
   readonly signal?: AbortSignal;
-  onProgress?(line: string): void;
+  readonly onProgress?: (line: string) => void;
 }
 
 export interface Launched {
@@ -142,7 +142,7 @@ type Listening = FromSupervisor & { readonly type: 'listening' };
 function greet(
   child: ChildProcess,
   dir: string,
-  { name, spec, attached, isRecorded, bound = false }: LaunchOptions,
+  { name, spec, attached, isRecorded, onProgress, bound = false }: LaunchOptions,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
     const failed = (): void => {
@@ -151,9 +151,10 @@ function greet(
     };
     child.once('error', failed);
     child.once('exit', failed);
-    child.once('message', (message) => {
+    child.on('message', (message) => {
       const answer = message as FromSupervisor;
-      if (answer.type === 'listening') resolve(answer);
+      if (answer.type === 'progress') onProgress?.(answer.line);
+      else if (answer.type === 'listening') resolve(answer);
       else reject(errorFromWire(answer.code, answer.facts));
     });
     const start: ToSupervisor = { type: 'start', spec, attached, isRecorded, bound };

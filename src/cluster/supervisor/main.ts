@@ -45,6 +45,8 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
       attached,
       isRecorded,
       proxy,
+      onProgress: (line) => void tell({ type: 'progress', line }),
+      isAbandoned: () => !process.connected,
     });
   } catch (error) {
     const { code, facts } = toReplabError(error);

@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../control/error-table.ts';
+import { codeOfStoreError } from '../engines/disk-failure.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { BootError, type Engine, type LostUnsynced } from '../engines/engine.ts';
@@ -51,15 +51,10 @@ export interface DiskActed {
   readonly frozenMs: number;
 }
 
-const ofOtherVersions: Partial<Record<NonNullable<BootError['store']>, ErrorCode>> = {
-  'newer-schema': 'state-newer',
-  'older-schema': 'state-older',
-};
-
 export function whyNotBooted(error: unknown, facts: Facts): ReplabError {
   if (error instanceof ReplabError) return error;
   const store = error instanceof BootError ? error.store : null;
-  const code = store === null ? 'node-failed' : (ofOtherVersions[store] ?? 'store-unusable');
+  const code = store === null ? 'node-failed' : codeOfStoreError(store);
   const detail = error instanceof Error ? error.message : String(error);
   return new ReplabError(code, { ...facts, detail }, { cause: error });
 }

@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { paths } from '../control/state-dir.ts';
+import { isNewerFormat } from '../../lib/format-version.ts';
 import type { Observer } from '../../replication/observer.ts';
 import type { EventLog } from './event-log.ts';
 import type { RecordFile } from './record-file.ts';
@@ -11,6 +12,15 @@ interface Dependencies {
   readonly observer: Observer;
   readonly sampler: Sampler;
   readonly events: EventLog;
+}
+
+/** A file without `schema` has version 1. */
+const schema = 'replab.observed/1';
+
+interface Saved {
+  readonly schema?: string;
+  readonly life: string;
+  readonly facts: unknown;
 }
 
 /** A supervisor that is killed loses the observations of about this time. */
@@ -29,7 +39,7 @@ export function keepObserverMemory({ dir, record, observer, sampler, events }: D
   let [saved, dueMs] = ['', 0];
   const save = (pauseMs: number): void => {
     dueMs = performance.now() + pauseMs;
-    const text = JSON.stringify({ life: record.now.life, facts: memory.dump() });
+    const text = JSON.stringify({ schema, life: record.now.life, facts: memory.dump() });
     if (text === saved || record.lost() !== null) return;
     try {
       writeFileSync(`${path}.new`, text, { mode: 0o600 });
@@ -47,9 +57,15 @@ export function keepObserverMemory({ dir, record, observer, sampler, events }: D
   });
 }
 
-function readSaved(path: string): { readonly life: string; readonly facts: unknown } | null {
+/** The format of the file if a newer replab has written it, and else null. */
+export function findNewerObserverFormat(dir: string): string | null {
+  const found = readSaved(paths.observed(dir))?.schema;
+  return isNewerFormat(found, schema) ? found : null;
+}
+
+function readSaved(path: string): Saved | null {
   try {
-    return JSON.parse(readFileSync(path, 'utf8')) as ReturnType<typeof readSaved>;
+    return JSON.parse(readFileSync(path, 'utf8')) as Saved | null;
   } catch {
     return null;
   }

@@ -10,12 +10,13 @@ import { type Claim, claimCluster } from './claim.ts';
 import { type RunningCluster, createCluster } from './cluster.ts';
 import { bringUp, takeDown } from './lifecycle.ts';
 import { type Life, createHandlers } from './methods.ts';
+import type { MigrationWatch } from './migrate-cluster.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/error-table.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { limitToAttached } from './attached.ts';
 
-export interface SupervisorOptions {
+export interface SupervisorOptions extends MigrationWatch {
   /** The cluster's directory. */
   readonly dir: string;
   readonly name: string;
@@ -32,11 +33,11 @@ export async function startSupervisor({
   dir,
   name,
   spec,
-  attached,
   isRecorded,
   proxy,
+  ...claiming
 }: SupervisorOptions): Promise<Supervisor> {
-  const claim = await claimCluster(dir, name, spec, attached);
+  const claim = await claimCluster(dir, name, spec, claiming);
   try {
     const cluster = await createCluster(dir, claim.record, await proxy, isRecorded);
     const supervisor = new Supervisor(cluster, claim);

@@ -8,7 +8,7 @@ import type { Guarantee } from './guarantees.ts';
 import type { Moved, ReadWait } from './read-in-order.ts';
 import type { ReadPolicy } from './read-policy.ts';
 import type { SessionCounts, SessionState } from './state.ts';
-import type { SessionToken } from './token.ts';
+import type { IssuedToken, SessionToken } from './token.ts';
 
 /** Runs the operations of one user, one after another, with guarantees about their order. */
 export interface Session {
@@ -17,7 +17,7 @@ export interface Session {
   write(op: WriteOp, options: SessionWriteOptions): Promise<SessionWrite>;
   read(op: ClientRead, options: SessionReadOptions): Promise<SessionRead>;
   /** The writes that the session has seen, for another device of the same user. */
-  token(): SessionToken;
+  token(): IssuedToken;
   /**
    * Adds the writes that another device has seen. Throws `bad-token` if the token belongs to another cluster or to
    * earlier data.

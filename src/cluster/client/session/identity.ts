@@ -3,11 +3,21 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { lockFile } from '../../control/dir-lock.ts';
 import { ReplabError, stateFileError } from '../../control/errors.ts';
+import { encodeFileName, namedFile } from '../../control/file-names.ts';
 import { makePrivateDir, paths } from '../../control/state-dir.ts';
 import { formatDuration } from '../../../lib/duration.ts';
+import { isNewerFormat } from '../../../lib/format-version.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
-import type { SessionState } from './state.ts';
-import { contextsIn, parseToken, seenIn, tokenOf, type SessionToken } from './token.ts';
+import type { SessionCounts, SessionState } from './state.ts';
+import {
+  contextsIn,
+  isOfPresentData,
+  parseToken,
+  seenIn,
+  tokenOf,
+  type SessionToken,
+  type TokenCluster,
+} from './token.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
@@ -33,7 +43,7 @@ export interface HeldIdentity {
 }
 
 export interface HoldOptions {
-  readonly cluster: Pick<ClusterConnection, 'name' | 'spec' | 'dir' | 'life'>;
+  readonly cluster: TokenCluster & Pick<ClusterConnection, 'dir'>;
   readonly as: string;
   readonly withinMs: number;
   /** The caller will only clear the record, so the record need not be readable. */
@@ -53,9 +63,13 @@ export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> 
   const cluster = { ...options.cluster, life: () => life };
   const home = paths.sessions(cluster.dir);
   makePrivateDir(home);
-  const lock = await takeLock(join(home, `${as}.lock`), options, performance.now() + withinMs);
-  const path = join(home, `${as}.json`);
+  const lock = await takeLock(
+    join(home, `${encodeFileName(as)}.lock`),
+    options,
+    performance.now() + withinMs,
+  );
   try {
+    const path = namedFile(home, as, '.json');
     return {
       record: options.unread ? null : readRecord(path, options),
       keep: ({ state, process }) => {
@@ -74,7 +88,7 @@ export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> 
 
 /** Reads the record without the lock. Null: there is no record of this name. */
 export function readIdentity(options: Omit<HoldOptions, 'withinMs'>): IdentityRecord | null {
-  return readRecord(join(paths.sessions(options.cluster.dir), `${options.as}.json`), options);
+  return readRecord(namedFile(paths.sessions(options.cluster.dir), options.as, '.json'), options);
 }
 
 async function takeLock(path: string, { cluster, as, withinMs }: HoldOptions, end: number) {
@@ -112,20 +126,38 @@ function readRecord(
   }
   try {
     const { schema, as: _, process, token, ...rest } = JSON.parse(text) as IdentityFile;
+    if (isNewerFormat(schema, 'replab.session/1'))
+      throw new ReplabError('state-newer', { cluster: cluster.name, schema });
     if (schema !== 'replab.session/1') throw new Error('its schema is not replab.session/1');
     if (typeof rest.client !== 'string' || !Number.isSafeInteger(rest.nextSeq))
       throw new Error('it does not say whose it is');
     const held = parseToken(JSON.stringify(token), 'it');
-    if (held.life !== cluster.life()) return null;
+    if (!isOfPresentData(held, cluster)) return null;
     const seen = seenIn(held, 'it');
-    return { state: { ...rest, seen, contexts: contextsIn(held, 'it') }, process };
+    return {
+      state: { ...rest, counts: withReadsByRole(rest.counts), seen, contexts: contextsIn(held, 'it') },
+      process,
+    };
   } catch (error) {
+    if (error instanceof ReplabError && error.code === 'state-newer') throw error;
     throw unreadable(
       cluster,
       as,
       error instanceof ReplabError ? String(error.facts['detail']) : (error as Error).message,
     );
   }
+}
+
+/** The counts as the release f0f1354 stored them. */
+interface FirstCounts extends Omit<SessionCounts, 'readsAt'> {
+  readonly leaderReads: number;
+  readonly followerReads: number;
+}
+
+function withReadsByRole(counts: SessionCounts | FirstCounts): SessionCounts {
+  if ('readsAt' in counts) return counts;
+  const { leaderReads: leader, followerReads: follower, ...rest } = counts;
+  return { readsAt: { leader, follower }, ...rest };
 }
 
 function unreadable({ name: cluster }: HoldOptions['cluster'], as: string, detail: string): ReplabError {

@@ -1,3 +1,4 @@
+import { isNewerFormat } from '../../../lib/format-version.ts';
 import { joinContexts, namedVersions } from '../../../replication/context.ts';
 import {
   formatPosition,
@@ -20,10 +21,15 @@ export interface SessionToken {
   readonly cluster: string;
   readonly mode: string;
   /** The life of the data that these positions belong to: see `ClusterConnection.life`. */
-  readonly life: string;
+  readonly life?: string;
   readonly shards: Readonly<Record<string, ShardToken>>;
   /** In a mode without a log: for each key, the versions that the session has read. */
   readonly contexts?: Readonly<Record<string, string>>;
+}
+
+/** A token that replab has made. Tokens of the release f0f1354, and those that programs build, may lack `life`. */
+export interface IssuedToken extends SessionToken {
+  readonly life: string;
 }
 
 export interface ShardToken {
@@ -44,7 +50,7 @@ export interface SeenPositions {
 export type Contexts = ReadonlyMap<string, string>;
 
 /** The cluster that a token belongs to. */
-export type TokenCluster = Pick<ClusterConnection, 'name' | 'spec' | 'life'>;
+export type TokenCluster = Pick<ClusterConnection, 'name' | 'spec' | 'life' | 'unnamedLife'>;
 
 export const nothingSeen: SeenPositions = { wrote: {}, read: {} };
 
@@ -152,7 +158,7 @@ export function tokenOf(
   { name, spec, life }: TokenCluster,
   { wrote, read }: SeenPositions,
   contexts: Contexts,
-): SessionToken {
+): IssuedToken {
   const shards = [...new Set([...Object.keys(wrote), ...Object.keys(read)])].toSorted();
   return {
     schema: 'replab.token/1',
@@ -180,10 +186,13 @@ export function parseToken(text: string, source: string): SessionToken {
   const { schema, cluster, mode, life, shards, contexts } = (value ?? {}) as Partial<
     Record<keyof SessionToken, unknown>
   >;
+  if (isNewerFormat(schema, 'replab.token/1'))
+    throw badToken(source, `A newer replab has made it: its schema is ${schema}`);
   if (schema !== 'replab.token/1') throw badToken(source, 'Its schema is not replab.token/1');
   if (typeof cluster !== 'string' || typeof mode !== 'string' || !isRecord(shards))
     throw badToken(source, 'It names no cluster, no mode or no shards');
-  if (typeof life !== 'string') throw badToken(source, 'It does not say of which data its positions are');
+  if (life !== undefined && typeof life !== 'string')
+    throw badToken(source, 'It does not say of which data its positions are');
   const more = contexts === undefined ? {} : { contexts };
   const token = { schema, cluster, mode, life, shards, ...more } as SessionToken;
   seenIn(token, source);
@@ -195,18 +204,28 @@ export function parseToken(text: string, source: string): SessionToken {
  * Throws `bad-token` if the token belongs to another cluster, to data that the cluster no longer has, or to a shard
  * that it does not have. Otherwise a node would take such a position for one in its own log, and break the guarantee.
  */
-export function refuseForeignToken(token: SessionToken, { name, spec, life }: TokenCluster): void {
+export function refuseForeignToken(token: SessionToken, cluster: TokenCluster): void {
+  const { name, spec } = cluster;
   const { mode, shards } = spec;
   if (token.cluster !== name || token.mode !== mode) {
     const detail = `It is of the cluster ${token.cluster} (${token.mode}), not of ${name} (${mode})`;
     throw badToken('The token', detail);
   }
-  if (token.life !== life()) {
+  if (!isOfPresentData(token, cluster)) {
     const detail = `It is of earlier data of ${name}: since then the cluster was reset, or started anew after \`down\``;
     throw badToken('The token', detail);
   }
   const beyond = Object.keys(token.shards).find((shard) => Number(shard) >= shards);
   if (beyond !== undefined) throw badToken('The token', `${name} has no shard ${beyond}`);
+}
+
+/**
+ * A token without `life` belongs to the data that f0f1354 has made. In any other cluster a program has built it, and it
+ * counts like a position that the user types.
+ */
+export function isOfPresentData(token: SessionToken, cluster: TokenCluster): boolean {
+  const life = token.life ?? cluster.unnamedLife;
+  return life === undefined || life === cluster.life();
 }
 
 export function seenIn({ shards }: SessionToken, source: string): SeenPositions {

@@ -1,0 +1,83 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ClusterRecord } from '../control/cluster-record.ts';
+import { ReplabError } from '../control/errors.ts';
+import { paths, savedDisksOf } from '../control/state-dir.ts';
+import { toDiskError } from '../engines/disk-failure.ts';
+import { findOlderFiles, migrateFile } from '../engines/replab/migrate.ts';
+import { findNewerObserverFormat } from './observer-file.ts';
+
+export interface MigrationWatch {
+  readonly onProgress?: (line: string) => void;
+  /** True when no command waits for the cluster any more. */
+  readonly isAbandoned?: () => boolean;
+}
+
+interface OlderFile {
+  readonly node: NodeId;
+  readonly path: string;
+  readonly isSaved: boolean;
+}
+
+/** A migration looks this often whether it is abandoned. */
+const sliceMs = 20;
+
+/**
+ * Brings the disks and saved disks of a kept cluster to today's schema. It checks all files before it changes one, so
+ * `state-newer` and `state-older` leave the cluster untouched. After any other end, the next call does the rest.
+ */
+export async function migrateCluster(
+  dir: string,
+  record: ClusterRecord,
+  watch: MigrationWatch,
+): Promise<void> {
+  const schema = findNewerObserverFormat(dir);
+  if (schema !== null) throw new ReplabError('state-newer', { ...factsOf(record), schema });
+  const files = listOlderFiles(dir, record);
+  for (const [done, { node, path, isSaved }] of files.entries()) {
+    watch.onProgress?.(`migrating the data of an earlier release: file ${done + 1} of ${files.length}`);
+    try {
+      await runInSlices(migrateFile(path), record.spec.name, watch);
+    } catch (cause) {
+      const error = toDiskError(cause, { ...factsOf(record), node, path });
+      // A damaged copy must not keep the cluster down. `disk restore` tries it again, and reports the damage.
+      if (!(isSaved && error instanceof ReplabError && error.code === 'store-unusable')) throw error;
+    }
+  }
+}
+
+function factsOf({ spec, recording }: ClusterRecord): {
+  cluster: string;
+  version: string | null;
+  starting: true;
+} {
+  return { cluster: spec.name, version: recording?.version ?? null, starting: true };
+}
+
+function listOlderFiles(dir: string, record: ClusterRecord): readonly OlderFile[] {
+  return record.nodes.flatMap(({ id: node, disk }) => {
+    try {
+      const saved = savedDisksOf(dir, node).map((name) => paths.savedDisk(dir, node, name));
+      return [
+        ...findOlderFiles(paths.nodeData(dir, node, disk)).map((path) => ({ node, path, isSaved: false })),
+        ...saved.flatMap(findOlderFiles).map((path) => ({ node, path, isSaved: true })),
+      ];
+    } catch (error) {
+      throw toDiskError(error, { ...factsOf(record), node, path: paths.nodeHome(dir, node) });
+    }
+  });
+}
+
+async function runInSlices(
+  work: Iterable<void>,
+  cluster: string,
+  { isAbandoned }: MigrationWatch,
+): Promise<void> {
+  let sliceEnd = 0;
+  for (const _ of work) {
+    if (performance.now() < sliceEnd) continue;
+    await nextTurn();
+    if (isAbandoned?.() === true) throw new ReplabError('stopping', { cluster });
+    sliceEnd = performance.now() + sliceMs;
+  }
+}
