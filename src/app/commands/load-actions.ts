@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { paths } from '../../cluster/control/state-dir.ts';
 import type { LoadDocument } from '../../cluster/load/announced.ts';
+import { readLoadReport } from '../../cluster/load/stored-report.ts';
 import type { Context, DocumentResult } from './command.ts';
 import { historiesOf, isLoadId } from './histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
@@ -54,7 +54,7 @@ export function stopLoad(context: Context, asked: string | null): Promise<Docume
 }
 
 async function documentOf(cluster: ClusterConnection, id: string): Promise<LoadDocument> {
-  const document = readDocument(cluster, id);
+  const document = readLoadReport(cluster, id);
   if (document !== null) return document;
   if (historiesOf(cluster.dir).includes(id))
     throw new ReplabError('load-lost', { cluster: cluster.name, id });
@@ -64,14 +64,6 @@ async function documentOf(cluster: ClusterConnection, id: string): Promise<LoadD
     id,
     names: loads.map((one) => one.id).join(', '),
   });
-}
-
-function readDocument({ dir }: ClusterConnection, id: string): LoadDocument | null {
-  try {
-    return JSON.parse(readFileSync(paths.loadReport(dir, id), 'utf8')) as LoadDocument;
-  } catch {
-    return null;
-  }
 }
 
 interface Listed {
@@ -94,7 +86,7 @@ export function listLoads(context: Context): Promise<DocumentResult> {
     const running = new Map((await cluster.request('loads', {})).loads.map((one) => [one.id, one]));
     const loads = ids.map((id): Listed => {
       const { pid = null, plan } = running.get(id) ?? {};
-      const document = readDocument(cluster, id);
+      const document = readLoadReport(cluster, id);
       const state = plan !== undefined ? 'running' : document === null ? 'lost' : 'ended';
       return {
         id,

@@ -34,7 +34,8 @@ function readOne(path: string, name: string): RecordedHistory | string {
   // A command may be writing the last line just now.
   const text = whole.slice(0, whole.lastIndexOf('\n') + 1);
   const header = parseOrNull(text.slice(0, text.indexOf('\n'))) as { readonly beganMs?: unknown } | null;
-  const beganMs = header?.beganMs;
+  // In a cluster of f0f1354, the axis begins with the history of single commands.
+  const beganMs = header?.beganMs ?? (name === manualHistory && header !== null ? 0 : null);
   if (typeof beganMs !== 'number') return 'its first line does not say when it began';
   try {
     return { name, text, history: readHistory(text, 'ndjson'), beganMs };

@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { isNewerFormat } from '../../lib/format-version.ts';
+import type { ClusterConnection } from '../client/cluster-connection.ts';
+import { ReplabError } from '../control/errors.ts';
+import { paths } from '../control/state-dir.ts';
+import type { LoadDocument } from './announced.ts';
+
+/** The release f0f1354 did not measure these. */
+const unmeasured: Partial<LoadDocument> = {
+  doubt: null,
+  undecidedWrites: null,
+  visibleAt: [],
+  readsWithSiblings: null,
+  siblingsMax: null,
+};
+
+/** The report of a load that has ended; null if there is none. Throws `state-newer`. */
+export function readLoadReport({ name, dir, spec }: ClusterConnection, id: string): LoadDocument | null {
+  let stored: { readonly schema?: unknown } | null;
+  try {
+    stored = JSON.parse(readFileSync(paths.loadReport(dir, id), 'utf8')) as typeof stored;
+  } catch {
+    return null;
+  }
+  const schema = stored?.schema;
+  if (isNewerFormat(schema, 'replab.load/1')) throw new ReplabError('state-newer', { cluster: name, schema });
+  if (schema !== 'replab.load/1') return null;
+  return { schema, engine: spec.engine, mode: spec.mode, ...unmeasured, ...stored } as LoadDocument;
+}
