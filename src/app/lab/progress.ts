@@ -1,6 +1,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makePrivateDir } from '../../cluster/control/state-dir.ts';
+import { isNewerFormat } from '../../lib/format-version.ts';
 import { labelOfLab, type Lab } from './lab.ts';
 
 /** The progress of a reader in a lab. */
@@ -15,12 +16,21 @@ export interface LabProgress {
 
 type All = Readonly<Record<string, LabProgress>>;
 
+/** It stands among the labs, as `$schema`. A file without it has version 1. */
+const schema = 'replab.lab-progress/1';
+
 export const noProgress: LabProgress = { chapter: 0, answers: [] };
 
 /** The progress by lab. Without a readable file it is empty, and the reader begins anew. */
 export function readProgress(root: string): All {
+  return readOwnProgress(root) ?? {};
+}
+
+/** Null if a newer replab has written the file. */
+function readOwnProgress(root: string): All | null {
   try {
     const read = JSON.parse(readFileSync(path(root), 'utf8')) as Readonly<Record<string, unknown>> | null;
+    if (isNewerFormat(read?.['$schema'], schema)) return null;
     return Object.fromEntries(Object.entries(read ?? {}).filter(isEntry));
   } catch {
     return {};
@@ -38,12 +48,18 @@ export function saveProgress(
   lab: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine'>>,
   progress: LabProgress,
 ): void {
+  const before = readOwnProgress(root);
+  if (before === null) return;
   const temporary = `${path(root)}.${process.pid}`;
   try {
     makePrivateDir(root);
-    writeFileSync(temporary, `${JSON.stringify({ ...readProgress(root), [labelOfLab(lab)]: progress })}\n`, {
-      mode: 0o600,
-    });
+    writeFileSync(
+      temporary,
+      `${JSON.stringify({ $schema: schema, ...before, [labelOfLab(lab)]: progress })}\n`,
+      {
+        mode: 0o600,
+      },
+    );
     renameSync(temporary, path(root));
   } catch {
     // The disk may be full or read-only.

@@ -4,6 +4,7 @@ import { explainReadError } from '../../../cluster/control/errors.ts';
 import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts, type AnswerVerdict } from './task.ts';
+import { isNewerFormat } from '../../../lib/format-version.ts';
 import { replaceUserFile } from '../../commands/user-file.ts';
 
 export const answerSchema = 'replab.answers/1';
@@ -47,6 +48,8 @@ export function readAnswerFile(path: string): AnswerFile | string {
     if (error instanceof SyntaxError) return 'It is not JSON.';
     return explainReadError(error);
   }
+  if (isRecord(value) && isNewerFormat(value['schema'], answerSchema))
+    return 'A newer replab has written it.';
   if (!isRecord(value) || value['schema'] !== answerSchema) return '`replab lab solve` did not write it.';
   const wrong = Object.entries(fieldChecks).find(([name, isValid]) => !isValid(value[name]));
   return wrong === undefined ? (value as unknown as AnswerFile) : `Its field "${wrong[0]}" is not valid.`;
