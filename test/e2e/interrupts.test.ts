@@ -20,14 +20,12 @@ async function expectGone({ env }: Shell, mark: string): Promise<void> {
 
 async function begun({ env }: Shell): Promise<string> {
   return markOf(
-    (
-      await until('the cluster to begin', () => {
-        const read = readRecord(clusterDirIn(env, 'c1'));
-        return read.type === 'record' && read.record.nodes.some((node) => node.process !== null)
-          ? read.record
-          : null;
-      })
-    ).token,
+    await until('the cluster to begin', () => {
+      const read = readRecord(clusterDirIn(env, 'c1'));
+      return read.type === 'record' && read.record.nodes.some((node) => node.process !== null)
+        ? read.record
+        : null;
+    }),
   );
 }
 
@@ -51,7 +49,7 @@ describe('Ctrl-C', () => {
   test('once and twice while it goes down: it goes down', async () => {
     for (const times of [1, 2]) {
       const own = await cluster('--nodes', '3');
-      const mark = markOf(recordIn(own.env, 'c1').token);
+      const mark = markOf(recordIn(own.env, 'c1'));
       const down = own.start(['down']);
       await until('it to have begun', () => {
         const read = readRecord(clusterDirIn(own.env, 'c1'));
@@ -133,7 +131,7 @@ describe('up --foreground: the cluster ends with the command, however that ends'
     const own = shell();
     const { child, seen, ended } = own.start(['up', '--foreground', '--nodes', '2']);
     await until('the status', () => seen.stdout.includes('n1 leads'), { show: () => seen });
-    const mark = markOf(recordIn(own.env, 'c1').token);
+    const mark = markOf(recordIn(own.env, 'c1'));
     child.kill(signal);
     await ended;
     await expectGone(own, mark);
@@ -143,7 +141,7 @@ describe('up --foreground: the cluster ends with the command, however that ends'
     const own = shell();
     const up = own.start(['up', '--foreground', '--nodes', '2']);
     await until('the status', () => up.seen.stdout.includes('n1 leads'), { show: () => up.seen });
-    const mark = markOf(recordIn(own.env, 'c1').token);
+    const mark = markOf(recordIn(own.env, 'c1'));
     const load = own.start(['load', 'register', '--for', '60s']);
     await until('the load', () => up.seen.stdout.includes('load-started'), { show: () => up.seen });
     rmSync(clusterDirIn(own.env, 'c1'), { recursive: true, maxRetries: 10 });
@@ -194,7 +192,7 @@ describe.runIf(hasScript)('the terminal is closed', () => {
     const own = shell();
     const { child, seen } = inTerminal(own, ['up', '--foreground', '--nodes', '2']);
     await until('the status', () => seen.stdout.includes('n1 leads'), { show: () => seen });
-    const mark = markOf(recordIn(own.env, 'c1').token);
+    const mark = markOf(recordIn(own.env, 'c1'));
     child.kill('SIGKILL');
     await expectGone(own, mark);
   });

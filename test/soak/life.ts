@@ -105,7 +105,7 @@ export class Life {
     const read = readRecord(this.dir);
     if (read.type === 'corrupt') this.problem(`its record is damaged: ${read.reason}`);
     if (read.type !== 'record') return null;
-    this.#marks.add(markOf(read.record.token));
+    this.#marks.add(markOf(read.record));
     return read.record;
   }
 
@@ -120,7 +120,7 @@ export class Life {
     const nodes = record.nodes.flatMap(({ process }) => process ?? []);
     this.kill(record.supervisor, `supervisor ${when}`);
     await waitGone([record.supervisor], 5000);
-    const left = await waitGone([...nodes, ...listMarked(markOf(record.token))], 5000);
+    const left = await waitGone([...nodes, ...listMarked(markOf(record))], 5000);
     // Another supervisor may have come up meanwhile, and these be its nodes.
     const now = this.record();
     if (left.length > 0 && now?.supervisor.startTime === record.supervisor.startTime)

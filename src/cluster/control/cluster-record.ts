@@ -31,6 +31,8 @@ export interface ClusterRecord {
   readonly spec: ClusterSpec;
   /** Secret of the cluster, checked on the control socket and between nodes. It stays the same as long as the data. */
   readonly token: string;
+  /** Each start of kept data draws a mark, so that a copy of the directory never ends the processes of the original. */
+  readonly mark?: string;
   /**
    * Identifies the data. `up` and `reset` begin new data, and positions in the log of older data are then meaningless.
    */
@@ -104,7 +106,15 @@ export function newLife(): string {
 }
 
 /** The mark in the environment of a cluster's processes. It identifies them, but gives no access to the cluster. */
-export function markOf(token: string): string {
+export function markOf({ token, mark }: Pick<ClusterRecord, 'token' | 'mark'>): string {
+  return mark ?? hashToken(token);
+}
+
+export function newMark(): string {
+  return hashToken(newToken());
+}
+
+function hashToken(token: string): string {
   return createHash('sha256').update(`replab mark ${token}`).digest('hex').slice(0, 16);
 }
 
@@ -187,7 +197,7 @@ function findNewerFormat(formats: unknown): string | undefined {
 /** Adds fields that older versions did not write: they had one shard, and their token also identified the data. */
 function addMissingFields(record: ClusterRecord): ClusterRecord {
   const { shards = 1 } = record.spec as Partial<ClusterSpec>;
-  const unnamedLife = markOf(record.token);
+  const unnamedLife = hashToken(record.token);
   const { life = unnamedLife } = record as Partial<ClusterRecord>;
   return { ...record, life, ...(life === unnamedLife && { unnamedLife }), spec: { ...record.spec, shards } };
 }
@@ -215,6 +225,7 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
   formats: (value) => value === undefined || isList(value, isText),
   spec: isSpec,
   token: (value) => isText(value) && value.length >= 16,
+  mark: (value) => value === undefined || (isText(value) && value.length >= 16),
   life: (value) => value === undefined || isText(value),
   unnamedLife: (value) => value === undefined || isText(value),
   phase: (value) => isText(value) && ['starting', 'ready', 'stopping', 'kept'].includes(value),

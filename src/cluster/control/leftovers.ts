@@ -21,7 +21,7 @@ export interface EndedProcesses {
  */
 export async function endProcesses(
   name: string,
-  record: Pick<ClusterRecord, 'token' | 'nodes' | 'loads' | 'reaper'>,
+  record: Pick<ClusterRecord, 'token' | 'mark' | 'nodes' | 'loads' | 'reaper'>,
   except: readonly number[] = [],
 ): Promise<EndedProcesses> {
   // The reaper needs the files of the servers to find their shared memory, so it must finish before they are removed.
@@ -47,11 +47,11 @@ const sweepMs = 10_000;
 
 /** The running processes of a cluster, without the caller's own. */
 export function processesOf(
-  record: Pick<ClusterRecord, 'token' | 'nodes' | 'loads'>,
+  record: Pick<ClusterRecord, 'token' | 'mark' | 'nodes' | 'loads'>,
 ): readonly ProcessIdentity[] {
   const nodes = record.nodes.flatMap((node) => node.process ?? []);
   const recorded = [...nodes, ...(record.loads ?? [])].filter(isAlive);
-  const all = [...listMarked(markOf(record.token)), ...recorded];
+  const all = [...listMarked(markOf(record)), ...recorded];
   return [...new Map(all.map((identity) => [identity.pid, identity])).values()];
 }
 

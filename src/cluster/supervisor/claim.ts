@@ -7,6 +7,7 @@ import { recordOrThrow } from '../control/attach.ts';
 import {
   lineFormats,
   newLife,
+  newMark,
   newToken,
   readRecord,
   recordSchema,
@@ -69,7 +70,9 @@ export async function claimCluster(
     if (existing === null && spec === null) throw noSuchCluster(dirname(dir), name);
     if (existing !== null && attached !== undefined)
       throw new ReplabError('cluster-exists', { cluster: name });
-    const reaped = existing === null ? 0 : (await endProcesses(name, existing)).ended;
+    // Kept data have no processes. Any with their mark belong to a copy, which an earlier release runs.
+    const reaped =
+      existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
     // The reaper may have died with the supervisor.
     if (existing?.reaper !== undefined) await sweepServers(dir);
     const next = existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec);
@@ -134,6 +137,7 @@ function takenOver(dir: string, record: ClusterRecord, spec: ClusterSpec | null)
   return {
     ...record,
     formats: lineFormats,
+    mark: newMark(),
     phase: 'starting',
     supervisor: self(),
     socket: chooseSocketPath(dir),

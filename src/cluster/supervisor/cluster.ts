@@ -78,7 +78,7 @@ export async function createCluster(
     events,
     record,
     reaper,
-    mark: markOf(token),
+    mark: markOf(record.now),
     shutDown: (order: ShutDownOrder, by: NodeId): void =>
       nodes.find(({ id }) => id === order.node)?.shutDown(order, by),
     logFile: (node: NodeId) => paths.nodeLog(dir, node),
@@ -95,7 +95,7 @@ export async function createCluster(
   keepObserverMemory({ dir, record, observer, sampler, events });
   const faults = createFaultControl({ ...world, regions: regionNames(spec.regions), nodes, nowMs });
   const operator = createOperator({ spec, nodes, roster, sampler, record, events, faults, observer });
-  const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(token) });
+  const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(record.now) });
   const cluster: RunningCluster = {
     spec,
     dir,
