@@ -1,6 +1,9 @@
 /** The word that a typo most likely meant, or null if none is close. */
 export function closestWord<T extends string>(typed: string, words: readonly T[]): T | null {
-  const scored = words.map((word) => ({ word, distance: editDistance(typed, word) }));
+  const scored = words.map((word) => ({
+    word,
+    distance: editDistance(typed.toLowerCase(), word.toLowerCase()),
+  }));
   const best = scored.toSorted((a, b) => a.distance - b.distance)[0];
   if (best === undefined) return null;
   return best.distance <= Math.max(1, Math.floor(best.word.length / 3)) ? best.word : null;

@@ -1,5 +1,6 @@
 import { exactDuration, parseDuration } from '../lib/duration.ts';
 import type { LatencyMatrix } from './regions.ts';
+import { respellWords } from '../lib/spelling.ts';
 
 /** The round trip between two regions, in ms; null if it is not known. */
 type RoundTrip = (a: string, b: string) => number | null;
@@ -104,12 +105,12 @@ function wordsOf(text: string): readonly string[] | string {
   if (!text.trimStart().startsWith('{')) {
     return text
       .split('\n')
-      .flatMap((line) => line.replace(/#.*/, '').split(/[\s,]+/))
+      .flatMap((line) => respellWords(line.replace(/#.*/, '')).split(/[\s,]+/))
       .filter((word) => word !== '');
   }
   try {
     const object = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    return Object.entries(object).map(([pair, value]) => `${pair}=${String(value)}`);
+    return Object.entries(object).map(([pair, value]) => respellWords(`${pair}=${String(value)}`));
   } catch {
     return 'it is not valid JSON';
   }

@@ -21,7 +21,7 @@ import { pageTypedAs } from './called-as.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
 import type { HelpLayout } from './help.ts';
 import type { Globals, Host } from './host.ts';
-import { loadStyle, printDocument, printError, printStream, type Output } from './output.ts';
+import { loadStyle, printDocument, printError, printNote, printStream, type Output } from './output.ts';
 import type { ProgressLine } from './progress.ts';
 import { route } from './route.ts';
 import { runCommand, whileRead, type Interrupts } from './run.ts';
@@ -29,6 +29,8 @@ import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
 import { logEndedLine, type RunningLine } from './log-line.ts';
 import { hiddenOutput, refuseEndless, refuseStdin } from './unattended.ts';
+import { respellOption } from '../commands/line-names.ts';
+import { notePasted } from './pasted-words.ts';
 
 /** Finds the command, parses its words, runs it and prints the result. Returns the exit code and never rejects. */
 export async function execute(argv: readonly string[], host: Host): Promise<number> {
@@ -50,12 +52,17 @@ class Line {
   private globals: Globals;
   /** Null until it is loaded. */
   private command: Command | null = null;
+  /** Empty until they are parsed, and for a command that passes them on. */
+  private words: readonly string[] = [];
   private running: RunningLine | null = null;
   private readonly host: Host;
 
   constructor(host: Host, argv: readonly string[]) {
     const end = argv.indexOf('--');
-    const json = argv.slice(0, end < 0 ? argv.length : end).includes('--json');
+    const json = argv
+      .slice(0, end < 0 ? argv.length : end)
+      .map(respellOption)
+      .includes('--json');
     const { out, err, inherited, suggests = true, calledAs, columns, errorColumns, drained } = host;
     this.host = host;
     this.globals = inherited;
@@ -106,10 +113,11 @@ class Line {
     return this.host.calledAs?.() ?? 'replab';
   }
 
-  async run(name: CommandName, words: readonly string[]): Promise<number> {
+  async run(name: CommandName, typed: readonly string[]): Promise<number> {
     const [command, { parseWords }] = await Promise.all([commands[name].load(), import('./parse.ts')]);
     this.command = command;
-    const { input, globals } = parseWords(command, words);
+    const { input, words, globals } = parseWords(command, typed);
+    if (command.ofOthers !== true) this.words = words;
     this.globals = { ...this.host.inherited, ...globals };
     this.output = {
       ...this.output,
@@ -197,6 +205,7 @@ class Line {
     }
     this.keepResult(documentOf(result));
     printDocument(result, this.output);
+    printNote(notePasted(this.words, false), this.output);
     return result.exit ?? exitCodes.ok;
   }
 
@@ -228,6 +237,7 @@ class Line {
     }
     const document = errorDocumentOf(error);
     printError(error, this.output);
+    printNote(notePasted(this.words, true), this.output);
     if (error.code === 'internal' && process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error) {
       this.host.err(`${thrown.stack}\n`);
     }

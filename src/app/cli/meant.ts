@@ -59,7 +59,8 @@ export function didYouMean(meant: string | null): string {
 }
 
 /** The command, or the word of `others`, that the user most likely meant. */
-export function meantCommand(word: string, others: readonly string[] = []): string | null {
+export function meantCommand(typed: string, others: readonly string[] = []): string | null {
+  const word = typed.toLowerCase();
   if (findEngineByAlias(word) !== null) return 'help databases';
   return Object.hasOwn(synonyms, word) ? synonyms[word]! : closestWord(word, [...commandNames, ...others]);
 }
@@ -107,14 +108,14 @@ export function meantByExtra(command: Command, given: readonly string[]): string
   const [extra, ...more] = given.slice(takes.length) as [string, ...string[]];
   if (Object.hasOwn(separators, last)) return given.join(separators[last]);
   const isOne = more.length === 0;
-  if (isOne && /^n\d+$/.test(extra)) {
+  if (isOne && /^n\d+$/i.test(extra)) {
     const option = ['read', 'at', 'node', 'to'].find((name) => Object.hasOwn(options, name));
     return option === undefined ? null : `--${option} ${extra}`;
   }
   if (isOne && Object.hasOwn(options, 'offset') && parseDuration(extra) !== null) return `--offset ${extra}`;
   if (last === 'VALUE') return quoteWord(given.slice(takes.length - 1).join(' '));
   if (!isOne || takes.length > 0) return null;
-  const named = findOptionFor(command, extra);
+  const named = findOptionFor(command, extra.toLowerCase());
   if (named !== null) return named;
   if (command.name === 'failover' && /^(?:manual|naive|quorum)$/.test(extra)) return `set failover=${extra}`;
   if (command.name === 'lost' && /^l\d+$/.test(extra)) return `check ${extra}`;

@@ -46,6 +46,10 @@ export function printDocument(result: DocumentResult, output: Output): void {
   }
 }
 
+export function printNote(note: string | null, { json, quiet, style, err }: Output): void {
+  if (note !== null && !json && !quiet) err(`${style.dim(`note: ${note}`)}\n`);
+}
+
 /** Prints the items. Returns them as JSON if `isKept`, else null. */
 export async function printStream(
   { items, empty, paced }: StreamResult,

@@ -1,19 +1,45 @@
 import { Command as Parser, CommanderError, Option as Flag } from 'commander';
 import type { AnyInput, Command } from '../commands/command.ts';
 import { UsageError } from '../commands/params.ts';
-import { type ReplabError, usageError } from '../../cluster/control/errors.ts';
+import { ReplabError, usageError } from '../../cluster/control/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { didYouMean, meantByExtra, meantByValue, meantOption } from './meant.ts';
 import { globalsOfCommand, type GlobalName } from './global-options.ts';
+import { explainPastedOption, explainPastedSplit } from './pasted-words.ts';
+import { respellLine } from './respell-line.ts';
 
 export interface ParsedCommand {
   readonly input: AnyInput;
-  /** The values as typed. Options that were not given are absent, and flags are `''`. */
+  /** The words in their canonical spelling. */
+  readonly words: readonly string[];
+  /** The values as text. Options that were not given are absent, and flags are `''`. */
   readonly globals: Readonly<Partial<Record<GlobalName, string>>>;
 }
 
 /** Parses the words after the command's name. Throws ReplabError `usage`, which says what was expected. */
 export function parseWords(command: Command, words: readonly string[]): ParsedCommand {
+  const parsed = tryParse(command, words);
+  if (!(parsed instanceof ReplabError)) return parsed;
+  // Any other guess would build on the pasted character.
+  const pasted =
+    explainPastedOption(words, [...optionsOf(command), ...shortOptionsOf(command)]) ??
+    explainPastedSplit(
+      [command.name, ...words],
+      ([, ...meant]) => !(tryParse(command, meant) instanceof ReplabError),
+    );
+  throw pasted === null ? parsed : usageError(command.name, pasted);
+}
+
+function tryParse(command: Command, words: readonly string[]): ParsedCommand | ReplabError {
+  try {
+    return parseCanonical(command, respellLine(command, words));
+  } catch (error) {
+    if (error instanceof ReplabError) return error;
+    throw error;
+  }
+}
+
+function parseCanonical(command: Command, words: readonly string[]): ParsedCommand {
   const parser = new Parser(command.name)
     .exitOverride()
     .configureOutput({ writeErr: () => {}, writeOut: () => {} })
@@ -35,7 +61,7 @@ export function parseWords(command: Command, words: readonly string[]): ParsedCo
     if (!(error instanceof CommanderError)) throw error;
     throw usageError(command.name, describeMistake(command, error, parser.args));
   }
-  return { input: inputOf(command, parser), globals: globalsOf(command, parser) };
+  return { input: inputOf(command, parser), words, globals: globalsOf(command, parser) };
 }
 
 function flagOf(name: string, placeholder: string | null, short: string | null = null): Flag {
@@ -130,6 +156,11 @@ function describeMistake(
 function optionsOf(command: Command): readonly string[] {
   const globals = globalsOfCommand(command).map(([name]) => name);
   return [...Object.keys(command.options), ...globals, 'help'].map((name) => `--${name}`);
+}
+
+function shortOptionsOf(command: Command): readonly string[] {
+  const all = [...Object.entries(command.options), ...globalsOfCommand(command)];
+  return ['-h', ...all.flatMap(([, { short }]) => (typeof short === 'string' ? [`-${short}`] : []))];
 }
 
 /** `error: something` as a sentence. */

@@ -3,6 +3,9 @@ import { readTopics, type Topic } from '../commands/topics.ts';
 import { didYouMean, meantCommand } from './meant.ts';
 import { usageError } from '../../cluster/control/errors.ts';
 import { wordsTaken } from './global-options.ts';
+import { respellCommand, respellOption } from '../commands/line-names.ts';
+import { findSpelled, isUnitOf } from '../../lib/spelling.ts';
+import { describePasted, retypePasted } from '../../lib/pasted.ts';
 
 /** The request in a command line, known before any command is loaded. */
 export type CommandRoute =
@@ -15,19 +18,20 @@ export type CommandRoute =
 export function route(argv: readonly string[]): CommandRoute {
   let at = 0;
   for (let taken = 0; at < argv.length; at += taken) {
-    const known = wordsTaken(argv[at]!);
+    const known = wordsTaken(respellOption(argv[at]!));
     if (known === null) break;
-    taken = known;
+    taken = known + (isUnitOf(argv[at + known - 1] ?? '', argv[at + known] ?? '') ? 1 : 0);
   }
   const before = argv.slice(0, at);
-  const [word, ...after] = argv.slice(at);
+  const [typed, ...after] = argv.slice(at);
+  const word = typed === undefined ? undefined : respellCommand(respellOption(typed));
   if (word === undefined && before.length > 0)
     throw usageError(null, 'The name of the command is missing: there are only options.');
   if (word === undefined) return { kind: 'welcome' };
   if (word === '--help' || word === '-h') return { kind: 'help', command: null };
   if (word === '--version' || word === '-V')
     return { kind: 'command', name: 'version', words: [...before, ...after] };
-  if (word === 'help') return helpFor(after);
+  if (word === 'help') return helpFor(after.map(respellCommand));
   const name = nameOf(word);
   return asksForHelp(after)
     ? { kind: 'help', command: name }
@@ -38,8 +42,9 @@ function helpFor([word, ...more]: readonly string[]): CommandRoute {
   if (more.length > 0) throw usageError(null, '`help` takes only the name of one command or topic.');
   if (word === undefined || isCommandName(word)) return { kind: 'help', command: word ?? null };
   const topics = readTopics();
-  const topic = topics.find(({ name }) => name === word);
+  const topic = topics.find(({ name }) => findSpelled(word, [name]) !== null);
   if (topic !== undefined) return { kind: 'topic', topic };
+  refusePasted(word);
   const meant = meantCommand(
     word,
     topics.map(({ name }) => name),
@@ -52,17 +57,33 @@ function helpFor([word, ...more]: readonly string[]): CommandRoute {
 
 function nameOf(word: string): CommandName {
   if (isCommandName(word)) return word;
+  refusePasted(word);
   if (word.startsWith('-')) {
     const meant = didYouMean(word === '-v' ? '--version' : null);
     throw usageError(null, `There is no option ${word} before the name of a command.${meant}`);
   }
-  const isTopic = readTopics().some(({ name }) => name === word);
+  const isTopic = readTopics().some(({ name }) => findSpelled(word, [name]) !== null);
   const meant = isTopic ? `help ${word}` : meantCommand(word);
   throw usageError(null, `There is no command ${JSON.stringify(word)}.${didYouMean(meant)}`);
+}
+
+function refusePasted(word: string): void {
+  const pasted = describePasted(word);
+  if (pasted !== null)
+    throw usageError(
+      null,
+      `${pasted}${didYouMean(
+        retypePasted(word)
+          .replaceAll(/^["']|["']$/g, '')
+          .trim() || null,
+      )}`,
+    );
 }
 
 /** Words after `--` are arguments, not options. */
 function asksForHelp(words: readonly string[]): boolean {
   const end = words.indexOf('--');
-  return words.slice(0, end < 0 ? words.length : end).some((word) => word === '--help' || word === '-h');
+  return words
+    .slice(0, end < 0 ? words.length : end)
+    .some((word) => respellOption(word) === '--help' || word === '-h');
 }

@@ -35,6 +35,8 @@ export type Completes =
       words(known: Known, before: readonly string[]): readonly Candidate[];
       /** All words, if they depend on nothing. */
       readonly fixed?: readonly string[];
+      /** For words of the form NAME=VALUE: all names, with the form of their values. */
+      readonly settings?: readonly { readonly name: string; readonly placeholder: string }[];
       /** These words are offered only if the word has no separator yet. */
       readonly alone?: readonly Candidate[];
     }

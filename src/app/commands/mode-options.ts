@@ -69,7 +69,7 @@ export function pickModeOptions(options: Readonly<Record<string, unknown>>): Mod
 export function resolveOptionPath(word: string, folder = '.'): string {
   const prefix = modeOptions
     .flatMap(({ pathAfter }) => pathAfter ?? [])
-    .find((one) => word.startsWith(one) && word !== one);
+    .find((one) => word.toLowerCase().startsWith(one) && word.length > one.length);
   return prefix === undefined ? word : prefix + resolve(folder, word.slice(prefix.length));
 }
 
@@ -82,6 +82,7 @@ function withCompletion<T>(option: Option<T>): Option<T> {
 export const settingWords: Completes = {
   kind: 'words',
   separators: '',
+  settings: modeOptions,
   words: () => modeOptions.filter(({ live }) => live).flatMap(wordsOfSetting),
 };
 

@@ -1,6 +1,8 @@
 import { splitWords, type Word } from '../../lib/shell-words.ts';
 import type { CommandLine } from './lab.ts';
 import { mistake } from './mistake.ts';
+import { respellNames } from '../commands/line-names.ts';
+import { withPasted } from '../../lib/pasted.ts';
 
 /**
  * Reads the command lines of a block. The syntax is that of sh: `#` comments, quotes over several lines, and a
@@ -36,7 +38,11 @@ export function readCommandLines(file: string, first: number, text: string): rea
     if (split.type === 'open')
       throw mistake(file, began, `A ${openText(split.waitsFor)} is not closed in this block.`);
     if (split.type === 'operator') {
-      throw mistake(file, began, `${split.operator} means nothing here: quote it. A line is one command.`);
+      throw mistake(
+        file,
+        began,
+        withPasted(`${split.operator} means nothing here: quote it. A line is one command.`, joined),
+      );
     }
     const command = commandOf(file, began, joined, split.words, above);
     if (command !== null) commands.push(command);
@@ -55,7 +61,7 @@ function commandOf(
 ): CommandLine | null {
   const negated = split[0]?.text === '!';
   const bare = negated ? split.slice(1) : split;
-  const words = bare[0]?.text === 'replab' ? bare.slice(1) : bare;
+  const words = bare[0]?.text.toLowerCase() === 'replab' ? bare.slice(1) : bare;
   const [first, last] = [words[0], words.at(-1)];
   if (first !== undefined && last !== undefined) {
     const text = `${negated ? '! ' : ''}${typed.slice(first.from, last.to)}`;
@@ -63,7 +69,7 @@ function commandOf(
     return {
       line,
       text,
-      words: words.map((word) => word.text),
+      words: respellNames(words.map((word) => word.text)),
       negated,
       comment: comment === '' ? null : comment,
     };

@@ -4,8 +4,11 @@ import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import type { FrontMatter, LabMeasure } from './lab.ts';
 import { mistake } from './mistake.ts';
+import { respellAs } from '../commands/spellings.ts';
 
 const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'measures', 'minutes'] as const;
+
+const listWords = [...engineNames, ...replicationModes.map(({ name }) => name)];
 
 export interface Front {
   readonly front: FrontMatter;
@@ -128,7 +131,7 @@ class FrontReader {
     if (node === null) return null;
     if (!isSeq(node)) throw this.wrong(node, `\`${name}\` is a list: \`${name}: [ … ]\`.`);
     return node.items.map((item) => {
-      const text = isScalar(item) ? (item.source ?? String(item.value)) : '';
+      const text = respellAs(isScalar(item) ? (item.source ?? String(item.value)) : '', listWords);
       const expected = check(text);
       if (expected !== null)
         throw this.wrong(item as Node, `\`${name}\` has ${JSON.stringify(text)}; expected ${expected}.`);

@@ -189,9 +189,9 @@ class Steps {
     for (;;) {
       if (next !== null) yield prompt;
       const line = await this.#typed.next();
-      if (line === null || line.trim() === 'q') return 'leave';
+      if (line === null || line.trim().toLowerCase() === 'q') return 'leave';
       if (line.trim() === '') return 'enter';
-      if (line.trim() === 's' && next !== null && this.#verdicts.has(next.line)) return 'skip';
+      if (line.trim().toLowerCase() === 's' && next !== null && this.#verdicts.has(next.line)) return 'skip';
       // If the reader typed `up` here, the first command of the lab would fail, because it is `up` too.
       if (this.#verdicts.size === 0) {
         yield this.#text('The cluster of this lab is not running yet. Press Enter to start it.');

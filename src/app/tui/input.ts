@@ -3,6 +3,7 @@ import { findKeys } from './replay/keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
+import { respellNames } from '../commands/line-names.ts';
 
 function findKey(scene: Scene, name: string): Key | undefined {
   const { main, last } = findKeys(scene);
@@ -97,7 +98,7 @@ function submitted(scene: Scene, text: string): Pressed {
 /** Removes `npx replab` from the start, which users type out of habit or paste. */
 function withoutHabits(words: readonly string[]): readonly string[] {
   const line = words[0] === 'npx' ? words.slice(1) : words;
-  return line[0] === 'replab' ? line.slice(1) : line;
+  return respellNames(line[0] === 'replab' ? line.slice(1) : line);
 }
 
 /** Splits a line into words at blanks, except inside quotes. Null: a quote is not closed. */

@@ -1,5 +1,6 @@
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
+import { withPasted } from '../../../lib/pasted.ts';
 
 /** The request in a line of the shell. */
 export type ShellRequest =
@@ -14,7 +15,10 @@ export function readLine(text: string): ShellRequest {
   const split = splitWords(text);
   if (split.type === 'operator') {
     throw shellUsageError(
-      `${split.operator} has no meaning in this shell: put it in quotes, or use your own shell.`,
+      withPasted(
+        `${split.operator} has no meaning in this shell: put it in quotes, or use your own shell.`,
+        text,
+      ),
     );
   }
   if (split.type === 'open') return { type: 'more' };
@@ -22,13 +26,13 @@ export function readLine(text: string): ShellRequest {
   const negated = typed[0] === '!';
   const words = negated ? typed.slice(1) : typed;
   // Users type `replab` out of habit.
-  const line = words[0] === 'replab' ? words.slice(1) : words;
+  const line = words[0]?.toLowerCase() === 'replab' ? words.slice(1) : words;
   const [first, second] = line;
   if (first === undefined) {
     if (negated) throw shellUsageError('A command is missing after !.');
     return { type: 'nothing' };
   }
-  if (first !== 'exit' && first !== 'quit') return { type: 'run', words: line, negated };
+  if (!/^(?:exit|quit)$/i.test(first)) return { type: 'run', words: line, negated };
   if (line.length > 2 || (second !== undefined && !/^\d{1,3}$/.test(second)))
     throw shellUsageError(`${first} takes only an exit code.`);
   return { type: 'exit', code: second === undefined ? null : Number(second) };

@@ -2,6 +2,9 @@ import { count } from '../../../lib/text.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
 import type { CommandLine } from '../lab.ts';
 import type { TaskLimits } from './task.ts';
+import { respellNames } from '../../commands/line-names.ts';
+import { findSpelled, respellWords } from '../../../lib/spelling.ts';
+import { withPasted } from '../../../lib/pasted.ts';
 
 /*
  * A teacher's machine runs the lines that students hand in. So this file lists what an answer may contain, and refuses
@@ -106,20 +109,21 @@ export function readAnswerLine(typed: string): AnswerLine {
     return refuse(`A line has at most ${answerBounds.lineLength} characters.`);
   if (/(?!\t)\p{Cc}/u.test(typed)) return refuse('A line cannot contain control characters.');
   const split = splitWords(typed);
-  if (split.type === 'operator') return refuse(`A line is one command: quote ${split.operator} in a value.`);
+  if (split.type === 'operator')
+    return refuse(withPasted(`A line is one command: quote ${split.operator} in a value.`, typed));
   if (split.type === 'open') return refuse('A quote is not closed, or the line ends with a backslash.');
-  const own = split.words[0]?.text === 'replab' ? split.words.slice(1) : split.words;
+  const own = split.words[0]?.text.toLowerCase() === 'replab' ? split.words.slice(1) : split.words;
   if (own.length === 0) return { kind: 'empty' };
-  const words = own.map(({ text }) => text);
+  const words = respellNames(own.map(({ text }) => text));
   const text = typed.slice(own[0]!.from, own.at(-1)!.to);
   const command = { line: 1, text, words, negated: false, comment: null };
   if (words[0] === 'help' || (words.length === 2 && words[1] === '--help')) return { kind: 'looks', command };
   const looks = findWordFault(words, looking);
-  if (looks === null || (words.length === 1 && ['set', 'topology'].includes(text)))
+  if (looks === null || (words.length === 1 && ['set', 'topology'].includes(words[0]!)))
     return { kind: 'looks', command };
   if (Object.hasOwn(looking, words[0]!) && !Object.hasOwn(acting, words[0]!)) return refuse(looks);
   const why = findWordFault(words, acting) ?? findValueFault(words);
-  return why === null ? { kind: 'acts', command } : refuse(why);
+  return why === null ? { kind: 'acts', command } : refuse(withPasted(why, text));
 }
 
 function refuse(why: string): AnswerLine {
@@ -141,7 +145,7 @@ function findWordFault([name = '', ...rest]: readonly string[], table: typeof ac
 function findValueFault(words: readonly string[]): string | null {
   if (words[0] === 'set') {
     const names = words.filter((word) => /^[^-].*=/.test(word)).map((word) => word.split('=')[0]!);
-    const wrong = names.find((name) => !settings.includes(name));
+    const wrong = names.find((name) => findSpelled(name, settings) === null);
     return wrong === undefined ? null : `An answer cannot change the setting \`${wrong}\`.`;
   }
   if (words[0] !== 'load') return null;
@@ -169,7 +173,10 @@ export function findBrokenLimit(commands: readonly CommandLine[], limits: TaskLi
   if (wrong !== undefined) return `This task does not allow \`${wrong}\`.`;
   if (countLimitedCommands(commands) > limits.commands)
     return `This task allows only ${count(limits.commands, 'command')}.`;
-  const added = commands.filter(({ words }) => words[0] === 'node' && words.includes('add'));
+  const added = commands.filter(
+    ({ words }) =>
+      words[0] === 'node' && words.some((word) => findSpelled(respellWords(word), ['add']) !== null),
+  );
   return added.length > answerBounds.addedNodes
     ? `An answer can add at most ${answerBounds.addedNodes} nodes.`
     : null;

@@ -6,6 +6,7 @@ import { mistake } from '../mistake.ts';
 import { putOnEngine } from '../on-engine.ts';
 import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
 import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
+import { findSpelled } from '../../../lib/spelling.ts';
 
 /** The start of a heading such as `Task: …` or `Task 2: …`. */
 export const taskHeading = /^task(?: \d+)?:\s*/i;
@@ -111,8 +112,9 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
     throw wrong(`There is no limit ${other}; expected allow, forbid, commands, seconds.`);
   const names = (field: string, value: unknown): readonly string[] | null => {
     if (value === undefined) return null;
-    const known: readonly unknown[] = [...limitableCommands, ...(field === 'forbid' ? limitableOptions : [])];
-    if (Array.isArray(value) && value.every((name) => known.includes(name))) return value as string[];
+    const known = [...limitableCommands, ...(field === 'forbid' ? limitableOptions : [])];
+    const found = Array.isArray(value) ? value.map((name) => findSpelled(String(name), known)) : [null];
+    if (found.every((name) => name !== null)) return found;
     const more = field === 'forbid' ? ' A command can have one option, as in `kill --wipe`.' : '';
     throw wrong(`\`${field}\` is a list of some of these commands: ${limitableCommands.join(', ')}.${more}`);
   };

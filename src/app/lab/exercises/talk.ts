@@ -4,6 +4,7 @@ import type { Style } from '../../commands/style.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import type { LabAid, TypedLines } from '../aid.ts';
 import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';
+import { lowerAscii } from '../../../lib/spelling.ts';
 
 const quietMs = 1000;
 
@@ -48,7 +49,9 @@ export class Talk {
   }
 
   async #readLine(): Promise<string | null> {
-    const line = this.#ahead ?? (await this.#typed.next())?.trim() ?? null;
+    const typed = this.#ahead ?? (await this.#typed.next())?.trim();
+    // A single word is never a key or a value.
+    const line = typed?.replace(/^[a-z]+$/i, lowerAscii) ?? null;
     this.#ahead = null;
     this.#signal.throwIfAborted();
     this.isOver = line === null || line === 'quit';

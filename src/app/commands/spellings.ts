@@ -1,0 +1,138 @@
+import { existsSync } from 'node:fs';
+import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
+import type { Arg, Option } from './command.ts';
+import { wordsOfPlaceholder } from './completes.ts';
+
+/** An argument or an option with a value. */
+export type Valued = Pick<Arg<unknown> | Option<unknown>, 'placeholder' | 'completes'>;
+
+interface Place {
+  readonly of: Valued;
+  /** The arguments before this word, in their canonical spelling. */
+  readonly before: readonly string[];
+}
+
+type Spelling = (typed: string, place: Place) => string;
+
+/** Each applies only where its word is a possible value. */
+const otherNames: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    postgresql: 'postgres',
+    pg: 'postgres',
+    true: 'on',
+    yes: 'on',
+    false: 'off',
+    no: 'off',
+    list: 'ls',
+    ls: 'list',
+  }),
+);
+
+/** The one of `words` that the user means; the text in small letters if there is none. */
+export function respellAs(typed: string, words: readonly string[]): string {
+  const lower = lowerAscii(typed);
+  return findSpelled(lower, words) ?? words.find((word) => word === otherNames.get(lower)) ?? lower;
+}
+
+function listKnownWords({ placeholder, completes }: Valued): readonly string[] {
+  const offered = completes?.kind === 'words' ? completes.words({ root: '', cluster: () => null }, []) : [];
+  return [...wordsOfPlaceholder(placeholder), ...offered.map(({ word }) => word)];
+}
+
+const asTyped: Spelling = (typed) => typed;
+
+const ownWords: Spelling = (typed, { of }) =>
+  respellWords(typed, of.placeholder === 'SIZE')
+    .split(',')
+    .map((word) => (/\d/.test(word) ? word : respellAs(word, listKnownWords(of))))
+    .join(',');
+
+/** A file keeps its name, also if that looks like a word of replab. */
+function wordOrFile(words: RegExp): Spelling {
+  return (typed) => (words.test(typed) && !existsSync(typed) ? respellWords(typed) : typed);
+}
+
+function lowerPart(part: RegExp): Spelling {
+  return (typed) => typed.replace(part, lowerAscii);
+}
+
+const setting: Spelling = (typed, place) => {
+  const [, typedName, value] = /^([^=]+)=(.*)$/s.exec(typed) ?? [];
+  if (typedName === undefined || value === undefined) return typed;
+  const { completes } = place.of;
+  const settings = (completes?.kind === 'words' ? completes.settings : undefined) ?? [];
+  const name = respellAs(
+    typedName.trim(),
+    settings.map((one) => one.name),
+  );
+  const of = settings.find((one) => one.name === name) ?? { placeholder: 'WORDS' };
+  return `${name}=${respell('up', name, value, { ...place, of })}`;
+};
+
+function each(keys: string, spelling: Spelling): readonly (readonly [string, Spelling])[] {
+  return keys.split(' ').map((key) => [key, spelling]);
+}
+
+/**
+ * Says which values are words of replab, and which are text of users. A key is a placeholder, or `COMMAND.NAME` for one
+ * argument or option. Choices such as `on|off` need no row.
+ */
+const spellings: ReadonlyMap<string, Spelling> = new Map([
+  ...each('KEY VALUE WORD NAME FILE PATH DIR URL JSON STATEMENTS EXPRESSION COMMAND cas.words', asTyped),
+  ...each('N K K,… BY DURATION TIME SIZE RATE PERCENT SHARE', ownWords),
+  ...each('NODE NODE,… NODE|REGION REGION REGION,… GROUPS FROM:TO WHERE WORDS FAULT ID', ownWords),
+  ...each('GUARANTEE,… CLAIM,… LANES CLASSES CODE lab.engine events.name *.region', ownWords),
+  ...each('HISTORY RUN', wordOrFile(/^(?:l\d+|manual)$/i)),
+  ['NAME=VALUE', setting],
+  ['FACTOR', (typed) => typed.replace(/,(?=\d{1,2}$)/, '.')],
+  ['POSITION', lowerPart(/@N(?=\d)/g)],
+  [
+    'FILE|TEXT',
+    (typed) => (existsSync(typed) ? typed : typed.replace(/^as:|^[\d=]+@[\dn@/.,=;+]+$/i, lowerAscii)),
+  ],
+  ['TARGET', lowerPart(/^[a-z]+:/i)],
+  ['up.homes', lowerPart(/:[^:,]*(?=,|$)|^none$/gi)],
+  ['up.publish', lowerPart(/^all$/i)],
+  // A page size is a power of two, so 8KB can only mean 8192.
+  [
+    'up.page-size',
+    (typed) => lowerAscii(typed).replaceAll(/(\d+) ?k(?:i?b)?\b/g, (_, size) => String(Number(size) * 1024)),
+  ],
+  ['up.conflict', (typed, place) => (typed.includes('=') ? lowerPart(/^custom=/i) : ownWords)(typed, place)],
+  ['up.latency', wordOrFile(/^[a-z-]+$|^[\d.,]+\s?[a-z]+$|^[^{/]+=/i)],
+  ['disk.value', (typed, { before }) => (before[1] === 'slow' ? respellWords(typed) : typed)],
+  ['sink.action', (typed, { before }) => (before.length === 1 ? lowerAscii(typed) : typed)],
+  [
+    'lab.names',
+    (typed, { before: [action] }) =>
+      action === 'grade' || action === 'new' || /[./]/.test(typed) || existsSync(`${typed}.md`)
+        ? typed
+        : lowerAscii(typed).replaceAll(/[_ ]/g, '-'),
+  ],
+]);
+
+/** Null: the table lacks a row for it, which a test reports. */
+export function findSpelling(command: string, name: string, of: Valued): Spelling | null {
+  const own = spellings.get(`${command}.${name}`) ?? spellings.get(`*.${name}`);
+  if (own !== undefined) return own;
+  const isChoice = of.completes?.kind === 'words' && of.completes.fixed !== undefined;
+  if (isChoice || wordsOfPlaceholder(of.placeholder).length > 0) return ownWords;
+  return spellings.get(of.placeholder ?? '') ?? null;
+}
+
+/** The canonical spelling of the value of an argument or option. Commands see no other. */
+export function respell(command: string, name: string, typed: string, place: Place): string {
+  return (findSpelling(command, name, place.of) ?? asTyped)(typed, place);
+}
+
+/** True if no part of the value is text of a user. */
+export function hasOnlyOwnWords(
+  command: string,
+  name: string,
+  typed: string,
+  { of, before }: Place,
+): boolean {
+  const spelling = findSpelling(command, name, of);
+  if (spelling === setting) return !/^(?:homes|publish|conflict)=/i.test(typed);
+  return spelling === ownWords || (command === 'disk' && before[1] === 'slow');
+}
