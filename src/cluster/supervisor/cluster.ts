@@ -58,7 +58,6 @@ export async function createCluster(
   proxy: Proxy,
   isRecorded = true,
 ): Promise<RunningCluster> {
-  const { token } = record.now;
   const { engine, services } = await loadEngine(record, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
