@@ -41,6 +41,7 @@ const node: Omit<Fields<NodeView>, keyof ReplicaView | 'replicas'> = {
   endedBy: text,
   seenMs: number,
   busyMs: number,
+  probeError: text,
   address: objectShape({ client: text, direct: text, clientAt: { kind: 'record', of: text } }),
   memory: number,
   clockErrorMs: number,

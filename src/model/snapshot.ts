@@ -71,6 +71,8 @@ export interface NodeView extends ReplicaView {
   readonly seenMs: number | null;
   /** How long its event loop has not answered; 0 if it answered in this round. */
   readonly busyMs: number;
+  /** The error that a real server gave in place of its status. Older recordings lack this field. */
+  readonly probeError?: string | null;
   /** `client` is the port of the link, where faults apply. `direct` leads past the proxy, and is only for probes. */
   readonly address: {
     readonly client: string | null;
@@ -151,4 +153,9 @@ export interface HitView {
    * connections; on a node for example the wrong `stamps` of a skewed clock.
    */
   readonly counts: Readonly<Record<string, number>>;
+}
+
+/** Why a running node has no status, as a clause without its name. */
+export function describeSilence({ probeError }: NodeView): string {
+  return probeError == null ? 'does not answer' : `gives an error: ${probeError}`;
 }

@@ -65,7 +65,11 @@ export function storeStateOf(medium: Medium, log: Log): State {
       return true;
     },
     applied,
-    digest: () => ({ kind: digestKind, at: applied(), value: head().digest }),
+    digest() {
+      const digest = { kind: digestKind, at: applied(), value: head().digest } as const;
+      const definitions = tables.hashTableDefinitions?.() ?? 0;
+      return definitions === 0 ? digest : { ...digest, definitions };
+    },
     size: () => head().keys,
   };
 }

@@ -85,6 +85,8 @@ export interface Digest {
   readonly kind: 'rows' | 'pages';
   readonly at: Position;
   readonly value: Hash48;
+  /** A hash of the types and constraints of the tables, which `value` leaves out. It is not stored. */
+  readonly definitions?: Hash48;
 }
 
 export interface Log {

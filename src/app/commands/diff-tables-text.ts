@@ -33,6 +33,13 @@ function describeDiff({ table: name, kind, key, columns, reference, node }: Tabl
     return columns.map((column) =>
       line(column, formatLiteral(reference![column]!), formatLiteral(node![column]!)),
     );
+  if (kind === 'definition') {
+    // These texts are not shortened, because they may differ only at their ends.
+    const texts = [reference, node].map(
+      (one) => (one?.['definition'] as string | undefined) ?? 'no such definition',
+    );
+    return [[...line(columns[0] ?? '-'), ...texts.map((text) => escapeControls(text))]];
+  }
   if (kind === 'primary-key')
     return [line(columns.join(', ') || '-', 'another primary key', 'this primary key')];
   const [side, noun] = kind.split('-');

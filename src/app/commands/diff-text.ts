@@ -86,7 +86,7 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
   const state = worstState(nodes);
   const against =
     reference === null
-      ? 'no node answers'
+      ? 'no node can be read'
       : `compared with ${reference.about}, ${describeReference(reference)}${reference.scope === undefined ? '' : `; only ${reference.scope} counts`}`;
   const hasPositions = reference?.at !== null;
   const rows = nodes.map((node): TableCell[] => [

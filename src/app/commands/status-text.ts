@@ -123,6 +123,7 @@ function stateCell(node: NodeView, shard: Snapshot): TableCell {
   const { state, role, stopped, troubles, busyMs } = node;
   if (state !== 'running')
     return { text: state, paint: state === 'killed' || state === 'stopped' ? 'bad' : 'caution' };
+  if (node.probeError != null) return { text: 'error', paint: 'caution' };
   if (role === null) return { text: `silent ${formatDuration(busyMs)}`, paint: 'caution' };
   if (stopped !== null) return { text: 'halted', paint: 'bad' };
   if (leads(node, shard)) return { text: role, paint: 'good' };

@@ -36,6 +36,8 @@ export interface ClusterConnection {
   recentSnapshot(): Promise<Snapshot>;
   /** Tells the user why an operation waits. */
   readonly progress?: ((line: string) => void) | undefined;
+  /** The `--timeout` of the command that has opened the connection. */
+  readonly timeoutMs?: number | undefined;
   close(): void;
 }
 
@@ -45,7 +47,7 @@ export interface OpenOptions {
   readonly signal?: AbortSignal;
   readonly root?: string;
   readonly progress?: (line: string) => void;
-  /** A supervisor that is silent for this time is `unresponsive`. The time is at most five seconds. */
+  /** A supervisor that is silent for this time is `unresponsive`. It gets at most five seconds, and a server all. */
   readonly withinMs?: number;
 }
 
@@ -58,12 +60,12 @@ export async function openCluster({
   signal,
   progress,
   root = stateRoot(),
-  withinMs = helloMs,
+  withinMs,
 }: OpenOptions): Promise<ClusterConnection> {
   const { client, spec, life, unnamedLife, dir, attached } = await attach(
     root,
     name ?? onlyCluster(root),
-    Math.min(helloMs, withinMs),
+    Math.min(helloMs, withinMs ?? helloMs),
   );
   const own = signal === undefined ? {} : { signal };
   return {
@@ -72,6 +74,7 @@ export async function openCluster({
     dir,
     attached,
     progress,
+    timeoutMs: withinMs,
     unnamedLife,
     life() {
       const now = readRecord(dir);

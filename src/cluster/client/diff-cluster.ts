@@ -4,7 +4,7 @@ import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
 import { diffServers } from './engines/diff-servers.ts';
-import { isOnRealEngine, type EngineCluster } from './engines/drivers.ts';
+import { isOnRealEngine, type EngineCluster, type Patience } from './engines/drivers.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import { clientRules } from './modes.ts';
 
@@ -64,11 +64,18 @@ export interface KeyDiff {
   readonly changedAt: string | null;
 }
 
-/** `missing`: only the reference has it. `extra`: only the node has it. */
+/**
+ * `missing`: only the reference has it. `extra`: only the node has it. For a `definition`, each side is `{ definition }`
+ * or null, and `columns` is empty if it is a constraint of the table.
+ */
 export interface TableDiff {
   /** The name of the table, or a text such as `index by_name` for another object. */
   readonly table: string;
-  readonly kind: 'values' | 'primary-key' | `${'missing' | 'extra'}-${'row' | 'column' | 'table' | 'object'}`;
+  readonly kind:
+    | 'values'
+    | 'definition'
+    | 'primary-key'
+    | `${'missing' | 'extra'}-${'row' | 'column' | 'table' | 'object'}`;
   /** The primary key of the row; null if there is none. */
   readonly key: Row | null;
   /** The columns that differ. `reference` and `node` have their values, or are null without such a row. */
@@ -98,8 +105,9 @@ export type NodeResult =
 export async function diffShards(
   cluster: EngineCluster,
   snapshot: Snapshot,
+  patience: Patience,
 ): Promise<readonly ClusterDiff[]> {
-  if (isOnRealEngine(snapshot)) return [await diffServers(cluster, snapshot)];
+  if (isOnRealEngine(snapshot)) return [await diffServers(cluster, snapshot, patience)];
   const diffs: ClusterDiff[] = [];
   for (const shard of eachShard(snapshot).keys()) diffs.push(await diffCluster(snapshot, shard));
   return diffs;

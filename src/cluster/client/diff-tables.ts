@@ -1,7 +1,7 @@
 import { compareText } from '../../lib/text.ts';
 import type { Row } from '../../replication/entry.ts';
 import type { TableDiff } from './diff-cluster.ts';
-import type { TableShape } from '../../replication/sql/tables.ts';
+import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 
 export interface TableRows extends TableShape {
   readonly rows: readonly Row[];
@@ -10,6 +10,7 @@ export interface TableRows extends TableShape {
 export interface ComparedTables {
   readonly tables: readonly TableRows[];
   readonly objects: readonly string[];
+  readonly definitions?: readonly TableDefinition[] | undefined;
 }
 
 const noRow = { key: null, columns: [], reference: null, node: null } as const;
@@ -24,7 +25,7 @@ export function diffTables(reference: ComparedTables, node: ComparedTables): rea
     const found = node.tables.find(({ name }) => name === expected.name);
     return found === undefined ? [] : diffTable(expected, found);
   });
-  return [
+  const ofNames = [
     ...diffNames(namesOf(reference), namesOf(node)).map(({ side, name }): TableDiff => ({
       table: name,
       kind: `${side}-table`,
@@ -35,8 +36,42 @@ export function diffTables(reference: ComparedTables, node: ComparedTables): rea
       kind: `${side}-object`,
       ...noRow,
     })),
-    ...inBoth,
   ];
+  const named = [...ofNames, ...inBoth.filter(({ kind }) => kind.endsWith('-column'))];
+  // A table or a column that only one side has is already a difference.
+  const definitions = diffDefinitions(reference.definitions ?? [], node.definitions ?? []).filter(
+    ({ table, columns: [column] }) =>
+      !named.some(
+        (one) =>
+          one.table === table && one.columns.every((name) => name.toLowerCase() === column?.toLowerCase()),
+      ),
+  );
+  return [...ofNames, ...definitions, ...inBoth];
+}
+
+function diffDefinitions(
+  expected: readonly TableDefinition[],
+  found: readonly TableDefinition[],
+): readonly TableDiff[] {
+  const index = (parts: readonly TableDefinition[]) =>
+    new Map(parts.map((part) => [JSON.stringify([part.table, part.column ?? [part.text]]), part]));
+  const [ofReference, ofNode] = [index(expected), index(found)];
+  return [...new Map([...ofReference, ...ofNode])]
+    .filter(([id]) => ofReference.get(id)?.text !== ofNode.get(id)?.text)
+    .toSorted(([a], [b]) => compareText(a, b))
+    .map(([id, { table, column }]) => {
+      const [reference = null, node = null] = [ofReference.get(id), ofNode.get(id)].map(
+        (part) => part && { definition: part.text },
+      );
+      return {
+        table,
+        kind: 'definition',
+        key: null,
+        columns: column === null ? [] : [column],
+        reference,
+        node,
+      };
+    });
 }
 
 function diffNames(expected: readonly string[], found: readonly string[]) {
@@ -51,7 +86,9 @@ function diffTable(expected: TableRows, found: TableRows): readonly TableDiff[] 
   const shared = expected.columns.filter((column) => found.columns.includes(column));
   const hasSameKey = JSON.stringify(expected.key) === JSON.stringify(found.key);
   const key = hasSameKey ? expected.key : [];
-  const unequal = pairRows(expected.rows, found.rows, shared);
+  const unpaired = pairRows(expected.rows, found.rows, shared);
+  const order = key.length === 0 ? shared : key;
+  const unequal = { missing: sortRows(unpaired.missing, order), extra: sortRows(unpaired.extra, order) };
   const { pairs, missing, extra } =
     key.length === 0 ? { ...unequal, pairs: [] } : pairRows(unequal.missing, unequal.extra, key);
   const describe = (kind: TableDiff['kind'], reference: Row | null, node: Row | null): TableDiff => {
@@ -92,6 +129,17 @@ function pairRows(expected: readonly Row[], found: readonly Row[], columns: read
     else pairs.push([row, other]);
   }
   return { pairs, missing, extra: [...unpaired.values()].flat() };
+}
+
+/** The order of a server depends on its collation and on its files. */
+function sortRows(rows: readonly Row[], columns: readonly string[]): readonly Row[] {
+  const compareValues = (a: unknown, b: unknown): number =>
+    typeof a === 'number' && typeof b === 'number'
+      ? a - b
+      : compareText(JSON.stringify(a), JSON.stringify(b));
+  return rows.toSorted((a, b) =>
+    columns.reduce((order, column) => order || compareValues(a[column], b[column]), 0),
+  );
 }
 
 /** Each value has exactly one form in JSON. */

@@ -12,9 +12,13 @@ export function errorOfExchange(exchange: Exchange, facts: Facts, withinMs: numb
     case 'silent':
       return new ReplabError('no-answer', { ...facts, within: formatDuration(withinMs) });
     case 'lost':
-      return new ReplabError('connection-lost', { ...facts, detail: exchange.detail });
+      return new ReplabError('connection-lost', {
+        ...facts,
+        detail: exchange.detail,
+        ...pickServerError(exchange),
+      });
     case 'unreachable':
-      return new ReplabError('node-down', { ...facts, state: null });
+      return new ReplabError('node-down', { ...facts, state: null, ...pickServerError(exchange) });
     case 'answer':
       return errorOfFailure(exchange.outcome, facts);
     default:
@@ -30,7 +34,19 @@ export function errorOfRead(
 ): ReplabError {
   if (exchange.type === 'answer') return errorOfFailure(exchange.outcome, { ...facts, reads: true });
   if (exchange.type !== 'silent' && exchange.type !== 'late')
-    return new ReplabError('node-down', { ...facts, state: null });
+    return new ReplabError('node-down', { ...facts, state: null, ...pickServerError(exchange) });
   const what = `Reading from ${facts.node}`;
   return new ReplabError('timeout', { ...facts, what, within: formatDuration(withinMs) });
+}
+
+function pickServerError({ serverError }: { readonly serverError?: string }): Facts {
+  return serverError === undefined ? {} : { serverError };
+}
+
+/** Why a node could not be read, as a clause. */
+export function explainUnread({ code, facts, message }: ReplabError): string {
+  if (facts['isSlow'] === true) return 'the read did not end in time; `--timeout` allows more';
+  const isAway = code === 'node-down' || code === 'node-silent';
+  const words = isAway ? facts['serverError'] : (facts['detail'] ?? message);
+  return words === undefined ? 'it does not answer' : `it gives an error: ${words}`;
 }

@@ -172,7 +172,9 @@ function nobodyTells(snapshot: Snapshot, from: ClientPlace): Trouble | null {
     return { because: 'No node runs', remedy: `replab start -c ${cluster} all` };
   if (nodes.every(({ state }) => state === 'paused'))
     return { because: 'All nodes are paused', remedy: `replab resume -c ${cluster} all` };
-  const alive = nodes.find(({ state }) => state === 'paused' || state === 'starting');
+  const alive = nodes.find(
+    ({ state, probeError }) => state === 'paused' || state === 'starting' || probeError != null,
+  );
   return alive === undefined ? null : troubleOf(alive.id, snapshot, from);
 }
 

@@ -8,6 +8,7 @@ import { parsePosition, type Position } from '../../replication/position.ts';
 import type { HeldHint, Result } from '../../replication/request.ts';
 import type { StatementResult, TablesResult } from '../../replication/sql/tables.ts';
 import type { Checkpoint } from '../../replication/store.ts';
+import { explainUnread } from './exchange-errors.ts';
 import { openNodeSpeech, type Told } from './node-speech.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from './speech.ts';
 
@@ -150,7 +151,7 @@ export async function tryReading<T extends object>(
   } catch (error) {
     if (error instanceof ReplabError && error.code === 'turn-failed')
       return `its store failed: ${error.facts['detail']}`;
-    if (error instanceof ReplabError && error.code !== 'internal') return 'it does not answer';
+    if (error instanceof ReplabError && error.code !== 'internal') return explainUnread(error);
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { isClientPlace, type Place } from '../../model/place.ts';
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import { describeSilence, type NodeView, type Snapshot } from '../../model/snapshot.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
@@ -103,9 +103,10 @@ function between(id: NodeId, other: NodeId, snapshot: Snapshot): readonly string
   return [...wires.cutBy(other, id), ...wires.cutBy(id, other)];
 }
 
-function replicaTrouble({ id, role }: NodeView, snapshot: Snapshot): Trouble | null {
+function replicaTrouble(node: NodeView, snapshot: Snapshot): Trouble | null {
+  const { id, role } = node;
   if (role === null)
-    return { because: `${id} does not answer`, remedy: waitUntilRunning(id, snapshot.cluster) };
+    return { because: `${id} ${describeSilence(node)}`, remedy: waitUntilRunning(id, snapshot.cluster) };
   return findingTrouble(id, snapshot);
 }
 

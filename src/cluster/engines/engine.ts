@@ -72,6 +72,8 @@ export interface NodeProcess {
   probe(deadlineMs: number): Promise<ProbeReport | null>;
   /** The time when the oldest unanswered probe was sent (`performance.now`); null when the node has answered all. */
   silentSince(): number | null;
+  /** The error with which a server answered the last probe; null after a status, and after silence. */
+  probeError?(): string | null;
   /** Null when the node has not answered within the deadline. The outcome is unknown then. */
   operate(command: OperatorCommand, shard: number, deadlineMs: number): Promise<Outcome | null>;
   /**

@@ -1,10 +1,10 @@
 /**
  * The reason why there is no answer. After `unreachable` and `late` it is certain that the node did not get the
- * request.
+ * request. `serverError`: the words with which a real server has refused or ended the connection.
  */
 export type Unanswered =
-  | { readonly type: 'unreachable'; readonly detail: string }
+  | { readonly type: 'unreachable'; readonly detail: string; readonly serverError?: string }
   /** No time was left to send the request. */
   | { readonly type: 'late' }
   | { readonly type: 'silent' }
-  | { readonly type: 'lost'; readonly detail: string };
+  | { readonly type: 'lost'; readonly detail: string; readonly serverError?: string };

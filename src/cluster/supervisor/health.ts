@@ -1,4 +1,11 @@
-import type { FaultView, HealthView, NodeView, ShardHealth, Snapshot } from '../../model/snapshot.ts';
+import {
+  describeSilence,
+  type FaultView,
+  type HealthView,
+  type NodeView,
+  type ShardHealth,
+  type Snapshot,
+} from '../../model/snapshot.ts';
 import { fewFindings } from '../../model/findings.ts';
 import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts';
 import { count, someOf } from '../../lib/text.ts';
@@ -109,11 +116,12 @@ function worstOf(found: readonly HealthFinding['level'][]): HealthFinding['level
 }
 
 /** The problem of a node's process, as a clause without the node's name; null if the process runs and answers. */
-function processTrouble({ state, endedBy, replicas }: NodeView, shard: number): string | null {
+function processTrouble(node: NodeView, shard: number): string | null {
+  const { state, endedBy, replicas } = node;
   const { role, stopped } = replicas[shard]!;
   if (endedBy !== null) return `was shut down (${endedBy})`;
   if (state !== 'running') return `is ${state}`;
-  if (role === null) return 'does not answer';
+  if (role === null) return describeSilence(node);
   return stopped;
 }
 

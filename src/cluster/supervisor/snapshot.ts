@@ -49,6 +49,7 @@ export interface NodeObservation {
   readonly seenAt: number | null;
   /** Since when the process has not answered; null if it answered in this round, or if there is none. */
   readonly silentSince: number | null;
+  readonly probeError?: string | null | undefined;
 }
 
 /**
@@ -121,6 +122,7 @@ function nodeView(
     ...replica,
     seenMs: node.seenAt === null ? null : Math.max(0, Math.round(nowMs - node.seenAt)),
     busyMs: report !== null || node.silentSince === null ? 0 : Math.round(nowMs - node.silentSince),
+    probeError: report === null && node.state === 'running' ? (node.probeError ?? null) : null,
     address: {
       client: address(node.clientPort),
       direct:

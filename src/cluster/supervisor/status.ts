@@ -127,5 +127,6 @@ function observe(
     report,
     seenAt,
     silentSince: process === null || report !== null ? null : (process.silentSince() ?? seenAt),
+    probeError: process?.probeError?.(),
   };
 }

@@ -1,3 +1,4 @@
+import { constants } from 'node:buffer';
 import { ByteFeed } from './byte-feed.ts';
 import { array, error, respInteger, respNull, type RespValue } from './resp-value.ts';
 
@@ -8,7 +9,15 @@ const bounds = {
   replyBytes: 256 * 1024 * 1024,
   depth: 16,
   lineBytes: 64 * 1024,
-} as const;
+};
+
+/** A real Redis has values of up to 512 MB, and collections of any size. */
+const redisBounds = {
+  ...bounds,
+  bulkBytes: constants.MAX_STRING_LENGTH,
+  items: 2 ** 32 - 1,
+  replyBytes: 2 ** 31,
+};
 
 export type DecodedReply =
   | { readonly type: 'reply'; readonly value: RespValue }
@@ -36,10 +45,12 @@ export class RespReplyDecoder {
   #bytes = 0;
   #fault: DecodedReply | null = null;
   readonly #encoding: 'utf8' | 'latin1';
+  readonly #bounds: typeof bounds;
 
-  /** With `latin1`, the text of a bulk has one character for each byte, so that bytes that are no UTF-8 survive. */
+  /** `latin1` is for a real Redis: a bulk has one character for each byte, so that bytes that are no UTF-8 survive. */
   constructor(encoding: 'utf8' | 'latin1' = 'utf8') {
     this.#encoding = encoding;
+    this.#bounds = encoding === 'latin1' ? redisBounds : bounds;
   }
 
   push(chunk: Buffer): void {
@@ -94,14 +105,15 @@ export class RespReplyDecoder {
   #readLength(type: '$' | '*' | '%', rest: string): Step {
     if (rest === '-1' && type !== '%') return respNull;
     const size = /^\d{1,10}$/.test(rest) ? Number(rest) : Infinity;
-    if (size > (type === '$' ? bounds.bulkBytes : bounds.items)) return fault(`a length of ${rest}`);
+    if (size > (type === '$' ? this.#bounds.bulkBytes : this.#bounds.items))
+      return fault(`a length of ${rest}`);
     if (type === '$') {
       this.#bulkBytes = size;
       this.#bytes += size;
-      return this.#bytes > bounds.replyBytes ? fault('a reply that is too large') : 'more';
+      return this.#bytes > this.#bounds.replyBytes ? fault('a reply that is too large') : 'more';
     }
     this.#items += size;
-    if (this.#items > bounds.items) return fault('a reply with too many items');
+    if (this.#items > this.#bounds.items) return fault('a reply with too many items');
     if (size === 0) return type === '*' ? array([]) : { kind: 'map', pairs: [] };
     if (this.#open.length === bounds.depth) return fault(`more than ${bounds.depth} levels of arrays`);
     if (type === '*') this.#open.push({ kind: 'array', size, items: [] });

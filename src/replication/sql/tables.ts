@@ -55,11 +55,21 @@ export interface TableShape {
   readonly key: readonly string[];
 }
 
+/** One part of the definition of a table. Its text does not depend on the settings of a server. */
+export interface TableDefinition {
+  readonly table: string;
+  /** Null for a constraint or an option of the whole table. */
+  readonly column: string | null;
+  readonly text: string;
+}
+
 export interface TablesResult {
   readonly kind: 'tables';
   readonly tables: readonly TableShape[];
   /** The indexes, views and triggers, each with its name and a hash of its definition. */
   readonly objects: readonly string[];
+  /** Only the built-in nodes list them here. */
+  readonly definitions?: readonly TableDefinition[];
 }
 
 export interface Refused {
@@ -82,6 +92,8 @@ export interface SqlTables {
   read(op: SqlReadOp): OrRefused<{ readonly result: SqlResult | TablesResult }>;
   /** Returns why the entry does not fit, or null. */
   apply(body: EntryBody): string | null;
+  /** A hash of the definitions of the tables; 0 without tables. Absent if the digest already covers them. */
+  hashTableDefinitions?(): Hash48;
 }
 
 /** A part of a snapshot: of the users' tables, or of the file that a wal log copies. */

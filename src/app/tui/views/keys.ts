@@ -34,7 +34,7 @@ const differencesView: View = (scene, { columns, rows }) => {
   if (diff.kind === 'none') return body([[['dim', 'reading the data of the nodes …']]]);
   if (diff.kind === 'failed') return body([[['bad', `the nodes could not be read: ${diff.reason}`]]]);
   const { reference, nodes, placed } = diff.diff;
-  if (reference === null) return body([[['bad', 'no node answers, so there is nothing to compare']]]);
+  if (reference === null) return body([[['bad', 'no node can be read, so there is nothing to compare']]]);
   const head: Line[] = [
     [['dim', `compared with ${reference.about}: ${describeReference(reference)}`]],
     ...statesOf(nodes.filter(({ node }) => node !== reference.node)),

@@ -10,7 +10,7 @@ import type { ClientTarget } from '../cluster-view.ts';
 import { clientRules } from '../modes.ts';
 import type { ClientOp, Exchange, RequestParts, Speech } from '../speech.ts';
 import { openDriverAt } from './drivers.ts';
-import { hideLogin } from '../../engines/attached/attachment.ts';
+import { quoteServerError } from '../../engines/real/server-error.ts';
 import { guardAttached } from '../../engines/attached/guard.ts';
 import type { LogPlace } from '../../../replication/log-place.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
@@ -81,9 +81,11 @@ class DriverSpeech implements Speech {
       if (late.signal.aborted && !isSent) return { type: 'late' };
       this.close();
       if (late.signal.aborted) return { type: 'silent' };
-      const login = this.#cluster.attached?.servers[this.#target.node];
-      const { message } = error as Error;
-      return { type: isSent ? 'lost' : 'unreachable', detail: login ? hideLogin(message, login) : message };
+      const type = isSent ? 'lost' : 'unreachable';
+      const serverError = quoteServerError(error, this.#cluster.attached?.servers[this.#target.node]);
+      return serverError === null
+        ? { type, detail: (error as Error).message }
+        : { type, detail: serverError, serverError };
     } finally {
       clearTimeout(timer);
     }

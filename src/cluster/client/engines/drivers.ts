@@ -1,3 +1,4 @@
+import { longestTimerMs } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { readRecord } from '../../control/cluster-record.ts';
 import { recordOrThrow } from '../../control/attach.ts';
@@ -7,14 +8,26 @@ import { findRealEngine } from '../../engines/engines.ts';
 import type { Driver } from '../../engines/real/driver.ts';
 import { buildEndpoint } from '../../engines/real/login.ts';
 import type { Endpoint } from '../../engines/real/real-engine.ts';
+import { quoteServerError } from '../../engines/real/server-error.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { formatServerAddress, hideLogin } from '../../engines/attached/attachment.ts';
 
-export type EngineCluster = Pick<ClusterConnection, 'name' | 'dir' | 'spec'>;
+export type EngineCluster = Pick<ClusterConnection, 'name' | 'dir' | 'spec' | 'timeoutMs'>;
 
-/** No fault of the proxy affects a direct connection, so only a paused or overloaded server takes longer. */
-const directMs = 10_000;
+/** The limits of a look at a server. */
+export interface Patience {
+  readonly withinMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A caller without a `--timeout`, such as a load, gets its default. */
+export function findPatience({ timeoutMs = 30_000 }: EngineCluster): Patience {
+  return { withinMs: timeoutMs };
+}
+
+/** A server that is gone must not use up the time for the others, so a login gets only this share of it. */
+const loginShare = 1 / 3;
 
 export function isOnRealEngine({ engine }: { readonly engine: string }): boolean {
   return findRealEngine(engine) !== null;
@@ -47,42 +60,66 @@ export async function openDriverAt(
   });
 }
 
-/** Uses a connection of its own for at most `withinMs`. The result is a word if the server gave no answer. */
+/** The reason why a server gave no result, as the code and the facts of an error. */
+interface DriverFailure {
+  readonly code: 'node-silent' | 'node-down';
+  /** `isSlow`: the time ran out after the login. */
+  readonly facts: { readonly serverError?: string; readonly isSlow?: true };
+}
+
+/** Uses a connection of its own for at most `withinMs`, of which the login may take `loginMs`. */
 export async function tryDriver<T>(
   cluster: EngineCluster,
-  { withinMs, ...target }: ClientTarget & { readonly withinMs: number },
+  {
+    withinMs,
+    loginMs = withinMs,
+    signal,
+    ...target
+  }: ClientTarget & Patience & { readonly loginMs?: number },
   use: (driver: Driver) => Promise<T>,
-): Promise<{ readonly answer: T } | 'silent' | 'down'> {
+): Promise<{ readonly answer: T } | DriverFailure> {
   // The time to load the client library must not count as the silence of a server.
   await findRealEngine(cluster.spec.engine)!.loadDriver();
-  const signal = AbortSignal.timeout(Math.max(1, Math.ceil(withinMs)));
+  const late = new AbortController();
+  const abortAfter = (ms: number) =>
+    setTimeout(() => late.abort(), Math.min(Math.max(1, ms), longestTimerMs));
+  const [loginTimer, timer] = [abortAfter(loginMs), abortAfter(withinMs)];
+  const ended = signal === undefined ? late.signal : AbortSignal.any([late.signal, signal]);
   let driver: Driver | undefined;
+  const close = (): void => driver?.close();
+  ended.addEventListener('abort', close);
   try {
-    driver = await openDriverAt(cluster, target, signal);
-    signal.addEventListener('abort', () => driver?.close());
-    signal.throwIfAborted();
+    driver = await openDriverAt(cluster, target, ended);
+    clearTimeout(loginTimer);
+    ended.throwIfAborted();
     return { answer: await use(driver) };
   } catch (error) {
     if (error instanceof ReplabError) throw error;
-    return signal.aborted ? 'silent' : 'down';
+    if (ended.aborted) return { code: 'node-silent', facts: driver === undefined ? {} : { isSlow: true } };
+    const serverError = quoteServerError(error, findClientEndpoint(cluster, target));
+    return { code: 'node-down', facts: serverError === null ? {} : { serverError } };
   } finally {
-    driver?.close();
-    driver = undefined;
+    clearTimeout(loginTimer);
+    clearTimeout(timer);
+    ended.removeEventListener('abort', close);
+    close();
   }
 }
 
-/** Looks at a server past the proxy. Throws `node-down` or `node-silent`. */
+/** Looks at a server past the proxy. Throws `node-down`, `node-silent` or `login-refused`. */
 export async function askDirectly<T>(
   cluster: EngineCluster,
   { id, state, address }: NodeView,
   use: (driver: Driver) => Promise<T>,
+  patience = findPatience(cluster),
 ): Promise<T> {
   const facts = { cluster: cluster.name, node: id, state };
   if (state === 'paused') throw new ReplabError('node-silent', facts);
   if (address.direct === null) throw new ReplabError('node-down', facts);
-  const done = await tryDriver(cluster, { node: id, address: address.direct, withinMs: directMs }, use);
-  if (typeof done !== 'string') return done.answer;
-  throw new ReplabError(done === 'silent' ? 'node-silent' : 'node-down', facts);
+  const limits = { ...patience, loginMs: patience.withinMs * loginShare };
+  const done = await tryDriver(cluster, { node: id, address: address.direct, ...limits }, use);
+  if ('answer' in done) return done.answer;
+  throw new ReplabError(done.code, { ...facts, ...done.facts });
 }
 
 /** Throws `unsupported` on a real engine. `what`: the feature, as the subject of a sentence. */

@@ -13,6 +13,7 @@ import { readContents } from './contents.ts';
 import type { ClusterDiff, NodeResult } from '../diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
 import { diffTables } from '../diff-tables.ts';
+import { explainUnread } from '../exchange-errors.ts';
 import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
 import { catchTrimmed, openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
 
@@ -92,13 +93,14 @@ async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
   }
 }
 
-function reasonOf({ code, facts }: ReplabError): string {
+function reasonOf(error: ReplabError): string {
+  const { code, facts } = error;
   if (facts['keptChanging'] === true) return 'its keys change faster than replab reads them';
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
   if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
   if (code === 'copying') return 'it has no data until it has copied them from the leader';
   if (code === 'stopped') return String(facts['detail'] ?? 'halted: it serves no reads');
-  return 'it does not answer';
+  return explainUnread(error);
 }
 
 function unknownOf(one: Read | Failed): NodeResult {

@@ -1,6 +1,7 @@
 import type { ClientPlace } from '../../../model/place.ts';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import { compareEpochs, parseEpoch, type Epoch } from '../../../replication/position.ts';
+import { ReplabError } from '../../control/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../cluster-view.ts';
 import { isOnRealEngine, tryDriver } from '../engines/drivers.ts';
@@ -37,10 +38,15 @@ export async function findWriter(
       const epoch = await (isOnRealEngine(snapshot)
         ? askServerForEpoch(cluster, target, patienceMs)
         : epochLedBy(target, shard, patienceMs));
-      return epoch === null ? null : { target, epoch };
+      return epoch === null || epoch instanceof ReplabError ? epoch : { target, epoch };
     }),
   );
-  const leaders = answers.filter((answer) => answer !== null);
+  const leaders = answers.filter((answer) => answer !== null && 'epoch' in answer);
+  // Without this, the error of a leader that takes no more connections would read "there is no leader".
+  const refusal = answers.find(
+    (answer, i) => answer instanceof ReplabError && snapshot.nodes[i]!.role === 'leader',
+  );
+  if (leaders.length === 0 && refusal instanceof ReplabError) throw refusal;
   return leaders.toSorted((a, b) => compareEpochs(b.epoch, a.epoch))[0]?.target ?? null;
 }
 
@@ -48,9 +54,13 @@ async function askServerForEpoch(
   cluster: ClusterConnection,
   target: ClientTarget,
   withinMs: number,
-): Promise<Epoch | null> {
+): Promise<Epoch | ReplabError | null> {
   const done = await tryDriver(cluster, { ...target, withinMs }, (driver) => driver.locate());
-  if (typeof done === 'string' || !done.answer.leads || done.answer.place === null) return null;
+  if ('code' in done)
+    return done.facts.serverError === undefined
+      ? null
+      : new ReplabError(done.code, { cluster: cluster.name, node: target.node, ...done.facts });
+  if (!done.answer.leads || done.answer.place === null) return null;
   return (await resolvePlace(cluster, await cluster.recentSnapshot(), done.answer.place)).epoch;
 }
 

@@ -25,7 +25,7 @@ export async function readTables(reader: Source): Promise<TableContents | null> 
 }
 
 async function tryToRead(reader: Source): Promise<TableContents | null> {
-  const { at: first, tables: shapes, objects } = await reader.tables();
+  const { at: first, tables: shapes, objects, definitions } = await reader.tables();
   let at = first;
   const tables: TableRows[] = [];
   for (const shape of shapes) {
@@ -40,7 +40,7 @@ async function tryToRead(reader: Source): Promise<TableContents | null> {
     }
     tables.push({ ...shape, rows });
   }
-  return { at, tables, objects };
+  return { at, tables, objects, definitions };
 }
 
 /** Whether the node's log leads from one position to the other without a change of a table. */

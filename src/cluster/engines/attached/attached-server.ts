@@ -30,7 +30,11 @@ export class AttachedServer implements NodeProcess {
   constructor(recipe: ServerRecipe, view: ServerView) {
     this.#view = view;
     // A digest reads all data, which may be many.
-    this.#prober = new ServerProber(recipe.control(view), { hasDigests: false, onFailure: () => {} });
+    this.#prober = new ServerProber(recipe.control(view), {
+      endpoint: view.endpoint,
+      hasDigests: false,
+      onFailure: () => {},
+    });
     this.exited = this.#exit.promise;
   }
 
@@ -43,6 +47,10 @@ export class AttachedServer implements NodeProcess {
   async probe(deadlineMs: number): Promise<ProbeReport | null> {
     const status = this.#disk === null ? null : await this.#prober.probe(deadlineMs);
     return status === null ? null : reportServer(this.#disk!, status);
+  }
+
+  probeError(): string | null {
+    return this.#prober.probeError;
   }
 
   silentSince(): number | null {

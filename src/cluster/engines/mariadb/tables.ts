@@ -1,5 +1,6 @@
+import { compareText } from '../../../lib/text.ts';
 import type { ColumnValue } from '../../../replication/entry.ts';
-import type { TableShape, TablesResult } from '../../../replication/sql/tables.ts';
+import type { TableDefinition, TableShape, TablesResult } from '../../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../../replication/sql/values.ts';
 import type { EngineContents } from '../real/driver.ts';
 import type { MariaAnswer, MariaConnection } from './connection.ts';
@@ -42,7 +43,7 @@ const shapeQueries = `
 
 const objectQuery = `
   SELECT CONCAT('index ', table_name, '.', index_name, ' ',
-      LEFT(MD5(GROUP_CONCAT(non_unique, column_name ORDER BY seq_in_index)), 8))
+      LEFT(MD5(GROUP_CONCAT(CONCAT_WS(' ', non_unique, column_name, sub_part, collation, index_type) ORDER BY seq_in_index)), 8))
     FROM information_schema.statistics WHERE table_schema = 'replab' AND index_name <> 'PRIMARY'
     GROUP BY table_name, index_name
   UNION ALL SELECT CONCAT('view ', table_name, ' ', LEFT(MD5(view_definition), 8))
@@ -51,6 +52,38 @@ const objectQuery = `
       LEFT(MD5(CONCAT(event_object_table, action_timing, event_manipulation, action_statement)), 8))
     FROM information_schema.triggers WHERE trigger_schema = 'replab'
   ORDER BY 1`;
+
+/** Unique keys are indexes. The next value of AUTO_INCREMENT is left out, because it differs between leaders. */
+const definitionQueries = `
+  SELECT table_name, column_name, CONCAT_WS(' ', column_type, CONCAT('COLLATE ', collation_name),
+      IF(is_nullable = 'NO', 'NOT NULL', NULL), CONCAT('DEFAULT ', NULLIF(column_default, 'NULL')), NULLIF(extra, ''),
+      generation_expression)
+    FROM information_schema.columns WHERE table_schema = 'replab';
+  SELECT table_name, NULL, CONCAT('CHECK (', check_clause, ')')
+    FROM information_schema.check_constraints WHERE constraint_schema = 'replab';
+  SELECT k.table_name, NULL, CONCAT('FOREIGN KEY (', GROUP_CONCAT(column_name ORDER BY ordinal_position), ') REFERENCES ',
+      k.referenced_table_name, ' (', GROUP_CONCAT(referenced_column_name ORDER BY ordinal_position),
+      ') ON UPDATE ', update_rule, ' ON DELETE ', delete_rule)
+    FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r
+      ON BINARY r.table_name = k.table_name AND r.constraint_name = k.constraint_name
+    WHERE k.table_schema = 'replab' AND r.constraint_schema = 'replab' AND k.referenced_table_name IS NOT NULL
+    GROUP BY BINARY k.table_name, k.constraint_name`;
+
+async function listDefinitions(
+  connection: MariaConnection,
+  tables: readonly TableShape[],
+): Promise<readonly TableDefinition[]> {
+  const names = new Set(['replab_kv', ...tables.map(({ name }) => name)]);
+  return (await connection.ask(definitionQueries))
+    .flatMap(({ rows }) => rows)
+    .map(([table, column, text]) => ({
+      table: String(table),
+      column: column as string | null,
+      text: String(text),
+    }))
+    .filter(({ table }) => names.has(table))
+    .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
+}
 
 async function listShapes(connection: MariaConnection): Promise<readonly TableShape[]> {
   const [tables, columns, keys] = await connection.ask(shapeQueries);
@@ -82,8 +115,20 @@ async function selectExactly(
     );
 }
 
+/** Without this, a global setting could cut off the result of any query of a connection. */
+export const liftMariaRowLimit = 'SET sql_select_limit = 18446744073709551615';
+
+/** Every setting that changes how the server prints a value or a definition, which rows it shows, or whether a read ends. */
+const pinSettings = `${liftMariaRowLimit}, max_statement_time = 0, sql_mode = '';
+  SET NAMES utf8mb4 COLLATE utf8mb4_general_ci;
+  SET time_zone = '+00:00', sql_quote_show_create = 1, sql_big_selects = 1, group_concat_max_len = 1048576,
+    system_versioning_asof = DEFAULT, completion_type = 'NO_CHAIN', lock_wait_timeout = 86400,
+    idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0;
+  SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
+
+/** The settings stay, so the connection must not run the statements of users afterwards. */
 async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>): Promise<T> {
-  await connection.ask('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
+  await connection.ask(`${pinSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
   try {
     return await read();
   } finally {
@@ -95,13 +140,15 @@ export function readMariaData(connection: MariaConnection): Promise<Omit<EngineC
   return inSnapshot(connection, async () => {
     const select = await selectExactly(connection);
     const tables = [];
-    for (const shape of await listShapes(connection)) {
+    const { tables: shapes, objects } = await listMariaTables(connection);
+    for (const shape of shapes) {
       const columns = select(shape).join(', ');
       const [answer] = await connection.ask(`SELECT ${columns} FROM replab.${quoteMariaName(shape.name)}`);
       tables.push({ ...shape, rows: convertMariaRows(answer!) });
     }
     const pairs = await connection.readRows(`SELECT \`key\`, value FROM ${mariaKeyTable} ORDER BY 1`);
-    return { pairs: pairs as readonly (readonly [string, string])[], tables };
+    const definitions = await listDefinitions(connection, shapes);
+    return { pairs: pairs as readonly (readonly [string, string])[], tables, objects, definitions };
   });
 }
 
@@ -122,6 +169,7 @@ export function sumMariaTables(
       },
     );
     const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
-    return { text: JSON.stringify([schema, sums]), keys: Number(sums[0]![0]) };
+    const definitions = await listDefinitions(connection, schema.tables);
+    return { text: JSON.stringify([schema, definitions, sums]), keys: Number(sums[0]![0]) };
   });
 }

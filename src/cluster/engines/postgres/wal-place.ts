@@ -1,5 +1,6 @@
 import type { LogPlace } from '../../../replication/log-place.ts';
 import type { PgConnection } from './connection.ts';
+import { withoutRoleLimits } from './session-settings.ts';
 
 /** The facts about a server that do not change during a connection. */
 export interface PgFacts {
@@ -30,8 +31,8 @@ const knownFacts = new WeakMap<PgConnection, PgFacts>();
 export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
   const known = knownFacts.get(connection);
   if (known !== undefined) return known;
-  const [row] =
-    await connection.query(`select system_identifier as system, current_setting('replab.role', true) as role,
+  const [row] = await connection.query(`${withoutRoleLimits}
+    select system_identifier as system, current_setting('replab.role', true) as role,
     pg_size_bytes(current_setting('wal_segment_size')) as segment,
     has_function_privilege('pg_ls_waldir()', 'execute') as lists,
     has_function_privilege('pg_read_file(text)', 'execute') as reads from pg_control_system()`);

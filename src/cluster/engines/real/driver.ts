@@ -3,7 +3,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Op, Outcome, Result } from '../../../replication/request.ts';
 import type { LogPlace } from '../../../replication/log-place.ts';
-import type { TableShape } from '../../../replication/sql/tables.ts';
+import type { TableDefinition, TableShape } from '../../../replication/sql/tables.ts';
 import type { Endpoint } from './real-engine.ts';
 
 /** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */
@@ -11,7 +11,8 @@ export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Dr
 
 /**
  * One connection of a client to a real engine. It translates operations, and knows nothing about sessions or epochs.
- * The caller makes one call at a time. A method rejects only if the connection breaks.
+ * The caller makes one call at a time. `run` rejects only if the connection breaks; the other methods also with an
+ * error of the server.
  */
 export interface Driver {
   /**
@@ -61,12 +62,27 @@ export interface EngineContents {
   readonly pairs: readonly (readonly [key: string, value: string])[];
   /** The tables besides replab's own. */
   readonly tables: readonly (TableShape & { readonly rows: readonly (readonly ColumnValue[])[] })[];
-  /** Other things that all nodes must have, such as `database app`. */
+  /** Other things that all nodes must have, such as `database app`, or an index with a hash of its definition. */
   readonly objects?: readonly string[];
-  /** The tables whose rows could not all be read. `app.*` stands for all tables of a database. */
-  readonly unread?: readonly string[];
+  readonly definitions?: readonly TableDefinition[];
+  readonly unread?: readonly UnreadPart[];
+  /** Servers that differ in this may print equal views differently. */
+  readonly dialect?: string;
   /** The only part of the server that was read, such as `the database app`. */
   readonly scope?: string;
+}
+
+/** Data that replab could not read. They are neither equal nor different. */
+export interface UnreadPart {
+  readonly name: string;
+  /** In the words of the server, if it has refused. */
+  readonly reason: string;
+  /** The key that must be left out of the comparison, or a test for several. */
+  readonly keys?: string | ((key: string) => boolean);
+  /** The table whose rows must be left out. */
+  readonly table?: string;
+  /** All tables and objects whose names begin with this must be left out. */
+  readonly prefix?: string;
 }
 
 export interface LogRange {

@@ -1,5 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ReplicaStatus } from '../../../replication/protocol.ts';
+import type { Endpoint } from './real-engine.ts';
+import { quoteServerError } from './server-error.ts';
 import type { ServerControl } from './server.ts';
 
 /** A digest may take this share of the time of a server. A slower one is computed less often. */
@@ -12,10 +14,12 @@ type Digest = Awaited<ReturnType<ServerControl['digest']>>;
 /** The supervisor's use of a `ServerControl`: probes with deadlines, digests, and settings that are retried. */
 export class ServerProber {
   readonly control: ServerControl;
+  readonly #endpoint: Endpoint;
   readonly #hasDigests: boolean;
   readonly #onFailure: (reason: string) => void;
   #asked: Promise<ReplicaStatus | null> | null = null;
   #silentSince: number | null = null;
+  #probeError: string | null = null;
   #lastState = '';
   #digest: (Digest & { readonly state: string }) | null = null;
   #hashing: Promise<void> | null = null;
@@ -23,14 +27,22 @@ export class ServerProber {
   #configured: Promise<boolean> = Promise.resolve(true);
   #failure: string | null = null;
 
-  constructor(control: ServerControl, options: { hasDigests: boolean; onFailure(reason: string): void }) {
+  constructor(
+    control: ServerControl,
+    options: { endpoint: Endpoint; hasDigests: boolean; onFailure(reason: string): void },
+  ) {
     this.control = control;
+    this.#endpoint = options.endpoint;
     this.#hasDigests = options.hasDigests;
     this.#onFailure = options.onFailure;
   }
 
   get silentSince(): number | null {
     return this.#silentSince;
+  }
+
+  get probeError(): string | null {
+    return this.#probeError;
   }
 
   /** Null: no answer within the deadline. The answer to an earlier probe is never used, because it may be old. */
@@ -68,8 +80,11 @@ export class ServerProber {
 
   async #readStatus(): Promise<ReplicaStatus | null> {
     try {
-      return await this.control.status();
-    } catch {
+      const status = await this.control.status();
+      this.#probeError = null;
+      return status;
+    } catch (error) {
+      this.#probeError = quoteServerError(error, this.#endpoint);
       return null;
     }
   }

@@ -144,7 +144,7 @@ export class ServerProcess implements NodeProcess {
     signal.throwIfAborted();
     const control = world.recipe.control(view);
     const onFailure = (reason: string): void => void (this.#serves && note('settings-failed', { reason }));
-    this.#prober = new ServerProber(control, { hasDigests: true, onFailure });
+    this.#prober = new ServerProber(control, { endpoint: view.endpoint, hasDigests: true, onFailure });
     const env = buildServerEnv(this.#start.mark);
     return {
       ...view,
@@ -169,6 +169,10 @@ export class ServerProcess implements NodeProcess {
   async probe(deadlineMs: number): Promise<ProbeReport | null> {
     const status = this.#serves ? await this.#prober!.probe(deadlineMs) : null;
     return status === null ? null : reportServer(this.#running!.disk, status);
+  }
+
+  probeError(): string | null {
+    return this.#prober?.probeError ?? null;
   }
 
   silentSince(): number | null {

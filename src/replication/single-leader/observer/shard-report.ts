@@ -206,7 +206,7 @@ function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
   const statuses = answered.map(({ status }) => status);
   const audited = answered.filter((one) => one.isAudited).map(({ status }) => status);
   const diverged = audited.some((a, i) =>
-    audited.slice(i + 1).some((b) => atSamePlace(a, b) && a.digest.value !== b.digest.value),
+    audited.slice(i + 1).some((b) => atSamePlace(a, b) && haveOtherContents(a, b)),
   );
   if (diverged) return 'diverged';
   const standard = (leader ?? furthestOf(answered))?.status;
@@ -215,6 +215,10 @@ function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
   if (statuses.some(isForked)) return 'forked';
   if (audited.length < nodes.length || audited.length === 0) return 'unknown';
   return statuses.every((status) => atSamePlace(status, statuses[0]!)) ? 'equal' : 'behind';
+}
+
+function haveOtherContents({ digest: a }: SingleLeaderStatus, { digest: b }: SingleLeaderStatus): boolean {
+  return a.value !== b.value || a.definitions !== b.definitions;
 }
 
 function differenceIn(answered: readonly AnsweredReplica[]): string {
@@ -227,8 +231,7 @@ function differenceIn(answered: readonly AnsweredReplica[]): string {
   for (const { id, status } of others) {
     const here = formatPosition(status.digest.at);
     if (here !== at) return `${id} is at ${here}, ${first.id} at ${at}`;
-    if (status.digest.value !== first.status.digest.value)
-      return `${id} differs from ${first.id} at ${at}: diverged`;
+    if (haveOtherContents(status, first.status)) return `${id} differs from ${first.id} at ${at}: diverged`;
   }
   return '';
 }

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { askDirectly } from '../../../../cluster/client/engines/drivers.ts';
 import { readServerKeys } from '../../../../cluster/client/engines/server-keys.ts';
+import { explainUnread } from '../../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../../../../cluster/client/single-leader/engines/places.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
@@ -46,6 +47,7 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   const none = { count: 0, perhaps: 0, writes: [], unlisted: [] };
   const view = snapshot.nodes.find(({ id }) => id === snapshot.leaders.find(({ newest }) => newest)?.id);
   let leader: Leader | null = null;
+  let cause = '';
   try {
     const end = view && (await askDirectly(cluster, view, (driver) => driver.locate())).place;
     if (view && end) {
@@ -54,9 +56,12 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
     }
   } catch (error) {
     if (!(error instanceof ReplabError)) throw error;
+    cause = `: ${explainUnread(error)}`;
   }
   const why =
-    view === undefined ? 'no leader answers' : `replab cannot read the keys of ${view.id}, the leader`;
+    view === undefined
+      ? 'no leader answers'
+      : `replab cannot read the keys of ${view.id}, the leader${cause}`;
   if (leader === null) return { ...none, complete: false, unknown: [why] };
   if (snapshot.lost.acknowledged === 0 && snapshot.lost.complete)
     return { ...none, complete: true, unknown: [] };

@@ -4,7 +4,7 @@ import type { ServerStatus } from '../../../../replication/single-leader/engines
 import { ReplabError } from '../../../control/errors.ts';
 import type { ServerView } from '../../real/server.ts';
 import type { LeaderControl } from '../../single-leader/control.ts';
-import { EtcdGateway, withEtcdGateway } from './gateway.ts';
+import { EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
 import { rangeEtcdKeys, readEtcdPages, type EtcdRange } from './keys.ts';
 import { enrollEtcdMember, findEtcdMember, findPeerUrl } from './members.ts';
 import { readEtcdPlace, type EtcdStatus } from './place.ts';
@@ -135,12 +135,15 @@ export class EtcdControl implements LeaderControl {
     }
   }
 
-  /** The count takes as long as there are keys, so a cluster that runs elsewhere is asked seldom. */
+  /** The count takes as long as there are keys, so a cluster that runs elsewhere is asked seldom. -1: it is not allowed. */
   async #countKeys(gateway: EtcdGateway, revision: number): Promise<number> {
     const isFresh = this.#view.isAttached && performance.now() - this.#counted.atMs < 5000;
     if (isFresh || revision === this.#counted.revision) return this.#counted.keys;
     const all = { ...rangeEtcdKeys(null), count_only: true, serializable: true };
-    const { count = 0 } = await gateway.call<EtcdRange>('kv/range', all);
+    const { count = 0 } = await gateway.call<EtcdRange>('kv/range', all).catch((error: unknown) => {
+      if (isEtcdDenial(error)) return { count: -1 };
+      throw error;
+    });
     this.#counted = { revision, keys: Number(count), atMs: performance.now() };
     return this.#counted.keys;
   }

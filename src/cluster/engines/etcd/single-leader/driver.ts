@@ -10,8 +10,9 @@ import type {
   OpenDriver,
 } from '../../real/driver.ts';
 import type { Endpoint } from '../../real/real-engine.ts';
-import { EtcdError, EtcdGateway, withEtcdGateway } from './gateway.ts';
-import { decodeEtcdText, readEtcdPages, watchEtcdChanges, type EtcdRange } from './keys.ts';
+import { ownKeyPrefix } from '../../attached/attachment.ts';
+import { EtcdError, EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
+import { decodeEtcdText, ownEtcdRange, readEtcdPages, watchEtcdChanges, type EtcdRange } from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
 import { readEtcdPlace, type EtcdStatus } from './place.ts';
 
@@ -22,6 +23,8 @@ const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
   [/too many requests/, 'overloaded'],
   [/key is not provided|permission denied|user name is empty|authentication failed/, 'unsupported'],
 ];
+
+const lackOfQuorum = /leader|timed out|deadline|cancel|stopped|closing|connection|EOF/;
 
 export const openEtcdDriver: OpenDriver = async (endpoint, signal) => {
   const gateway = await EtcdGateway.open(endpoint, signal);
@@ -61,6 +64,8 @@ class EtcdDriver implements Driver {
       const detail = `etcd answers "${error.message}"`;
       const code = refusals.find(([pattern]) => pattern.test(error.message))?.[1];
       if (code !== undefined) return { type: 'refused', code, detail };
+      if (!lackOfQuorum.test(error.message))
+        return { type: isWrite(op) ? 'unknown' : 'refused', code: 'turn-failed', detail };
       if (!isWrite(op)) return { type: 'refused', code: 'no-quorum', detail };
       return { type: 'unknown', code: /leader/.test(error.message) ? 'stepped-down' : 'not-replicated' };
     }
@@ -72,8 +77,19 @@ class EtcdDriver implements Driver {
   }
 
   async readContents(): Promise<EngineContents> {
+    try {
+      return await this.#readRange();
+    } catch (error) {
+      if (!isEtcdDenial(error)) throw error;
+      const keys = (key: string): boolean => !key.startsWith(ownKeyPrefix);
+      const rest = { name: `the keys outside \`${ownKeyPrefix}\``, reason: error.message, keys };
+      return { ...(await this.#readRange(ownEtcdRange)), unread: [rest] };
+    }
+  }
+
+  async #readRange(range?: typeof ownEtcdRange): Promise<EngineContents> {
     const pages: EtcdRange[] = [];
-    for await (const page of readEtcdPages(this.#gateway)) pages.push(page);
+    for await (const page of readEtcdPages(this.#gateway, range)) pages.push(page);
     const pairs = pages
       .flatMap(({ kvs = [] }) => kvs)
       .map(({ key, value }) => [decodeEtcdText(key), decodeEtcdText(value)] as const);

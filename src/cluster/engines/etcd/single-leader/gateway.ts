@@ -19,6 +19,17 @@ export interface EtcdReply {
 /** An answer of the server that says that it failed. */
 export class EtcdError extends Error {}
 
+/** etcd grants rights by ranges of keys, and refuses a request that reaches beyond them. */
+export function isEtcdDenial(error: unknown): error is EtcdError {
+  return error instanceof EtcdError && error.message.includes('permission denied');
+}
+
+/** The token has expired, a user or a role has changed since the login, or the last login has failed. */
+const staleLogin =
+  /invalid auth token|revision of auth store is old|revision in header is old|user name is empty/;
+/** A script that sets up users changes them several times in a row. */
+const maxLogins = 5;
+
 /** One connection to the JSON gateway of an etcd server. It takes one call at a time, and never connects again. */
 export class EtcdGateway {
   readonly #endpoint: Endpoint;
@@ -54,13 +65,14 @@ export class EtcdGateway {
 
   /** `failsFast`: during an election, the server refuses at once and does not wait. */
   async call<T = EtcdReply>(path: string, body: object = {}, failsFast = false): Promise<T> {
-    try {
-      return await this.#ask<T>(path, body, failsFast);
-    } catch (error) {
-      const hasExpired = error instanceof EtcdError && error.message.includes('invalid auth token');
-      if (!hasExpired) throw error;
-      await this.#logIn();
-      return this.#ask<T>(path, body, failsFast);
+    for (let logins = 0; ; logins += 1) {
+      try {
+        return await this.#ask<T>(path, body, failsFast);
+      } catch (error) {
+        const isStale = error instanceof EtcdError && staleLogin.test(error.message);
+        if (!isStale || this.#endpoint.user === null || logins === maxLogins) throw error;
+        await this.#logIn();
+      }
     }
   }
 
@@ -97,12 +109,24 @@ export class EtcdGateway {
   async #logIn(): Promise<void> {
     const { user: name, password } = this.#endpoint;
     this.#token = null;
-    this.#token = (await this.#ask<{ token: string }>('auth/authenticate', { name, password }, false)).token;
+    try {
+      this.#token = (
+        await this.#ask<{ token: string }>('auth/authenticate', { name, password }, false)
+      ).token;
+    } catch (error) {
+      // etcd's own client also goes on without a login then.
+      if (!(error instanceof EtcdError && error.message.includes('authentication is not enabled')))
+        throw error;
+    }
   }
 
   async #ask<T>(path: string, body: object, failsFast: boolean): Promise<T> {
     const response = await this.#post(path, body, failsFast);
     const answer = await text(response);
+    if (response.statusCode === 404 && !answer.startsWith('{'))
+      throw new EtcdError(
+        `${readFailure(answer).message}. replab needs the JSON gateway of etcd 3.4 or newer, on the port for clients: set \`enable-grpc-gateway: true\` in its configuration`,
+      );
     if (response.statusCode !== 200) throw readFailure(answer);
     return JSON.parse(answer) as T;
   }

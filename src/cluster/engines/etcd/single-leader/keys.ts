@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
+import { ownKeyPrefix } from '../../attached/attachment.ts';
 import type { EngineLogRecord, LogRange } from '../../real/driver.ts';
-import type { EtcdGateway, EtcdReply } from './gateway.ts';
+import { EtcdError, type EtcdGateway, type EtcdReply } from './gateway.ts';
 
 export interface EtcdPair {
   readonly key: string;
@@ -43,16 +44,25 @@ export function rangeEtcdKeys(after: string | null): { readonly key: string; rea
   return { key, range_end: encodeEtcdText('\0') };
 }
 
-/** All keys of this server, in pages that show the same revision. */
-export async function* readEtcdPages(gateway: EtcdGateway): AsyncGenerator<EtcdRange> {
-  const ask = { limit: 2000, serializable: true };
-  let page = await gateway.call<EtcdRange>('kv/range', { ...rangeEtcdKeys(null), ...ask });
+/** The keys with replab's prefix. The user of an attached cluster may have rights only for them. `;` follows `:`. */
+export const ownEtcdRange = {
+  key: encodeEtcdText(ownKeyPrefix),
+  range_end: encodeEtcdText(ownKeyPrefix.replace(/:$/, ';')),
+};
+
+/** The keys of this server, in pages that show the same revision. */
+export async function* readEtcdPages(
+  gateway: EtcdGateway,
+  range = rangeEtcdKeys(null),
+): AsyncGenerator<EtcdRange> {
+  const ask = { ...range, limit: 2000, serializable: true };
+  let page = await gateway.call<EtcdRange>('kv/range', ask);
   const { header } = page;
   for (;;) {
     yield { ...page, header };
     if (page.more !== true) return;
-    const rest = rangeEtcdKeys(page.kvs!.at(-1)!.key);
-    page = await gateway.call<EtcdRange>('kv/range', { ...rest, ...ask, revision: header.revision });
+    const { key } = rangeEtcdKeys(page.kvs!.at(-1)!.key);
+    page = await gateway.call<EtcdRange>('kv/range', { ...ask, key, revision: header.revision });
   }
 }
 
@@ -73,7 +83,7 @@ export async function watchEtcdChanges(
   const watch = { create_request: { ...rangeEtcdKeys(null), start_revision: first } };
   for await (const changes of gateway.stream<Changes>('watch', watch)) {
     if (changes.compact_revision !== undefined) return Number(changes.compact_revision);
-    if (changes.canceled === true) throw new Error(changes.cancel_reason ?? 'etcd ended the watch');
+    if (changes.canceled === true) throw new EtcdError(changes.cancel_reason ?? 'etcd ended the watch');
     for (const { type, kv } of changes.events ?? []) {
       const key = decodeEtcdText(kv.key);
       const text = type === 'DELETE' ? key : `${key} = ${decodeEtcdText(kv.value)}`;

@@ -1,9 +1,11 @@
 import type { Op, Outcome, Result } from '../../../../replication/request.ts';
-import type { EtcdGateway, EtcdReply } from './gateway.ts';
+import { ownKeyPrefix } from '../../attached/attachment.ts';
+import { isEtcdDenial, type EtcdGateway, type EtcdReply } from './gateway.ts';
 import {
   decodeEtcdText,
   encodeEtcdCursor,
   encodeEtcdText,
+  ownEtcdRange,
   rangeEtcdKeys,
   type EtcdPair,
   type EtcdRange,
@@ -40,7 +42,13 @@ export async function runEtcdOperation(
   }
   if (op.kind === 'scan') {
     const after = op.after === null ? null : encodeEtcdCursor(op.after);
-    return cutPage(await read({ ...rangeEtcdKeys(after), limit: op.limit }));
+    const range = { ...rangeEtcdKeys(after), limit: op.limit };
+    const page = await read(range).catch((error: unknown) => {
+      // A load looks only for its own keys.
+      if (!isEtcdDenial(error) || op.after?.startsWith(ownKeyPrefix) !== true) throw error;
+      return read({ ...range, range_end: ownEtcdRange.range_end });
+    });
+    return cutPage(page);
   }
   if (op.kind === 'mget' || op.kind === 'exists') {
     const success = op.keys.map((key) => ({ request_range: { key: encodeEtcdText(key), serializable } }));

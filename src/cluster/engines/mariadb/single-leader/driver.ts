@@ -21,7 +21,7 @@ import { MariaConnection, MariaError } from '../connection.ts';
 import { findLastGtid } from '../gtid.ts';
 import { readMariaKeys, writeMariaKeys } from '../keys.ts';
 import { runMariaSql } from '../run-sql.ts';
-import { listMariaTables, readMariaData } from '../tables.ts';
+import { liftMariaRowLimit, listMariaTables, readMariaData } from '../tables.ts';
 
 type Place = NonNullable<EngineContents['place']>;
 type Effect = OrRefused<{ readonly result: Result }>;
@@ -44,7 +44,7 @@ export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
   const abort = (): void => connection.close();
   signal.addEventListener('abort', abort);
   try {
-    await connection.ask('DO 0');
+    await connection.ask(liftMariaRowLimit);
     return new MariaDriver(connection);
   } finally {
     signal.removeEventListener('abort', abort);

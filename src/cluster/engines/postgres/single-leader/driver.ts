@@ -21,7 +21,9 @@ import type {
   OpenDriver,
 } from '../../real/driver.ts';
 import { namePgRows, PgConnection, type PgAnswer, type PgResult } from '../connection.ts';
-import { listPgObjects, listPgTables, pgKeyTableName, readPgContents } from '../contents.ts';
+import { listPgObjects, listPgTables, pgKeyTableName } from '../catalog.ts';
+import { readPgContents } from '../contents.ts';
+import { inPgSnapshot, withoutRoleLimits } from '../session-settings.ts';
 import { pgKeyTable } from '../data-dir.ts';
 import { planPgKeys } from '../keys.ts';
 import { parsePgTransaction } from '../sql-text.ts';
@@ -90,7 +92,7 @@ class PostgresDriver implements Driver {
   }
 
   async locate(): Promise<{ readonly leads: boolean; readonly place: LogPlace }> {
-    const [row] = await this.#connection.query<PgPlaceRow>(selectPgPlace(this.#facts));
+    const [row] = await this.#connection.query<PgPlaceRow>(withoutRoleLimits + selectPgPlace(this.#facts));
     return { leads: row!.standby === 'f', place: toPgPlace(this.#facts, row!) };
   }
 
@@ -168,10 +170,12 @@ class PostgresDriver implements Driver {
   }
 
   async #listTables(): Promise<DriverOutcome> {
-    const tables = (await listPgTables(this.#connection))
-      .filter(({ name, access }) => name !== pgKeyTableName && access !== 'none')
-      .map(({ name, columns, key }) => ({ name, columns, key }));
-    const objects = await listPgObjects(this.#connection);
+    const { tables, objects } = await inPgSnapshot(this.#connection, async () => ({
+      tables: (await listPgTables(this.#connection))
+        .filter(({ name }) => name !== pgKeyTableName)
+        .map(({ name, columns, key }) => ({ name, columns, key })),
+      objects: await listPgObjects(this.#connection),
+    }));
     return succeed({ ...(await this.locate()), copies: 1 }, { kind: 'tables', tables, objects });
   }
 

@@ -2,6 +2,7 @@ import type { NodeId } from '../../../../replication/node-id.ts';
 import type { LogPlace, ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
 import type { ServerView } from '../../real/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
+import { withoutRoleLimits } from '../session-settings.ts';
 import {
   endsInsideRecord,
   flushWal,
@@ -78,7 +79,7 @@ export class PhysicalProbe {
       facts.mayReadFiles && !this.#view.isAttached
         ? "current_setting('primary_conninfo')"
         : "(select setting from pg_settings where name = 'primary_conninfo')";
-    const [row] = await connection.query<ProbeRow>(`select
+    const [row] = await connection.query<ProbeRow>(`${withoutRoleLimits} select
       exists (select from pg_stat_get_activity(null) where backend_type = 'startup'
         and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')) as starved,
       case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end as paused,

@@ -1,12 +1,11 @@
-import { createHash } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
 import type { ServerNode, ServerView } from '../../real/server.ts';
 import type { FailoverSteps, LeaderControl } from '../../single-leader/control.ts';
-import { readScalar, RedisConnection, RedisLine } from '../connection.ts';
+import { RedisConnection, RedisLine } from '../connection.ts';
 import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from '../info.ts';
-import { readAllRedisPairs } from '../values.ts';
+import { digestRedisContents } from '../contents.ts';
 import { findRedisPort, listLiveRedisSettings, saveSource } from './files.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster, listRedisAncestors, readRedisPlace } from './place.ts';
@@ -113,13 +112,7 @@ export class RedisControl implements LeaderControl {
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {
     const connection = await this.#slowLine.connect();
-    if (this.#view.isAttached) {
-      // Most servers forbid DEBUG, and it would block their clients.
-      const pairs = await readAllRedisPairs(connection, this.#view.endpoint.database ?? '0');
-      const hash = pairs.reduce((sum, pair) => sum.update(JSON.stringify(pair)), createHash('sha256'));
-      return { value: hash.digest('hex').slice(0, 16), keys: pairs.length };
-    }
-    const value = readScalar(await connection.call(['DEBUG', 'DIGEST']))!.slice(0, 16);
+    const value = (await digestRedisContents(connection)).slice(0, 16);
     return { value, keys: countKeys(parseRedisInfo(await connection.call(['INFO', 'keyspace']))) };
   }
 

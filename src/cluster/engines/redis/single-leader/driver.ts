@@ -13,8 +13,9 @@ import {
   toRedisBytes,
   type RedisCommand,
 } from '../connection.ts';
+import { readRedisContents } from '../contents.ts';
 import { parseRedisInfo, type RedisInfo } from '../info.ts';
-import { listRedisKeys, readAllRedisPairs, readRedisPairs, showRedisBytes } from '../values.ts';
+import { listRedisKeys, readRedisPairs, showRedisBytes } from '../values.ts';
 import { readRedisMs } from './mode.ts';
 import { isRedisMaster, readRedisPlace } from './place.ts';
 
@@ -136,7 +137,8 @@ async function write(
   // Inside a transaction, INFO would show the offset before the write.
   const [reply, infoReply] = await connection.send(buildWrite(op).map(toRedisBytes), askPlace);
   const result = readWritten(op, requireReply(reply!));
-  if (infoReply!.kind === 'error') return { type: 'unknown', code: 'turn-failed' };
+  if (infoReply!.kind === 'error')
+    return { type: 'unknown', code: 'turn-failed', detail: `Redis answers: ${infoReply!.text}` };
   const info = parseRedisInfo(infoReply!);
   if (!isRedisMaster(info))
     return result.kind === 'cas' && !result.swapped
@@ -183,6 +185,6 @@ function readCount(reply: RespValue): Result {
 
 /** Redis has no snapshots for readers. So the place is from the end, and earlier keys may be older than it. */
 async function readContents(connection: RedisConnection, home: string): Promise<EngineContents> {
-  const pairs = await readAllRedisPairs(connection, home);
-  return { place: readRedisPlace(parseRedisInfo(await connection.call(askPlace))), pairs, tables: [] };
+  const contents = await readRedisContents(connection, home);
+  return { place: readRedisPlace(parseRedisInfo(await connection.call(askPlace))), ...contents, tables: [] };
 }
