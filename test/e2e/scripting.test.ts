@@ -111,10 +111,14 @@ test('(e) 8: what changes something answers with its event, and others can wait 
   const killed = await json<{ event: number }>('kill', 'n2');
   expect(killed.event).toBeGreaterThan(event);
   await ok('wait', 'leader', '--after', String(killed.event));
-  for (const condition of ['leader', 'no-leader']) {
+  // The remedy of a condition is given only if the condition does not hold.
+  for (const [condition, fix] of [
+    ['leader', 'End the fault'],
+    ['no-leader', '.*`replab kill'],
+  ] as const) {
     expect(await say(['wait', condition, '--after', '100000', '--timeout', '200ms'])).toMatchObject({
       exit: 5,
-      stderr: expect.stringMatching(/Event 100000 has not happened[^]*fix: End the fault/),
+      stderr: expect.stringMatching(`Event 100000 has not happened[^]*fix: ${fix}`),
     });
   }
   const names = async (...filters: readonly string[]) =>

@@ -75,12 +75,14 @@ export const waitCommand = defineCommand({
       const { snapshot, missing, rounds, waitedMs } = waited;
       if (missing !== null) {
         const asked = { cluster: cluster.name, node: nodes[0] ?? null, shard: options.shard };
+        // If only the event is missing, the remedy of the condition would not help.
+        const unmet = snapshot.events < options.after ? condition(seen(snapshot)) : missing;
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           what: `Waiting for ${args.condition}`,
           within: formatDuration(context.timeoutMs),
           detail: missing,
-          ...(snapshot.events < options.after ? {} : wayOut(args.condition, asked, snapshot, missing)),
+          ...(unmet === null ? {} : wayOut(args.condition, asked, snapshot, missing)),
         });
       }
       return {
