@@ -95,11 +95,12 @@ describe('bin/replab', () => {
     expect((await run(['exit', '9'], { bin })).exitCode).toBe(9);
   });
 
-  test('prefers the Node.js of a clone, and REPLAB_NODE to that; so does bin/replab.js', async () => {
+  test('prefers the Node.js of a clone, and REPLAB_NODE to that; so does a link to bin/replab.js', async () => {
     const { home, dir, run } = setUp();
     writeNode(join(dir, 'node_modules/node/bin'), '24.20.0');
     const more = { REPLAB_NODE: writeNode(join(home, 'mine'), '26.0.0') };
-    const bin = join(dir, 'bin/replab.js');
+    const bin = join(home, 'replab');
+    symlinkSync(join(dir, 'bin/replab.js'), bin);
     const ran = await Promise.all([run([]), run([], { more }), run([], { bin }), run([], { bin, more })]);
     expect(ran.map(startsOf)).toEqual(['24.20.0', '26.0.0', '20.1.0 24.20.0', '20.1.0 26.0.0']);
   });
