@@ -24,7 +24,7 @@ export const resetCommand = defineCommand({
       );
       return {
         kind: 'document',
-        json: { schema: 'replab.reset/1', cluster: cluster.name, ...answer },
+        json: { schema: 'replab.reset/1', cluster: cluster.name, ...answer, leaders: answer.led },
         text: (style) =>
           `${cluster.name} is empty${epochsText(answer.led)}, after ${formatDuration(answer.tookMs)}\n${style.dim(`event ${answer.event}`)}`,
         next: [`replab put -c ${cluster.name} greeting hello`],

@@ -1,6 +1,11 @@
 import { withCluster, type ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { modeRules, readPlaces } from '../../cluster/client/mode-rules.ts';
-import { firstState, type SessionCounts, type SessionState } from '../../cluster/client/session/state.ts';
+import {
+  firstState,
+  showCounts,
+  type SessionCounts,
+  type SessionState,
+} from '../../cluster/client/session/state.ts';
 import {
   contextsIn,
   mergeContexts,
@@ -91,7 +96,13 @@ async function tell(
   const held = tokenOf(cluster, state.seen, state.contexts);
   if (action === 'export') return { kind: 'document', json: held, text: () => JSON.stringify(held) };
   const { counts, indeterminate } = state;
-  const json = { schema: 'replab.session/1', as: name, token: held, indeterminate, counts };
+  const json = {
+    schema: 'replab.session/1',
+    as: name,
+    token: held,
+    indeterminate,
+    counts: showCounts(counts),
+  };
   return {
     kind: 'document',
     json,

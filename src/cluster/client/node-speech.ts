@@ -3,7 +3,7 @@ import { parseFailure } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import { formatEdit } from '../../replication/edit.ts';
-import type { Entry } from '../../replication/entry.ts';
+import { readShownEntry, type Entry } from '../../replication/entry.ts';
 import { formatEpoch } from '../../replication/position.ts';
 import { isWrite } from '../../replication/request.ts';
 import type { SingleLeaderFacts } from '../../replication/single-leader/facts.ts';
@@ -72,17 +72,8 @@ export function openNodeSpeech(address: string): NodeSpeech {
         (value) => JSON.parse(textOfReply(value)) as Partial<SingleLeaderFacts>,
       ),
     log: (shard, index, maxBytes, withinMs) =>
-      tell(
-        ['RL.LOG', index, maxBytes, 'SHARD', shard],
-        withinMs,
-        (value) => readJsonItems(value) as readonly Entry[],
-      ),
-    discarded: (shard, withinMs) =>
-      tell(
-        ['RL.DISCARDED', 'SHARD', shard],
-        withinMs,
-        (value) => readJsonItems(value) as readonly DiscardedEntry[],
-      ),
+      tell(['RL.LOG', index, maxBytes, 'SHARD', shard], withinMs, readEntries),
+    discarded: (shard, withinMs) => tell(['RL.DISCARDED', 'SHARD', shard], withinMs, readEntries),
     checkpoint: (shard, withinMs) =>
       tell(
         ['RL.CHECKPOINT', 'SHARD', shard],
@@ -91,6 +82,10 @@ export function openNodeSpeech(address: string): NodeSpeech {
       ),
     close: () => connection.close(),
   };
+}
+
+function readEntries(value: RespValue): readonly DiscardedEntry[] {
+  return (readJsonItems(value) as readonly Entry[]).map(readShownEntry);
 }
 
 function sessionOf({

@@ -26,6 +26,7 @@ test('HELLO, INFO and RL.WHO need no leader', async () => {
     shards: 1,
     suspects: [],
     writerPort: null,
+    leaderPort: null,
     stopped: null,
   });
 });

@@ -217,6 +217,7 @@ function errorOf(failed: Failed, facts: Facts): ReplabError {
         position: formatPosition(has),
         leaderPosition: formatPosition(leaderHas),
         missing: leaderHas.index - has.index,
+        ...(leaderHas.index > has.index && { ahead: leader, aheadPosition: formatPosition(leaderHas) }),
       });
     }
     default: {

@@ -1,3 +1,4 @@
+import { showEntry } from '../../../replication/entry.ts';
 import { compareEpochs, epochAt, formatPosition } from '../../../replication/position.ts';
 import { shardOf } from '../../../replication/shard.ts';
 import { parseShardEpochs, parseShards, type ShardEpochs } from '../../../replication/token.ts';
@@ -120,14 +121,15 @@ export const rlNodeCommands: readonly RespCommand[] = [
     keys: 'none',
     afterEarlier: true,
     run: runInShard(0, 'RL.DISCARDED [SHARD n]', (_, shard, node) =>
-      array(node.discarded(shard).map((entry) => respBulk(JSON.stringify(entry)))),
+      array(node.discarded(shard).map((entry) => respBulk(JSON.stringify(showEntry(entry))))),
     ),
   },
 ];
 
-/** `writerPort` is the port at which clients reach the node that takes writes. */
+/** `writerPort` and `leaderPort` are both the port at which clients reach the node that takes writes. */
 function describeNode(shard: number, node: ServedNode): object {
   const { primary, shown, more } = node.facts(shard);
+  const writerPort = primary === null ? null : (node.clientPorts[primary] ?? null);
   return {
     cluster: node.cluster,
     node: node.self,
@@ -135,7 +137,8 @@ function describeNode(shard: number, node: ServedNode): object {
     shards: node.shards,
     ...shown,
     ...more,
-    writerPort: primary === null ? null : (node.clientPorts[primary] ?? null),
+    writerPort,
+    leaderPort: writerPort,
     stopped: node.status(shard)?.stopped ?? null,
   };
 }
@@ -235,5 +238,5 @@ function readLog(afterText: string, maxText: string, shard: number, node: Served
   if (index < base.index) return error(`TRIMMED ${formatPosition(base)} the log begins after this position`);
   if (index >= log.last().index) return array([]);
   const entries = log.read({ epoch: epochAt(log.epochs(), index), index }, maxBytes);
-  return array(entries.map((entry) => respBulk(JSON.stringify(entry))));
+  return array(entries.map((entry) => respBulk(JSON.stringify(showEntry(entry)))));
 }

@@ -1,4 +1,4 @@
-import { writersOf, type Entry } from '../../entry.ts';
+import { showEntry, writersOf, type Entry } from '../../entry.ts';
 import { formatPosition, samePosition, type Position } from '../../position.ts';
 import { keysWritten } from '../../rows.ts';
 import type { Core } from './core.ts';
@@ -29,6 +29,7 @@ export function discardEntries(core: Core, cut: readonly Entry[], rejoin: Rejoin
   rejoin.discard(cut);
   for (const entry of cut) {
     const key = keysOf(entry);
+    const { client = null, seq = null } = showEntry(entry);
     core.trace('discarded', {
       at: formatPosition(entry.at),
       by: writersOf(entry),
@@ -36,6 +37,8 @@ export function discardEntries(core: Core, cut: readonly Entry[], rejoin: Rejoin
       // Without a key, only the kind shows whether the entry is a write.
       entry: key === null ? entry.body.kind : null,
       acknowledged: core.acknowledged.wasAcknowledged(entry) ?? null,
+      client,
+      seq,
     });
   }
 }

@@ -1,7 +1,7 @@
 import type { LogItem } from '../../../../cluster/client/single-leader/log-follower.ts';
 import { count } from '../../../../lib/text.ts';
 import type { SingleLeaderSnapshot } from '../../../../model/single-leader/snapshot.ts';
-import { isWriteEntry, type Entry } from '../../../../replication/entry.ts';
+import { isWriteEntry, showEntry, type Entry } from '../../../../replication/entry.ts';
 import { diskName, nodeOfDisk, parseDisk } from '../../../../replication/node-id.ts';
 import { positionView } from '../../../../replication/position-view.ts';
 import { formatPosition, parsePosition } from '../../../../replication/position.ts';
@@ -69,7 +69,7 @@ function jsonOf(node: string, shard: number, entry: Entry) {
     schema: 'replab.log-entry/1',
     node,
     shard,
-    ...entry,
+    ...showEntry(entry),
     at: positionView(entry.at),
     ...measureEntry(entry),
   };

@@ -139,6 +139,7 @@ function refuseHandover(world: ChangeWorld, look: ServersLook, old: LiveServer, 
     position: formatEnd(look, heir),
     leaderPosition: formatEnd(look, old),
     missing: missing === 0 ? 0 : formatDistance(missing, look.unit),
+    ...(missing > 0 && { ahead: old.id, aheadPosition: formatEnd(look, old) }),
   });
 }
 
