@@ -1,7 +1,7 @@
 import type { Lost } from '../../cluster/client/session/contract.ts';
 import type { Guarantee } from '../../cluster/client/session/guarantees.ts';
 import type { Moved, ReadWait } from '../../cluster/client/session/read-in-order.ts';
-import type { SessionCounts } from '../../cluster/client/session/state.ts';
+import type { ShownCounts } from '../../cluster/client/session/state.ts';
 import type { SessionToken } from '../../cluster/client/session/token.ts';
 import type { SqlAnswer } from '../../cluster/client/sql.ts';
 import type { ValueEdit } from '../../replication/edit.ts';
@@ -9,6 +9,8 @@ import type { ColumnValue } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { PositionView } from '../../replication/position-view.ts';
 import type { StandIn } from '../../replication/request.ts';
+import type { Role } from '../../replication/single-leader/status.ts';
+import type { AnyRole } from './snapshots.ts';
 
 export interface ClientOptions {
   /** The name of the user of this client. `sticky` chooses the node by it. With a name, each write has a number. */
@@ -59,11 +61,12 @@ interface Values {
 
 export interface PutDone extends WriteDone, Values {}
 
-export interface ReadDone extends Done, Values {
+/** The result of a read. Without a leader, its type is `ReadDone<'replica'>`. */
+export interface ReadDone<R extends string = Role> extends Done, Values {
   /** Null: there is no such key. If the key has several values, this is the newest: merge `values` before you write. */
   readonly value: string | null;
   /** `leader` or `follower`; `replica` if the cluster has no leader. */
-  readonly role: string;
+  readonly role: R;
   /** The replicas where the read waited for data that this client had seen, and how long it waited. */
   readonly waited: readonly ReadWait[];
   /** The replicas that could not serve the read, and the reasons. */
@@ -116,8 +119,8 @@ export interface SqlDone extends Done, SqlAnswer {
  * write that may have happened is never sent again. During an automatic failover, operations wait for the new leader.
  * The operations of one client run one after another, those of several clients at the same time.
  */
-export interface Client {
-  get(key: string, options?: GetOptions): Promise<ReadDone>;
+export interface Client<R extends string = AnyRole> {
+  get(key: string, options?: GetOptions): Promise<ReadDone<R>>;
   /**
    * Without a leader, the put of a client with a name (`as`) replaces the values that this client has read. Without a name it
    * replaces all.
@@ -141,14 +144,14 @@ export interface Client {
   /** With a single leader: runs the statements as one transaction. If they only read, any node can answer. */
   sql(statements: string, options?: SqlOptions): Promise<SqlDone>;
   /** The data that this client has seen, for another client of the same user, for example on another device. */
-  token(): SessionToken;
+  token(): SessionToken & { readonly life: string };
   /** Adds the data that another client has seen. Throws ReplabError `bad-token` if that was in another cluster. */
   learn(token: SessionToken): void;
   /**
    * The cost of the guarantees: how many reads the leader and the followers served, and the number of waits, moves and
    * losses.
    */
-  readonly counts: SessionCounts;
+  readonly counts: ShownCounts;
   close(): void;
 }
 

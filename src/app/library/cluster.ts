@@ -9,6 +9,7 @@ import type { LostReport } from '../../model/lost-report.ts';
 import type { HitView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { splitWords } from '../../lib/shell-words.ts';
+import type { Role } from '../../replication/single-leader/status.ts';
 import type { Client, ClientOptions } from './client.ts';
 import {
   errorIn,
@@ -22,13 +23,14 @@ import {
 } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import type { Duration, Fault, FaultOptions, UpOptions } from './options.ts';
+import type { AnyRole, DefaultSnapshot, SnapshotByMode } from './snapshots.ts';
 
 /**
  * A cluster of real processes, for test suites: `await using cluster = await Cluster.up({ nodes: 3 })`. It ends with
  * this process, even if that crashes. Errors are of the class ReplabError, with `code` and `definite`. Commands run in
- * this process and work as on the command line.
+ * this process and work as on the command line. `R` is the type of the nodes' roles.
  */
-export class Cluster implements AsyncDisposable {
+export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   readonly name: string;
   readonly #connection: Connection;
   /** The running `up --foreground`; null if this process did not start the cluster. */
@@ -41,6 +43,11 @@ export class Cluster implements AsyncDisposable {
   }
 
   /** Returns when every node is ready. Aborting `signal` while it comes up takes it down again. */
+  static up(
+    options?: UpOptions & { readonly mode?: 'single-leader' },
+    signal?: AbortSignal,
+  ): Promise<Cluster<Role>>;
+  static up(options?: UpOptions, signal?: AbortSignal): Promise<Cluster>;
   static async up(
     { name = freshName(), ...settings }: UpOptions = {},
     signal?: AbortSignal,
@@ -68,13 +75,21 @@ export class Cluster implements AsyncDisposable {
     return this.#connection.dir;
   }
 
-  client(options: ClientOptions = {}): Client {
+  client(options: ClientOptions = {}): Client<R> {
     return createClient(this.#connection, options);
   }
 
+  /** As `snapshot()`, with the type of this mode. Throws ReplabError `usage` if the cluster has another mode. */
+  snapshot<Mode extends keyof SnapshotByMode>(mode: Mode): Promise<SnapshotByMode[Mode]>;
   /** Asks all nodes for their state. Returns the document that `replab status --json` prints. */
-  snapshot(): Promise<Snapshot> {
-    return this.#connection.freshSnapshot();
+  snapshot(): Promise<DefaultSnapshot<R>>;
+  async snapshot(mode?: string): Promise<Snapshot> {
+    const own = this.#connection.spec.mode;
+    if (typeof mode === 'string' && mode.toLowerCase() !== own) {
+      const message = `The mode of ${this.name} is ${own}, not ${mode}. Call snapshot('${own}').`;
+      throw new ReplabError('usage', { message });
+    }
+    return await this.#connection.freshSnapshot();
   }
 
   /** The address for any Redis client that always leads to the current leader, such as `127.0.0.1:41000`. */

@@ -3,6 +3,7 @@ import { openSession } from '../../cluster/client/session.ts';
 import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
+import { showCounts } from '../../cluster/client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
@@ -78,10 +79,10 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       return { ...writeDoneOf(answered), swapped, value: held };
     },
     sql: (statements, how = {}) => inTurn(() => runSql({ session, connection, withinMs }, statements, how)),
-    token: () => session.token(),
+    token: () => ({ ...session.token(), life: connection.life() }),
     learn: (token) => session.learn(token),
     get counts() {
-      return session.counts;
+      return showCounts(session.counts);
     },
     close: () => session.close(),
   };

@@ -16,6 +16,7 @@ export type { Fault, FaultOptions, UpOptions } from './options.ts';
 export { ReplabError } from '../../cluster/control/errors.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
 export type { SessionToken } from '../../cluster/client/session/token.ts';
-export type { Snapshot } from '../../model/snapshot.ts';
+export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';
+export type { DefaultSnapshot as Snapshot, LeaderlessSnapshot, MultiLeaderSnapshot } from './snapshots.ts';
 export type { ClusterEvent } from '../../model/event.ts';
 export type { LostReport, LostChange } from '../../model/lost-report.ts';

@@ -22,7 +22,7 @@ export interface SingleLeaderSnapshot extends Snapshot {
   readonly nodes: readonly SingleLeaderNode[];
 }
 
-type Nullable<T> = { readonly [K in keyof T]: T[K] | null };
+export type Nullable<T> = { readonly [K in keyof T]: T[K] | null };
 
 /** The log of a replica. All fields, and those of `lag`, are null if the node did not answer. */
 export type LogReplicaView = Omit<Nullable<LogReplicaReport>, 'lag'> & { readonly lag: LagView };

@@ -78,6 +78,8 @@ describe('Cluster', () => {
     expect(await ann.put('cart', 'both')).toMatchObject({ values: ['both'] });
     expect(await anyone.get('cart', { replicas: ['n1'] })).toMatchObject({ value: 'both', node: 'n1' });
     await expect(anyone.get('cart', { read: 'leader' })).rejects.toMatchObject({ code: 'unsupported' });
+    expect((await cluster.snapshot('leaderless')).layout.nodes).toEqual(['n1', 'n2', 'n3']);
+    await expect(cluster.snapshot('single-leader')).rejects.toThrow("Call snapshot('leaderless')");
   });
 
   test('comes up, breaks, heals and goes down as the commands do', async () => {
@@ -143,6 +145,7 @@ describe('Cluster', () => {
     const both = await Promise.all([phone.get('x'), phone.get('x')]);
     expect(both.map(({ value }) => value)).toEqual(['mine', 'mine']);
     expect(laptop.counts).toMatchObject({ writes: 1, waits: 1, moves: 1 });
+    expect(laptop.counts.leaderReads + laptop.counts.followerReads).toBe(1);
     const nobody = open({ guarantees: ['causal'], read: 'n3' });
     await nobody.put('x', 'nobody');
     expect((await nobody.get('x')).value).toBe('nobody');
