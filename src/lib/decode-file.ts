@@ -41,6 +41,15 @@ export function decodeFile(bytes: Uint8Array, options: DecodeOptions = {}): Deco
   return { text: options.keepLineEnds === true ? text : unifyLineEnds(text) };
 }
 
+/** The part of a stream's bytes that ends with a line break, and so does not end inside a character. */
+export function takeWholeLines(bytes: Uint8Array): Uint8Array {
+  const lineBreak = { 'utf-8': [10], 'utf-16le': [10, 0], 'utf-16be': [0, 10] }[detectEncoding(bytes)];
+  const step = lineBreak.length;
+  let end = bytes.length - (bytes.length % step);
+  while (end > 0 && (bytes[end - step] !== lineBreak[0] || bytes[end - 1] !== lineBreak.at(-1))) end -= step;
+  return bytes.subarray(0, end);
+}
+
 function unifyLineEnds(text: string): string {
   return text.replaceAll(text.includes('\n') ? '\r\n' : '\r', '\n');
 }

@@ -17,16 +17,33 @@ const mib = 1024 * kib;
 export const inputLimits = {
   key: { what: 'A key', bytes: 64 * kib },
   value: { what: 'A value', bytes: 8 * mib },
-  sql: { what: 'A text of SQL', bytes: 8 * mib },
+  sql: { what: 'A text of SQL', bytes: 8 * mib, depth: 1000 },
   /** A longer text does not fit in one string. */
   history: { what: 'A history', bytes: 511 * mib, depth: 200 },
-  document: { what: 'A document', bytes: 256 * mib, depth: 200 },
+  document: { what: 'A document of JSON', bytes: 256 * mib, depth: 200 },
   token: { what: 'A token', bytes: mib, depth: 200 },
   answers: { what: 'A file of answers', bytes: mib, depth: 200 },
   urls: { what: 'A list of URLs', bytes: mib },
-  latency: { what: 'A table of latencies', bytes: mib },
+  latency: { what: 'A table of latencies', bytes: mib, depth: 200 },
   certificate: { what: 'A file of certificates, keys or passwords', bytes: 4 * mib },
+  lab: { what: 'A lab', bytes: mib, depth: 32 },
+  expression: { what: 'An expression', bytes: 64 * kib, depth: 200 },
+  script: { what: 'A script for the shell', bytes: 64 * mib },
+  handler: { what: 'A conflict handler', bytes: mib },
+  rule: { what: 'A file of a sink rule', bytes: 16 * mib },
+  recording: { what: 'A file of a recording', bytes: 511 * mib, depth: 200 },
 } as const satisfies Record<string, InputLimit | NestingLimit>;
+
+/** The limits of one command: its words in a script or a lab, and its lines in a lab. */
+export const commandLimits = { words: 50_000, lines: 1000 } as const;
+
+export function describeSize({ what, bytes }: InputLimit): string {
+  return `${what} has at most ${formatLimit(bytes)}`;
+}
+
+export function describeDepth({ what, depth }: NestingLimit): string {
+  return `${what} has at most ${depth} levels of nesting`;
+}
 
 /** `64 KiB`, `8 MiB`. */
 export function formatLimit(bytes: number): string {

@@ -24,7 +24,7 @@ export function splitWords(line: string): Split {
   let at = 0;
   while (at < line.length) {
     const char = line[at]!;
-    if (blank.test(char)) {
+    if (blank.test(char) || line.startsWith('\\\n', at)) {
       at += 1;
       continue;
     }
@@ -54,8 +54,9 @@ function readWord(line: string, from: number): Read {
     else if (char === '\\') {
       at += 1;
       if (at >= line.length) return { type: 'open', text, to: line.length, waitsFor: '\\' };
+      if (line[at] === '\n') continue;
       // Within double quotes, a backslash escapes only characters that are special there.
-      text += quote === '"' && !'"\\$`\n'.includes(line[at]!) ? `\\${line[at]}` : line[at]!;
+      text += quote === '"' && !'"\\$`'.includes(line[at]!) ? `\\${line[at]}` : line[at]!;
     } else if (quote === '"') text += char;
     else if (char === '"' || char === "'") quote = char;
     else if (blank.test(char)) break;
@@ -63,6 +64,11 @@ function readWord(line: string, from: number): Read {
     else text += char;
   }
   return quote === null ? { type: 'word', text, to: at } : { type: 'open', text, to: at, waitsFor: quote };
+}
+
+/** Removes the spaces that an editor has left after the ` \` that continues a line. */
+export function trimContinuation(line: string): string {
+  return /[ \t]\\$/.test(line.trimEnd()) ? line.trimEnd() : line;
 }
 
 /** Quotes a word for a shell, but only if it needs quotes. */

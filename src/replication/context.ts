@@ -49,7 +49,8 @@ function parseClock(text: string): VersionVector | null {
     return actor === null ? null : ([actor, Number(match![2])] as const);
   });
   const known = clock.filter((dot) => dot !== null);
-  return known.length === clock.length ? known.toSorted(([a], [b]) => a - b) : null;
+  // A vector has each actor once.
+  return new Map(known).size === clock.length ? known.toSorted(([a], [b]) => a - b) : null;
 }
 
 function tagOfKey(key: string): string {

@@ -1,5 +1,6 @@
 import { planted, plantedTable } from '../verify/sim/planted/planted.ts';
 import { courseTables, labEnginesTable } from './lab-tables.ts';
+import { limitTable } from './limit-table.ts';
 import { commandTable, topicTable } from './readme-tables.ts';
 import { read } from './sources.ts';
 
@@ -7,6 +8,7 @@ import { read } from './sources.ts';
 const generated: Readonly<Record<string, Readonly<Record<string, () => string | Promise<string>>>>> = {
   'README.md': { topics: topicTable },
   'docs/commands.md': { commands: commandTable },
+  'docs/limits.md': { limits: limitTable },
   'labs/README.md': { course: courseTables, engines: labEnginesTable },
   ...Object.fromEntries(
     Object.entries(planted).map(([mode, bugs]) => [

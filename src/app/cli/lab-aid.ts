@@ -19,6 +19,7 @@ export function labAid(
   const width = textWidth(columns);
   return {
     lineFault,
+    warn: (text) => void (quiet || err(`${text}\n`)),
     typed: (prompt) =>
       prompt !== undefined && process.stdin.isTTY
         ? readPromptedLines(process.stdin, process.stdout, prompt, signal)

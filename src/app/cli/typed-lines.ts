@@ -1,15 +1,56 @@
 import { createInterface, type Interface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { decodeUserText, tooLarge } from '../../cluster/control/user-files.ts';
+import { takeWholeLines } from '../../lib/decode-file.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import type { TypedLines } from '../lab/aid.ts';
 
-type Input = NodeJS.ReadableStream & { readonly isTTY?: boolean };
+type Input = Readable & { readonly isTTY?: boolean };
 
 /** Reads lines of standard input on request. Null: the input has ended, or `signal` has aborted. */
 export function readTypedLines(stdin: Input, signal: AbortSignal): TypedLines {
+  if (stdin.isTTY !== true) return readPipedLines(stdin, signal);
   const lines = createInterface({ input: stdin });
   const close = (): void => lines.close();
   signal.addEventListener('abort', close, { once: true });
-  const isTerminal = stdin.isTTY === true;
-  return { isTerminal, next: isTerminal ? nextTyped(lines) : nextRead(lines), close };
+  return { isTerminal: true, next: nextTyped(lines), close };
+}
+
+/** Does not wait for the end of the input, because a program may answer one line at a time. */
+function readPipedLines(stdin: Input, signal: AbortSignal): TypedLines {
+  const closed = Promise.withResolvers<null>();
+  const close = (): void => {
+    closed.resolve(null);
+    stdin.destroy();
+  };
+  signal.addEventListener('abort', close, { once: true });
+  const lines = decodeLines(stdin);
+  return {
+    isTerminal: false,
+    next: () => Promise.race([closed.promise, lines.next().then(({ value }) => value ?? null)]),
+    close,
+  };
+}
+
+async function* decodeLines(stdin: Input): AsyncGenerator<string, null> {
+  const source = 'Standard input';
+  let bytes = Buffer.alloc(0);
+  let given = 0;
+  // Only the first bytes show the encoding, so each round decodes from the start.
+  const takeNew = (whole: Uint8Array): readonly string[] => {
+    const all = decodeUserText(whole, source).split('\n');
+    const lines = all.slice(given, all.at(-1) === '' ? -1 : undefined);
+    given += lines.length;
+    return lines;
+  };
+  if (!stdin.readable) return null;
+  for await (const chunk of stdin as AsyncIterable<Buffer>) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length > inputLimits.answers.bytes) throw tooLarge(source, inputLimits.answers);
+    yield* takeNew(takeWholeLines(bytes));
+  }
+  yield* takeNew(bytes);
+  return null;
 }
 
 /** Reads the lines of a terminal after a prompt. Lines that are pasted together are all kept. */

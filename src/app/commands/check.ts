@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { decodeUserText, tooLarge } from '../../cluster/control/user-files.ts';
+import { decodeUserText, tooLarge, checkJsonDepth } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { checkers } from '../../verify/checkers/checkers.ts';
 import { kinds } from '../../verify/checkers/subject.ts';
@@ -126,6 +126,7 @@ function claimNames(given: string): string {
 }
 
 function jsonText(given: string): string {
+  checkJsonDepth(given, '--initial', inputLimits.history);
   try {
     JSON.parse(given);
     return given;

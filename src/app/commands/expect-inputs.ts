@@ -2,6 +2,7 @@ import { openCluster, type ClusterConnection } from '../../cluster/client/cluste
 import type { Beside } from '../../cluster/client/expectation/expectation.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { readSaved } from '../../cluster/control/saved-results.ts';
+import { checkJsonDepth } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { Context } from './command.ts';
 import { nameInput, readText } from './input.ts';
@@ -39,6 +40,7 @@ async function openOrNull(context: Context): Promise<ClusterConnection | null> {
 /** A document without an exit code comes from a command that succeeded. */
 function documentIn(text: string, from: string): object {
   const source = nameInput(from);
+  checkJsonDepth(text, source);
   let value: unknown;
   try {
     value = JSON.parse(text);

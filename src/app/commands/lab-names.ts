@@ -1,6 +1,8 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { explainReadError, ReplabError } from '../../cluster/control/errors.ts';
+import { decodeFile } from '../../lib/decode-file.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { ownFile } from './own-files.ts';
 
 /** The lab with which new users should begin. */
@@ -15,15 +17,19 @@ export function ownLabs(): string {
 export function labNames(dir: string): readonly string[] {
   // `notes.md` in the folder of replab's own labs is not a lab: it lists the topics of the chapter. In other
   // folders, a lab can have this name.
-  const others = resolve(dir) === resolve(ownLabs()) ? ['README.md', 'notes.md'] : ['README.md'];
+  const others = resolve(dir) === resolve(ownLabs()) ? ['README', 'notes'] : ['README'];
   try {
-    return readdirSync(dir)
-      .filter((file) => file.endsWith('.md') && !others.includes(file))
-      .map((file) => file.slice(0, -'.md'.length))
-      .toSorted();
+    const names = readdirSync(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
+    return [...new Set(names)].filter((name) => !others.includes(name)).toSorted();
   } catch (error) {
     throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
   }
+}
+
+/** The path of a lab in a folder, in whichever case its extension is. The file may not exist. */
+export function findLabFile(dir: string, name: string): string {
+  const paths = ['md', 'MD', 'Md', 'mD'].map((extension) => join(dir, `${name}.${extension}`));
+  return paths.find((path) => existsSync(path)) ?? paths[0]!;
 }
 
 /**
@@ -32,13 +38,18 @@ export function labNames(dir: string): readonly string[] {
  */
 export function labsHere(): readonly string[] {
   const taken = labNames(ownLabs());
-  return labNames('.').filter((name) => !taken.includes(name) && isLab(`${name}.md`));
+  return labNames('.').filter((name) => !taken.includes(name) && isLab(findLabFile('.', name)));
 }
 
 /** A Markdown file is a lab if it has a `replab` block. */
-function isLab(path: string): boolean {
+export function isLab(path: string): boolean {
   try {
-    return statSync(path).isFile() && readFileSync(path, 'utf8').includes('\n```replab');
+    const file = statSync(path);
+    if (!file.isFile() || file.size > inputLimits.lab.bytes) return false;
+    const bytes = readFileSync(path);
+    const read = decodeFile(bytes);
+    // A lab in a wrong encoding counts too, so that the list can say what is wrong with it.
+    return ('text' in read ? read.text : bytes).includes('\n```replab');
   } catch {
     return false;
   }

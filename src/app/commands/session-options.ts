@@ -7,6 +7,7 @@ import {
 import { badToken, parseToken, type SessionToken } from '../../cluster/client/session/token.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { identityPattern } from '../../cluster/control/state-dir.ts';
+import { checkJsonDepth } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { parseShards } from '../../replication/token.ts';
 import { formatPosition } from '../../replication/position.ts';
@@ -100,9 +101,11 @@ export async function tokenIn(
       shards: Object.fromEntries(texts.map(([shard, seen]) => [shard, { wrote: seen, read: seen }])),
     };
   }
-  if (word.trimStart().startsWith('{')) return parseToken(word, 'the token');
+  if (word.trimStart().startsWith('{'))
+    return parseToken(checkJsonDepth(word, 'The token', inputLimits.token), 'the token');
   try {
-    return parseToken(await readTextFile(context, word, inputLimits.token), word);
+    const json = await readTextFile(context, word, inputLimits.token);
+    return parseToken(checkJsonDepth(json, word, inputLimits.token), word);
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     throw badToken(

@@ -37,6 +37,7 @@ const summaries: Readonly<Record<string, string>> = {
   exercises: 'solve, write and grade tasks',
   labs: 'write a lab of your own',
   commands: 'all commands, with one line for each',
+  limits: 'the encodings of files, and the limits of all inputs',
   figures: 'measured times, rates and sizes',
 };
 

@@ -1,7 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { decodeUserText } from '../../cluster/control/user-files.ts';
+import { describeSize, inputLimits } from '../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../lib/text.ts';
-import { maxKeyBytes, maxValueBytes } from '../../replication/limits.ts';
 
 /** Keys and values are text. Node.js shows invalid bytes of arguments as U+FFFD, so that is refused there. */
 export function checkWord(word: string, what: 'key' | 'value'): string {
@@ -12,12 +13,19 @@ export function checkWord(word: string, what: 'key' | 'value'): string {
   return checkSize(word, what);
 }
 
-/** Returns the value in a file or in standard input without changes: a newline at the end belongs to the value. */
+/**
+ * Returns the value in a file or in standard input. Its line ends and spaces belong to the value. A byte order mark does
+ * not: it names the encoding. Without one, the bytes are UTF-8, because a guess could turn binary data into text.
+ */
 export function valueOfBytes(bytes: Buffer, source: string): string {
+  if (/^(?:efbbbf|fffe|feff)/.test(bytes.toString('hex', 0, 3)))
+    return checkSize(decodeUserText(bytes, source, { keepLineEnds: true }), 'value');
   if (!isUtf8(bytes))
     throw new ReplabError('usage', { message: `${source} is not valid UTF-8; values are text.` });
   if (bytes.includes(0))
-    throw new ReplabError('usage', { message: `${source} contains a NUL byte, which a value cannot have.` });
+    throw new ReplabError('usage', {
+      message: `${source} contains a NUL byte, which a value cannot have. If it is text in UTF-16, save it as UTF-8.`,
+    });
   return checkSize(bytes.toString('utf8'), 'value');
 }
 
@@ -25,10 +33,8 @@ export function valueOfBytes(bytes: Buffer, source: string): string {
 export const countedMore = 'quotes and line breaks count twice, other control characters six times';
 
 function checkSize(word: string, what: 'key' | 'value'): string {
-  const limit = what === 'key' ? maxKeyBytes : maxValueBytes;
-  if (exceedsJsonBytes(word, limit)) {
-    const most = limit < 1024 * 1024 ? `${limit / 1024} KiB` : `${limit / 1024 / 1024} MiB`;
-    throw new ReplabError('too-large', { detail: `A ${what} has at most ${most} (${countedMore})` });
-  }
+  const limit = inputLimits[what];
+  if (exceedsJsonBytes(word, limit.bytes))
+    throw new ReplabError('too-large', { detail: `${describeSize(limit)} (${countedMore})` });
   return word;
 }

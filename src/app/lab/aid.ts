@@ -11,6 +11,8 @@ export interface TypedLines {
 
 /** The parts that labs get from the process they run in. */
 export interface LabAid {
+  /** Prints lines on standard error. */
+  warn(text: string): void;
   readonly lineFault: LineFault;
   /** Lines of standard input, from now on. With a prompt, a terminal also gets a history and keeps pasted lines. */
   typed(prompt?: string): TypedLines;

@@ -1,6 +1,8 @@
-import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
-import { labNames, labsHere, ownLabs } from '../commands/lab-names.ts';
+import { existsSync, lstatSync } from 'node:fs';
+import { basename, dirname, relative, resolve } from 'node:path';
+import { explainUnreadable, readUserFile } from '../../cluster/control/user-files.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { findLabFile, labNames, labsHere, ownLabs, isLab } from '../commands/lab-names.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
@@ -26,9 +28,10 @@ export function openLab(dir: string | null, asked: string): Lab {
   if (/\.md$/i.test(asked)) return readFrom(resolve(asked), asked);
   const folder = dir ?? ownLabs();
   const names = labNames(folder);
-  if (names.includes(asked)) return readFrom(join(folder, `${asked}.md`), asked);
-  const near = resolve(`${asked}.md`);
+  if (names.includes(asked)) return readFrom(findLabFile(folder, asked), asked);
+  const near = resolve(findLabFile('', asked));
   if (dir === null && existsSync(near)) return readFrom(near, asked);
+  if (isLab(asked)) throw mistake(asked, 1, "The name of a lab's file ends in .md. Rename it.");
   throw new ReplabError('no-such-lab', {
     lab: asked,
     dir: dir === null ? null : fileText(dir),
@@ -57,7 +60,7 @@ export function listLabEngines(lab: Lab): readonly string[] {
 }
 
 function listVersions(lab: Lab): readonly Lab[] {
-  const path = resolve(dirname(lab.file), versionsFolder, `${lab.name}.md`);
+  const path = findLabFile(resolve(dirname(lab.file), versionsFolder), lab.name);
   return existsSync(path) ? [readFrom(path, lab.name), lab] : [lab];
 }
 
@@ -78,7 +81,7 @@ export interface Opened {
  * that show none come last.
  */
 export function openAll(dir: string): Opened {
-  const { labs, faulty } = openEach(labNames(dir), (name) => readFrom(join(dir, `${name}.md`), name));
+  const { labs, faulty } = openEach(labNames(dir), (name) => readFrom(findLabFile(dir, name), name));
   const inOrder = labs.toSorted(
     (a, b) =>
       compareRefs(a.front.notes[0] ?? '99', b.front.notes[0] ?? '99') ||
@@ -91,7 +94,7 @@ export function openAll(dir: string): Opened {
 /** Opens the labs that `openLab` finds by name: those that come with replab, then those of the current folder. */
 export function openNamed(): Opened {
   const own = openAll(ownLabs());
-  const here = openEach(labsHere(), (name) => readFrom(resolve(`${name}.md`), name));
+  const here = openEach(labsHere(), (name) => readFrom(findLabFile(resolve(), name), name));
   return { labs: [...own.labs, ...here.labs], faulty: [...own.faulty, ...here.faulty] };
 }
 
@@ -103,7 +106,7 @@ export function openEach(names: readonly string[], open: (name: string) => Lab):
     try {
       labs.push(open(name));
     } catch (error) {
-      faulty.push(faultyLab(basename(name, '.md'), error));
+      faulty.push(faultyLab(basename(name).replace(/\.md$/i, ''), error));
     }
   }
   return { labs, faulty };
@@ -145,11 +148,16 @@ function readFrom(path: string, asked: string): Lab {
 /** Throws `bad-lab`, also for a pipe, because to read one would wait for its writer. */
 function readText(path: string): string {
   try {
-    if (statSync(path).isFile()) return readFileSync(path, 'utf8');
+    return readUserFile(path, inputLimits.lab, { keepLineEnds: true });
   } catch (error) {
-    throw mistake(fileText(path), 1, `It cannot be read: ${(error as NodeJS.ErrnoException).code}.`);
+    const { code } = error as NodeJS.ErrnoException;
+    const why = explainUnreadable(error, path);
+    throw mistake(
+      fileText(path),
+      1,
+      error instanceof ReplabError ? why : `It cannot be read: ${code}. ${why}`,
+    );
   }
-  throw mistake(fileText(path), 1, 'It cannot be read: it is no regular file.');
 }
 
 /** The path relative to the current folder if the file is below it, so that terminals and GitHub can link it. */

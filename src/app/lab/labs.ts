@@ -25,6 +25,7 @@ import { type LabResult, faultyResult } from './run-lab.ts';
 import { type News, runLabs } from './runs.ts';
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
+import { noteSkippedBlocks, noteSkippedFiles } from './skipped.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
@@ -34,6 +35,7 @@ import { openLabReport, type LabReport } from './lab-report.ts';
 /** Runs `replab lab` with its parsed arguments. Throws ReplabError. */
 export async function runLabAction(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
   const { action, dir, names, engines } = asked;
+  if (dir !== null && (action === 'list' || asked.all)) warn(aid, noteSkippedFiles(dir));
   switch (action) {
     case 'list':
       return asked.coverage
@@ -41,6 +43,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
         : listLabs(dir, context.root, aid.columns, engines);
     case 'show': {
       const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
+      warn(aid, noteSkippedBlocks(lab));
       return asked.handout ? describeHandout(lab) : describeLab(lab, aid);
     }
     case 'solve': {
@@ -62,6 +65,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
         spreadOverEngines(opened, engines, asked.all ? findLabOn : requireLabOn),
         aid.lineFault,
       );
+      warn(aid, checked.labs.flatMap(noteSkippedBlocks));
       requireLabs(checked, dir ?? ownLabs());
       await requireLabEngines(checked.labs);
       // Fails before the labs run, and not after them, if the report cannot be written.
@@ -75,9 +79,14 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
   }
 }
 
+function warn(aid: LabAid, notes: readonly string[]): void {
+  if (notes.length > 0) aid.warn([...new Set(notes)].join('\n'));
+}
+
 /** Opens and checks the one lab that a reader goes through. */
 async function prepareOne({ dir, names, engines }: LabAsked, context: Context, aid: LabAid): Promise<Lab> {
   const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
+  warn(aid, noteSkippedBlocks(lab));
   await checkLines(lab, aid.lineFault);
   await requireLabEngines([lab]);
   await removeAbandonedRuns(context.root);

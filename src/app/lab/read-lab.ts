@@ -1,8 +1,9 @@
-import { marked, type Token, type Tokens } from 'marked';
+import type { Token, Tokens } from 'marked';
 import { ExpressionError, parse } from '../../cluster/client/expectation/ast.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from './exercises/read-tasks.ts';
+import { lexMarkdown } from './lab-syntax.ts';
 import { putOnEngine, readBlockEngines } from './on-engine.ts';
 import { readFront } from './front-matter.ts';
 import {
@@ -57,7 +58,7 @@ class BodyReader {
     const sections: OpenSection[] = [{ heading: null, kind: 'prose', line: bodyLine, parts: [] }];
     let line = bodyLine;
     let condition: string | null = null;
-    const tokens = marked.lexer(body);
+    const tokens = lexMarkdown(this.file, bodyLine, body);
     for (const [i, token] of tokens.entries()) {
       const guard = token.type === 'html' ? /^<!--\s*if\s(.+?)-->\s*$/s.exec(token.raw) : null;
       if (guard !== null) {
@@ -185,7 +186,8 @@ class BodyReader {
       parse(expression);
     } catch (error) {
       if (!(error instanceof ExpressionError)) throw error;
-      throw mistake(this.file, line, `\`${expression}\` is no expression: ${error.message}.`);
+      const shown = expression.length > 200 ? `${expression.slice(0, 60)}…` : expression;
+      throw mistake(this.file, line, `\`${shown}\` is no expression: ${error.message}.`);
     }
   }
 }

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DocumentResult } from '../commands/command.ts';
-import { labNames, ownLabs } from '../commands/lab-names.ts';
+import { labNames, ownLabs, findLabFile } from '../commands/lab-names.ts';
 import { ReplabError, userFileError } from '../../cluster/control/errors.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { labNameFault } from './catalogue.ts';
@@ -13,7 +13,7 @@ import { labNameFault } from './catalogue.ts';
 export function newLab(dir: string | null, name: string): DocumentResult {
   const fault = labNameFault(name);
   if (fault !== null) throw new ReplabError('usage', { command: 'lab', message: fault });
-  const path = join(dir ?? '.', `${name}.md`);
+  const path = findLabFile(dir ?? '.', name);
   // `lab run NAME` would run the one that comes with replab.
   const taken = dir === null && labNames(ownLabs()).includes(name) ? join(ownLabs(), `${name}.md`) : path;
   if (existsSync(taken)) throw new ReplabError('lab-exists', { path: taken });

@@ -26,6 +26,12 @@ export const clusterErrors = {
     (f) => `The usage is \`replab ${f.usage ?? 'COMMAND [arguments] [options]'}\`.`,
     (f) => (f.command ? `See \`replab ${f.command} --help\`.` : 'See `replab --help`.'),
   ),
+  'over-limit': row(
+    usage,
+    (f) => `${f.source} is ${f.isNested === true ? 'nested too deeply' : 'too large'}.`,
+    (f) => detail(f, 'Each input has a limit.'),
+    'Check that this is the right input, or divide it. `replab help limits` lists all limits.',
+  ),
   'attach-failed': row(
     refused,
     'The cluster was not attached.',

@@ -1,8 +1,15 @@
 /** The rules for every file that a user gives: its limits and its encoding. */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { decodeFile, type DecodeOptions } from '../../lib/decode-file.ts';
-import { formatLimit, inputLimits, type InputLimit } from '../../lib/input-limits.ts';
-import { ReplabError } from './errors.ts';
+import {
+  describeDepth,
+  describeSize,
+  inputLimits,
+  type InputLimit,
+  type NestingLimit,
+} from '../../lib/input-limits.ts';
+import { isJsonDeeperThan } from '../../lib/nesting.ts';
+import { describeError, explainReadError, ReplabError } from './errors.ts';
 
 /** `source`: the path, or `Standard input`. */
 export function decodeUserText(bytes: Uint8Array, source: string, options: DecodeOptions = {}): string {
@@ -21,7 +28,7 @@ export function readUserFile(path: string, limit: InputLimit, options: DecodeOpt
   try {
     const file = fstatSync(fd);
     if (!file.isFile() && !file.isDirectory())
-      throw new ReplabError('usage', { message: `${path} is a pipe or a device. Give a regular file.` });
+      throw new ReplabError('usage', { message: `${path} is no regular file.` });
     if (file.isFile() && file.size > limit.bytes) throw tooLarge(path, limit);
     return decodeUserText(readFileSync(fd), path, options);
   } finally {
@@ -30,8 +37,30 @@ export function readUserFile(path: string, limit: InputLimit, options: DecodeOpt
 }
 
 export function tooLarge(source: string, limit: InputLimit): ReplabError {
-  const detail = `${limit.what} has at most ${formatLimit(limit.bytes)}`;
+  const detail = describeSize(limit);
   // A node refuses such a value too, and a script must get the same error from both.
   if (limit === inputLimits.value) return new ReplabError('too-large', { detail });
-  return new ReplabError('usage', { message: `${source} is too large. ${detail}.` });
+  return new ReplabError('over-limit', { source, detail });
+}
+
+export function tooDeep(source: string, limit: NestingLimit): ReplabError {
+  return new ReplabError('over-limit', { source, detail: describeDepth(limit), isNested: true });
+}
+
+/** Returns the text. Throws `over-limit`. */
+export function checkJsonDepth(
+  text: string,
+  source: string,
+  limit: NestingLimit = inputLimits.document,
+): string {
+  if (isJsonDeeperThan(text, limit.depth)) throw tooDeep(source, limit);
+  return text;
+}
+
+/** Says in sentences why `path` cannot be read, for a message that has already named the file. */
+export function explainUnreadable(error: unknown, path: string): string {
+  if (!(error instanceof ReplabError)) return explainReadError(error);
+  const { what, why } = describeError(error);
+  const said = what.startsWith(`${path} `) ? `It${what.slice(path.length)}` : what;
+  return error.code === 'usage' ? said : `${said} ${why}`;
 }

@@ -44,6 +44,7 @@ async function ageStore(user: User): Promise<void> {
 }
 
 export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof typeof fileErrors, Advice>> = {
+  'over-limit': { forPeople: 'what to leave out' },
   usage: [{ line: 'kill', then: ['kill n2'] }],
   'attach-failed': { forPeople: 'the address and the login of another server' },
   'bad-setting': [{ line: 'set sync=foo', then: ['set sync=1'] }],

@@ -1,4 +1,5 @@
-import { text as textOf } from 'node:stream/consumers';
+import { decodeUserText } from '../../../cluster/control/user-files.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ShellResult } from '../../commands/command.ts';
 import { exitCodeOf, toReplabError } from '../../../cluster/control/errors.ts';
 import { exitCodes } from '../../../cluster/control/exit-codes.ts';
@@ -11,6 +12,7 @@ import { readLine, shellUsageError } from './line.ts';
 import { createPrompt } from './prompt.ts';
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { splitScript } from './script.ts';
 
 export interface ShellOptions {
   /** The host of the shell's own command line, with the global options that its lines inherit. */
@@ -61,19 +63,16 @@ async function runInteractive({ prompt: name }: ShellResult, options: ShellOptio
 
 /** Runs the lines of a script without echo. Returns the exit code of the first line that failed. */
 async function runScript({ keepGoing }: ShellResult, options: ShellOptions): Promise<number> {
-  const lines = (await textOf(process.stdin)).replace(/\n$/, '').split('\n');
-  const { output } = options;
+  const { host, output } = options;
+  const script = decodeUserText(await host.stdin(inputLimits.script), 'Standard input');
   let failed: number | null = null;
-  let text = '';
-  for (const [i, typed] of lines.entries()) {
-    const isLast = i + 1 === lines.length;
-    const line = await runLine(text + typed, options, isLast);
-    text = line === 'more' ? `${text}${typed}\n` : '';
-    if (line === 'more') continue;
+  for (const { text, line: number } of splitScript(script)) {
+    const ran = await runLine(text, options);
+    const line = ran === 'more' ? failLine(shellUsageError('A quote is not closed.'), output) : ran;
     if (line.leaves) return line.code ?? failed ?? exitCodes.ok;
     if (line.code === null || line.code === exitCodes.ok) continue;
     failed ??= line.code;
-    if (!output.quiet && !output.json) output.err(output.style.dim(`line ${i + 1}: exit ${line.code}\n`));
+    if (!output.quiet && !output.json) output.err(output.style.dim(`line ${number}: exit ${line.code}\n`));
     if (!keepGoing || isInterruption(line.code)) return failed;
   }
   return failed ?? exitCodes.ok;
@@ -89,22 +88,23 @@ interface LineResult {
   readonly leaves: boolean;
 }
 
-async function runLine(text: string, options: ShellOptions, isLast = false): Promise<LineResult | 'more'> {
+async function runLine(text: string, options: ShellOptions): Promise<LineResult | 'more'> {
   try {
     const asked = readLine(text);
     if (asked.type === 'nothing') return { code: null, leaves: false };
     if (asked.type === 'exit') return { code: asked.code, leaves: true };
-    if (asked.type === 'more') {
-      if (isLast) throw shellUsageError('A quote is not closed.');
-      return 'more';
-    }
+    if (asked.type === 'more') return 'more';
     const code = await runWords(asked.words, options);
     return { code: asked.negated ? negateExit(code) : code, leaves: false };
   } catch (thrown) {
-    const error = toReplabError(thrown);
-    printError(error, { ...options.output, calledAs: () => '' });
-    return { code: exitCodeOf(error), leaves: false };
+    return failLine(thrown, options.output);
   }
+}
+
+function failLine(thrown: unknown, output: Output): LineResult {
+  const error = toReplabError(thrown);
+  printError(error, { ...output, calledAs: () => '' });
+  return { code: exitCodeOf(error), leaves: false };
 }
 
 /** Negates an exit code, except that of an internal error or an interruption. */

@@ -1,5 +1,6 @@
 import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
 import { usageError } from '../../../cluster/control/errors.ts';
+import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand } from '../command.ts';
 import { files, fixed, nodeWords } from '../completes.ts';
@@ -94,6 +95,7 @@ export const sinkCommand = defineCommand({
 
 function parseField(word: string): readonly [string, unknown] {
   const [field, value] = [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)];
+  checkJsonDepth(value, `The field ${field}`);
   try {
     return [field, JSON.parse(value)];
   } catch {

@@ -2,18 +2,19 @@ import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/eng
 import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/speech.ts';
+import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
-import { usageError } from '../../../cluster/control/errors.ts';
+import { usageError, ReplabError } from '../../../cluster/control/errors.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { inputLimits } from '../../../lib/input-limits.ts';
-import { count } from '../../../lib/text.ts';
+import { inputLimits, describeSize } from '../../../lib/input-limits.ts';
+import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
 import { viewAnswerPlace } from '../answer-place.ts';
 import { changesSchema, onlyReads, splitStatements } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { completesRead, files, nodeWords } from '../completes.ts';
-import { readText } from '../input.ts';
+import { readText, nameInput } from '../input.ts';
 import {
   lostNote,
   nameWrite,
@@ -30,7 +31,7 @@ import { leaveOpen } from './sql-background.ts';
 import { escapeControls } from '../quoted.ts';
 import { formatResults } from '../sql-text.ts';
 import type { Style } from '../style.ts';
-import { checkWord } from '../values.ts';
+import { checkWord, countedMore } from '../values.ts';
 
 const schema = 'replab.sql/1';
 
@@ -83,6 +84,7 @@ export const sqlCommand = defineCommand({
     if (onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(input.options, onlyReads(sql));
     return withUser(context, input.options, (user) => {
       requireTables(user.cluster);
+      checkSqlScript(sql, user.cluster.spec.engine);
       if (input.options.background)
         requireBuiltInNodes(
           user.cluster,
@@ -107,7 +109,7 @@ const listServerTables = `select table_name as name from information_schema.tabl
 
 async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
-  if (word !== null && /^[\w./-]+\.sql$/.test(word))
+  if (word !== null && /^[\w./-]+\.sql$/i.test(word))
     throw usageError('sql', `To run the statements of a file, write --file ${word}.`);
   if (word !== null && /^(\.tables|show tables;?)$/i.test(word)) return listTables;
   if (word !== null && word !== '-') return checkWord(word, 'value');
@@ -117,7 +119,14 @@ async function readStatements(context: Context, word: string | null, file: strin
       'sql',
       'The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.',
     );
-  return await readText(context, path, inputLimits.sql, { keepLineEnds: true });
+  const sql = await readText(context, path, inputLimits.sql, { keepLineEnds: true });
+  if (exceedsJsonBytes(sql, inputLimits.sql.bytes))
+    throw new ReplabError('over-limit', {
+      source: nameInput(path),
+      detail: `${describeSize(inputLimits.sql)} (${countedMore})`,
+    });
+  // A comment ends only at LF, so it would swallow the rest of a file whose lines end with CR alone.
+  return sql.includes('\n') || !/(?:^|[\r;]) *--/.test(sql) ? sql : sql.replaceAll('\r', '\n');
 }
 
 function parseParams(json: string | null): unknown {

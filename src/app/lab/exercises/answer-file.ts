@@ -1,6 +1,7 @@
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { explainReadError } from '../../../cluster/control/errors.ts';
+import { checkJsonDepth, explainUnreadable, readUserFile } from '../../../cluster/control/user-files.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
 import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts, type AnswerVerdict } from './task.ts';
@@ -27,7 +28,6 @@ export interface AnswerFile {
 
 export const answerLetters: readonly string[] = ['a', 'b', 'c', 'd'];
 export const longestStudentName = 60;
-const mostBytes = 1024 * 1024;
 const mostAnswers = 100;
 
 export function writeAnswerFile(path: string, answers: AnswerFile): void {
@@ -38,21 +38,22 @@ export function writeAnswerFile(path: string, answers: AnswerFile): void {
 export function readAnswerFile(path: string): AnswerFile | string {
   let value: unknown;
   try {
-    const stats = statSync(path);
-    if (stats.isDirectory())
+    if (statSync(path).isDirectory())
       return `It is a folder. Name the files in it: ${makePrintable(join(path, '*.json'))}`;
-    if (!stats.isFile()) return 'It is no regular file.';
-    if (stats.size > mostBytes) return 'It is larger than 1 MiB.';
-    value = JSON.parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''));
+    value = JSON.parse(checkJsonDepth(readUserFile(path, inputLimits.answers), path, inputLimits.answers));
   } catch (error) {
     if (error instanceof SyntaxError) return 'It is not JSON.';
-    return explainReadError(error);
+    return explainUnreadable(error, path);
   }
   if (isRecord(value) && isNewerFormat(value['schema'], answerSchema))
     return 'A newer replab has written it.';
   if (!isRecord(value) || value['schema'] !== answerSchema) return '`replab lab solve` did not write it.';
   const wrong = Object.entries(fieldChecks).find(([name, isValid]) => !isValid(value[name]));
   return wrong === undefined ? (value as unknown as AnswerFile) : `Its field "${wrong[0]}" is not valid.`;
+}
+
+export function countUnknownFields(file: AnswerFile): number {
+  return Object.keys(file).filter((name) => name !== 'schema' && !Object.hasOwn(fieldChecks, name)).length;
 }
 
 const fieldChecks: Readonly<Record<Exclude<keyof AnswerFile, 'schema'>, (value: unknown) => boolean>> = {

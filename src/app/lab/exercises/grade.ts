@@ -1,14 +1,15 @@
 import { resolve } from 'node:path';
 import packageJson from '../../../../package.json' with { type: 'json' };
+import { count } from '../../../lib/text.ts';
 import type { DocumentResult, LabAsked } from '../../commands/command.ts';
 import { labNames, ownLabs } from '../../commands/lab-names.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
 import type { LabAid } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
-import { makePrintable, readAnswerFile, type AnswerFile } from './answer-file.ts';
+import { makePrintable, readAnswerFile, type AnswerFile, countUnknownFields } from './answer-file.ts';
 import { describeGrades, type GradedAnswer, type GradedFile } from './grade-table.ts';
-import { digestLab } from './handout.ts';
+import { isDigestOf } from './handout.ts';
 import { judgeTask } from './judge-task.ts';
 import { findRightAnswers, judgePrediction, listQuestions } from './questions.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';
@@ -143,9 +144,14 @@ class Grader {
   }
 }
 
-function noteDifferences(lab: Lab, { digest, version }: AnswerFile): readonly string[] {
+function noteDifferences(lab: Lab, given: AnswerFile): readonly string[] {
+  const { digest, version, questions, tasks } = given;
+  const extra = questions.slice(listQuestions(lab).length).length + tasks.slice(lab.tasks.length).length;
+  const unknown = countUnknownFields(given);
   return [
-    ...(digest === digestLab(lab) ? [] : [`It answers another text of the lab than ${lab.file}.`]),
+    ...(extra === 0 ? [] : [`It has ${count(extra, 'answer')} more than the lab asks for.`]),
+    ...(unknown === 0 ? [] : [`It has ${count(unknown, 'field')} that replab does not read.`]),
+    ...(isDigestOf(lab, digest) ? [] : [`It answers another text of the lab than ${lab.file}.`]),
     ...(version === packageJson.version
       ? []
       : [`replab ${makePrintable(version)} wrote it, and this is ${packageJson.version}.`]),

@@ -12,10 +12,21 @@ export function writeHandout({ source, tasks }: Pick<Lab, 'source' | 'tasks'>): 
     .join('\n');
 }
 
-/** Identifies the text of a lab. A lab and its handout have the same digest, whatever their empty lines. */
+/** Identifies the text of a lab. A lab and its handout have the same digest, whatever their empty lines and trailing spaces. */
 export function digestLab(lab: Pick<Lab, 'source' | 'tasks'>): string {
-  const lines = writeHandout(lab)
-    .split('\n')
-    .filter((line) => line.trim() !== '');
-  return createHash('sha256').update(lines.join('\n')).digest('hex').slice(0, 16);
+  return digestLines(
+    writeHandout(lab)
+      .split('\n')
+      .map((line) => line.trimEnd()),
+  );
+}
+
+/** In answer files from before 0.2.0, the digest includes trailing spaces. */
+export function isDigestOf(lab: Pick<Lab, 'source' | 'tasks'>, digest: string): boolean {
+  return digest === digestLab(lab) || digest === digestLines(writeHandout(lab).split('\n'));
+}
+
+function digestLines(lines: readonly string[]): string {
+  const text = lines.filter((line) => line.trim() !== '').join('\n');
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
+import { count } from '../../../lib/text.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
 import { readText } from '../../commands/input.ts';
 import { table } from '../../commands/table.ts';
@@ -18,7 +19,7 @@ import {
   writeAnswerFile,
   type AnswerFile,
 } from './answer-file.ts';
-import { digestLab } from './handout.ts';
+import { digestLab, isDigestOf } from './handout.ts';
 import { askQuestions, listQuestions } from './questions.ts';
 import { answerPaints, Talk, type Talking } from './talk.ts';
 import { answerWords } from './task.ts';
@@ -49,7 +50,8 @@ export async function solveLab(
     const talk = new Talk(aid, typed, context.signal);
     // The lines of a script answer everything in order, so a script always begins at the start.
     if (typed.isTerminal && earlier !== null) {
-      if (!hasSameParts(earlier, empty)) throw new ReplabError('answers-exist', { path, lab: lab.name });
+      if (!isDigestOf(lab, earlier.digest) || !hasSameParts(earlier, empty))
+        throw new ReplabError('answers-exist', { path, lab: lab.name });
       keep({ ...earlier, version: empty.version });
       yield talk.text(`You continue with your answers in \`${path}\`.`);
     } else if (earlier === null) keep({});
@@ -72,6 +74,7 @@ export async function solveLab(
         commands,
       ).solve();
     }
+    if (script !== null && !talk.isOver) await warnOfRest(script, aid);
   }
   async function* items(): Talking {
     const typed = script ?? aid.typed('> ');
@@ -124,14 +127,20 @@ function readEarlierAnswers(path: string, { lab, student }: AnswerFile): AnswerF
 }
 
 function hasSameParts(a: AnswerFile, b: AnswerFile): boolean {
-  return (
-    a.digest === b.digest && a.questions.length === b.questions.length && a.tasks.length === b.tasks.length
-  );
+  return a.questions.length === b.questions.length && a.tasks.length === b.tasks.length;
 }
 
 async function readScript(context: Context, path: string): Promise<TypedLines> {
-  const lines = (await readText(context, path, inputLimits.answers)).split('\n');
-  return { isTerminal: false, next: () => Promise.resolve(lines.shift() ?? null), close() {} };
+  const lines = (await readText(context, path, inputLimits.answers)).split('\n').values();
+  return { isTerminal: false, next: () => Promise.resolve(lines.next().value ?? null), close() {} };
+}
+
+async function warnOfRest(script: TypedLines, aid: LabAid): Promise<void> {
+  let unread = 0;
+  for (let line = await script.next(); line !== null && line.trim() !== 'quit'; line = await script.next())
+    if (/^\s*[^\s#]/.test(line)) unread += 1;
+  if (unread > 0)
+    aid.warn(`The lab has ended, so replab leaves out the last ${count(unread, 'line')} of the answers.`);
 }
 
 function findAnswersExit({ questions, tasks }: AnswerFile): ExitCode {

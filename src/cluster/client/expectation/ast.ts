@@ -1,4 +1,7 @@
 import jsonata from 'jsonata';
+import { describeDepth, describeSize, inputLimits } from '../../../lib/input-limits.ts';
+import { isTreeDeeperThan } from '../../../lib/nesting.ts';
+import { utf8Bytes } from '../../../lib/text.ts';
 
 /** The syntax tree of JSONata, with the fields that replab reads. JSONata's own types leave most fields untyped. */
 export interface Node {
@@ -33,11 +36,24 @@ export class ExpressionError extends Error {
 }
 
 export function parse(text: string): Node {
+  const limit = inputLimits.expression;
+  if (utf8Bytes(text) > limit.bytes) throw new ExpressionError(`it is too long. ${describeSize(limit)}`);
   try {
-    return jsonata(text).ast() as unknown as Node;
+    const tree = jsonata(text).ast() as unknown as Node;
+    if (!isTreeDeeperThan<object>([tree], limit.depth, listChildren)) return tree;
   } catch (error) {
-    throw new ExpressionError(describe(error), { cause: error });
+    // JSONata's parser has no limit of its own, and overflows the stack.
+    if (!(error instanceof RangeError)) throw new ExpressionError(describe(error), { cause: error });
   }
+  throw new ExpressionError(
+    `it is nested too deeply. ${describeDepth(limit)}, and each operator in a chain is one`,
+  );
+}
+
+function listChildren(node: object): readonly object[] {
+  return (Object.values(node) as unknown[])
+    .flat(2)
+    .filter((value) => typeof value === 'object' && value !== null);
 }
 
 /** This limit is longer than any judgement takes. It ends an expression that calls itself for ever. */

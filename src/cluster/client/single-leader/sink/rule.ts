@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import type { Row } from '../../../../replication/entry.ts';
 import { ReplabError } from '../../../control/errors.ts';
+import { explainUnreadable } from '../../../control/user-files.ts';
+import { importUserModule } from './import-module.ts';
 import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';
 import type { DocumentKey } from './store.ts';
 
@@ -81,8 +82,10 @@ export async function loadSinkRule(file: string | null): Promise<SinkRule> {
 
 async function importRule(file: string, fail: (detail: string) => Error): Promise<Exported> {
   if (!existsSync(file)) throw fail('there is no such file');
-  const exported = (await import(pathToFileURL(file).href).catch((error: unknown) => {
-    throw fail(`it cannot be loaded: ${String(error)}`);
+  const exported = (await importUserModule(file).catch((error: unknown) => {
+    throw fail(
+      error instanceof ReplabError ? explainUnreadable(error, file) : `it cannot be loaded: ${String(error)}`,
+    );
   })) as Exported;
   if (typeof exported.map === 'function' || typeof exported.resolve === 'function') return exported;
   throw fail('it exports neither a function map nor a function resolve');

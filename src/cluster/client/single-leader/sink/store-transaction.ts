@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ReplabError } from '../../../control/errors.ts';
+import { checkJsonDepth } from '../../../control/user-files.ts';
 import type { DocumentKey, DocumentSwap, SinkStore, StoredText } from './store.ts';
 
 export type SinkDocument = Readonly<Record<string, unknown>>;
@@ -65,6 +66,7 @@ export function isDocument(value: unknown): value is SinkDocument {
 }
 
 export function parseDocument({ collection, id, text }: StoredText): SinkDocument {
+  checkJsonDepth(text, `The document ${collection}/${id}`);
   try {
     const value: unknown = JSON.parse(text);
     if (isDocument(value)) return value;

@@ -1,0 +1,44 @@
+/** Keeps the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
+import { Lexer, type Token, type TokensList } from 'marked';
+import { Lexer as YamlLexer, Parser as YamlParser } from 'yaml';
+import { describeDepth, inputLimits } from '../../lib/input-limits.ts';
+import { mistake } from './mistake.ts';
+
+const tooDeep = `is nested too deeply. ${describeDepth(inputLimits.lab)}.`;
+
+/** `line`: where the text begins in the file. Throws `bad-lab`. */
+export function lexMarkdown(file: string, line: number, markdown: string): readonly Token[] {
+  let depth = 0;
+  const descend = <T>(text: string, lex: () => T): T => {
+    if (depth > inputLimits.lab.depth) {
+      const before = markdown.slice(0, Math.max(0, markdown.indexOf(text.split('\n', 1)[0]!)));
+      throw mistake(file, line + before.split('\n').length - 1, `The Markdown ${tooDeep}`);
+    }
+    depth += 1;
+    const tokens = lex();
+    depth -= 1;
+    return tokens;
+  };
+  class ShallowLexer extends Lexer {
+    override blockTokens(text: string, tokens?: Token[], isClipped?: boolean): TokensList {
+      return descend(text, () => super.blockTokens(text, tokens, isClipped) as TokensList);
+    }
+
+    override inlineTokens(text: string, tokens?: Token[]): Token[] {
+      return descend(text, () => super.inlineTokens(text, tokens));
+    }
+  }
+  return new ShallowLexer().lex(markdown);
+}
+
+/** `line`: where the text begins in the file. Throws `bad-lab`. */
+export function checkYamlDepth(file: string, line: number, yaml: string): void {
+  let at = line;
+  const parser = new YamlParser(() => (at += 1));
+  for (const lexeme of new YamlLexer().lex(yaml)) {
+    // The parser advances only while its output is read.
+    Array.from(parser.next(lexeme));
+    if (parser.stack.filter((open) => 'items' in open).length > inputLimits.lab.depth)
+      throw mistake(file, at, `The YAML ${tooDeep}`);
+  }
+}

@@ -1,0 +1,85 @@
+/** Checks a text of SQL before it is sent, for what a server would refuse without naming the cause. */
+import { inputLimits } from '../../lib/input-limits.ts';
+import { ReplabError } from '../control/errors.ts';
+import { tooDeep } from '../control/user-files.ts';
+
+interface Dialect {
+  /** Matches the start of a string, a quoted name or a comment in its first group; else a word or a sign. */
+  readonly token: RegExp;
+  /** The openers of strings in which a backslash escapes the next character. */
+  readonly escaping: readonly string[];
+  readonly nestsComments?: true;
+}
+
+const sqlite: Dialect = { token: /(--|\/\*|['"`[])|[\w$\u0080-\uFFFF]+|\S/g, escaping: [] };
+const dialects: Readonly<Record<string, Dialect>> = {
+  postgres: {
+    token: /(--|\/\*|[eE]?'|"|\$(?!\d)[\w\u0080-\uFFFF]*\$)|[\w$\u0080-\uFFFF]+|\S/g,
+    escaping: ["e'", "E'"],
+    nestsComments: true,
+  },
+  // `\N` is NULL.
+  mariadb: { token: /(--(?=\s)|#|\/\*|['"`])|\\N|[\w$\u0080-\uFFFF]+|\S/g, escaping: ["'", '"'] },
+};
+
+const closers: Readonly<Record<string, string>> = { '--': '\n', '#': '\n', '/*': '*/', '[': ']' };
+
+/** Throws `sql-error` for a command of a client such as psql, and `over-limit` for too many open parentheses. */
+export function checkSqlScript(sql: string, engine: string): void {
+  const dialect = dialects[engine] ?? sqlite;
+  const token = new RegExp(dialect.token);
+  let depth = 0;
+  let previous = ';';
+  for (let match = token.exec(sql); match !== null; match = token.exec(sql)) {
+    const [text, opener] = match;
+    if (opener !== undefined) {
+      token.lastIndex = skipQuoted(sql, token.lastIndex, opener, dialect);
+      continue;
+    }
+    depth += text === '(' ? 1 : text === ')' ? -1 : 0;
+    if (depth > inputLimits.sql.depth) throw tooDeep('The SQL', inputLimits.sql);
+    const detail =
+      text === '\\' || previous === ';'
+        ? describeClientCommand(sql.slice(match.index, match.index + 1000), engine)
+        : null;
+    if (detail !== null)
+      throw new ReplabError('sql-error', { line: sql.slice(0, match.index).split('\n').length, detail });
+    previous = text;
+  }
+}
+
+/** `text` begins with a statement or a backslash. */
+function describeClientCommand(text: string, engine: string): string | null {
+  if (/^copy\s[^;']*\sfrom\s+stdin\b/i.test(text))
+    return 'COPY FROM stdin needs psql, which sends the rows that follow it. `pg_dump --inserts` writes them as SQL';
+  const [command] =
+    /^(?:\\(?:[a-z]+\+?|[.!?])|\.[a-z]+|(?:delimiter|source)(?=[ \t]+[^\s:]))/i.exec(text) ?? [];
+  if (command === undefined) return null;
+  const mariadb = 'the mariadb client';
+  const backslash = engine === 'mariadb' || command === '\\G' ? `psql or ${mariadb}` : 'psql';
+  const client = command.startsWith('\\')
+    ? backslash
+    : command.startsWith('.')
+      ? 'the sqlite3 shell'
+      : mariadb;
+  return `${command} is a command of ${client}, and not SQL`;
+}
+
+/** Returns the index after the string or comment whose text begins at `from`. */
+function skipQuoted(sql: string, from: number, opener: string, { escaping, nestsComments }: Dialect): number {
+  const hasEscapes = escaping.includes(opener);
+  const closer = hasEscapes ? opener.at(-1)! : (closers[opener] ?? opener);
+  let open = 1;
+  let at = from;
+  while (at < sql.length && open > 0) {
+    if (hasEscapes && (sql[at] === '\\' || (sql[at] === closer && sql[at + 1] === closer))) at += 2;
+    else if (sql.startsWith(closer, at)) {
+      open -= 1;
+      at += closer.length;
+    } else if (nestsComments && opener === '/*' && sql.startsWith(opener, at)) {
+      open += 1;
+      at += opener.length;
+    } else at += 1;
+  }
+  return at;
+}

@@ -1,0 +1,43 @@
+import { answerBounds } from '../../src/app/lab/exercises/answer-lines.ts';
+import { longestForMs } from '../../src/cluster/control/params.ts';
+import { exactDuration, waitable } from '../../src/lib/duration.ts';
+import { commandLimits, formatLimit, inputLimits } from '../../src/lib/input-limits.ts';
+import { maxNodes } from '../../src/model/spec.ts';
+import { maxHoldMs, maxVersionBytes } from '../../src/replication/limits.ts';
+import { maxShards } from '../../src/replication/shard.ts';
+
+/** Where users meet a limit, if its name does not say so. */
+const places: Readonly<Record<string, string>> = {
+  history: 'also after gunzip',
+  document: '`expect --from`; the nesting also for `sink`',
+  answers: '`lab solve`, `lab step`, `lab grade`',
+  urls: '`attach --from`',
+  expression: '`expect`, labs',
+};
+
+/** The limits that are not a row of `inputLimits`. */
+const others: readonly (readonly [string, string])[] = [
+  ['A value with several leaders', formatLimit(maxVersionBytes)],
+  ['A command in a script or a lab', `${commandLimits.words} words; in a lab, ${commandLimits.lines} lines`],
+  ['The answer to a task', `${answerBounds.lines} lines of ${answerBounds.lineLength} characters`],
+  ['A cluster', `${maxNodes} nodes, ${maxShards} shards`],
+  ['`--for` of a fault or a load', exactDuration(longestForMs)],
+  ['`--pace`, `--every`, `chaos --for`, `report --from`', exactDuration(waitable(Infinity))],
+  ['`sql --hold`', exactDuration(maxHoldMs)],
+];
+
+/** The table of docs/limits.md. */
+export function limitTable(): string {
+  const inputs = Object.entries(inputLimits).map(([name, limit]) => [
+    name in places ? `${limit.what} (${places[name]})` : limit.what,
+    'bytes' in limit ? formatLimit(limit.bytes) : '',
+    'depth' in limit ? String(limit.depth) : '',
+  ]);
+  const rows = [
+    ['input', 'at most', 'levels of nesting'],
+    ['---', '---', '---:'],
+    ...inputs,
+    ...others.map((row) => [...row, '']),
+  ];
+  return rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
