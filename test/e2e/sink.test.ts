@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { reservePorts } from '../../src/cluster/engines/real/reserve-ports.ts';
 import { openResp } from '../../src/cluster/engines/resp-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { root } from '../support/root.ts';
@@ -163,31 +164,22 @@ test('sinks that are killed, or run at the same time, apply each change once', a
   });
 });
 
-test('a missing psql and a server that is not there are explained', async () => {
-  const { run, say } = shell();
-  const missing = await run(['sink', 'postgres://127.0.0.1/x', 'show'], { env: { PATH: tempDir() } });
-  expect(missing).toMatchObject({
-    exit: 7,
-    stderr: expect.stringContaining('apt-get install postgresql-client'),
-  });
-  const { exit, stderr } = await say(['sink', 'redis://:secret@127.0.0.1:1', 'show']);
-  expect({ exit, stderr }).toMatchObject({ exit: 8, stderr: expect.stringContaining('ECONNREFUSED') });
-  expect(stderr).not.toContain('secret');
+test('a server that is not there is explained, without the password', async () => {
+  const [port] = await reservePorts(1);
+  for (const start of ['redis://:secret', 'rediss://secret', 'postgres://u:secret']) {
+    const { exit, stderr } = await shell().say(['sink', `${start}@127.0.0.1:${port}`, 'show']);
+    expect({ exit, stderr }).toMatchObject({ exit: 8, stderr: expect.stringContaining('ECONNREFUSED') });
+    expect(stderr).not.toContain('secret');
+  }
 });
 
-test('a password that is not encoded is explained, and no password is an argument of psql', async () => {
-  const { run, say } = shell();
+test('a password that is not encoded is explained', async () => {
+  const { say } = shell();
   for (const target of ['postgres://u:50%x@h/db', 'postgres://h/db?password=50%x', 'redis://u:50%x@h/0']) {
     const { exit, stderr } = await say(['sink', target, 'show']);
     expect({ exit, stderr }).toMatchObject({ exit: 3, stderr: expect.stringContaining('%25') });
     expect(stderr).not.toContain('50%x');
   }
-  const PATH = tempDir();
-  writeFileSync(join(PATH, 'psql'), '#!/bin/sh\necho "got $5 and $PGPASSWORD" >&2', { mode: 0o755 });
-  const { stderr } = await run(['sink', 'postgres://h/db?password=a%26b&port=1', 'show'], { env: { PATH } });
-  expect(stderr).toContain('postgres://h/db?port=1 and a&b');
-  const slash = await run(['sink', 'postgres://u:a/b@h/db', 'show'], { env: { PATH } });
-  expect(slash.stderr).toContain('postgres://u@h/db and a/b');
 });
 
 test('only a store that checks the token refuses the old leader of a split brain', async () => {

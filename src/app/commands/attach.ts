@@ -6,19 +6,21 @@ import { contactServers } from '../../cluster/engines/attached/first-contact.ts'
 import { parseServerUrls } from '../../cluster/engines/attached/server-urls.ts';
 import { launchCluster } from '../../cluster/supervisor/launch.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
-import { maxNodes } from '../../model/spec.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
 import { defineCommand, type Context } from './command.ts';
 import { readText } from './input.ts';
 import { flag, several, text } from './params.ts';
 import { statusText } from './status-text.ts';
 
 const defaultName = 'c1';
+/** The part of `--timeout` that a silent server must leave for the start of the supervisor. */
+const launchMs = 5000;
 
 export const attachCommand = defineCommand({
   name: 'attach',
   summary: 'watch and test a database cluster that runs elsewhere',
   notes: [
-    `Name one URL for each server: postgres://, redis://, or http:// for etcd. The servers become n1, n2 and so on. Without -c NAME, the cluster is called ${defaultName}. rediss://, https:// and ?sslmode=verify-full use TLS; ?sslmode=require does so without a check of the certificate.`,
+    `Name each server, in URLs as psql, redis-cli and etcdctl take them: postgres://, redis://, or http:// for etcd. The servers become n1, n2 and so on. Without -c NAME, the cluster is called ${defaultName}. The variables of these clients count, such as PGPASSWORD, PGSSLMODE, REDISCLI_AUTH and ETCDCTL_USER, and so does ~/.pgpass. PostgreSQL uses TLS if the server has it; Redis and etcd do so with rediss:// and https://.`,
     'Other users of this machine can see the arguments of a command. Give URLs with passwords in the variable REPLAB_ATTACH, or with --from. replab keeps them in a file that only you can read, and never prints them.',
     `\`status\`, \`watch\`, \`wait\`, \`expect\`, \`diff\`, \`get\` and \`log\` work, and change nothing. With --write, \`put\`, \`load\` and \`check\` work too. They write only to the table replab_kv, or to keys that begin with \`${ownKeyPrefix}\`. Faults act only on the links of clients. \`down\` only detaches. \`replab help attaching\` says more.`,
   ],
@@ -40,37 +42,45 @@ export const attachCommand = defineCommand({
   async run(context, { args, options }) {
     const { root, signal } = context;
     const name = context.cluster ?? defaultName;
-    const { engine, endpoints } = parseServerUrls(await readUrls(context, args.urls, options.from));
-    if (endpoints.length > maxNodes) throw usageError('attach', `A cluster has 1 to ${maxNodes} nodes.`);
+    const { engine, servers } = await parseServerUrls(
+      await readUrls(context, args.urls, options.from),
+      process.env,
+    );
     if (readRecord(clusterDir(root, name)).type !== 'missing')
       throw new ReplabError('attach-failed', {
         cluster: name,
         isTaken: true,
         detail: `There is a cluster ${name} already`,
       });
-    const servers = Object.fromEntries(endpoints.map((endpoint, i) => [`n${i + 1}`, endpoint]));
-    const attached = { servers, mayWrite: options.write };
-    const absent = await contactServers(engine, attached, signal);
-    const nodes = Object.keys(servers);
+    const nodes = servers.map((_, i) => `n${i + 1}`);
+    const mode = Object.keys(engine.modes)[0]!;
+    const spec: ClusterSpec = {
+      name,
+      mode,
+      engine: engine.name,
+      nodes,
+      shards: 1,
+      options: {},
+      durability: 'normal',
+    };
+    const withinMs = Math.ceil(Math.max(context.timeoutMs / 2, context.timeoutMs - launchMs));
+    const { attached, absent } = await contactServers(servers, {
+      spec,
+      mayWrite: options.write,
+      withinMs,
+      signal,
+    });
     const { client, snapshot, event } = await launchCluster({
       root,
       name,
-      spec: {
-        name,
-        mode: Object.keys(engine.modes)[0]!,
-        engine: engine.name,
-        nodes,
-        shards: 1,
-        options: {},
-        durability: 'normal',
-      },
+      spec,
       attached,
       bound: context.bound,
       signal,
       onProgress: context.progress,
     });
     client.close();
-    const named = nodes.map((id) => `${id} is ${formatServerAddress(servers[id]!)}`).join(', ');
+    const named = nodes.map((id) => `${id} is ${formatServerAddress(attached.servers[id]!)}`).join(', ');
     return {
       kind: 'document',
       json: { schema: 'replab.attach/1', cluster: name, event, write: options.write, snapshot },
@@ -85,7 +95,10 @@ export const attachCommand = defineCommand({
 });
 
 async function readUrls(context: Context, given: readonly string[], file: string | null): Promise<string> {
-  if (file === null) return given.length > 0 ? given.join(' ') : (process.env['REPLAB_ATTACH'] ?? '');
+  if (file === null)
+    return given.length > 0
+      ? given.join(' ')
+      : process.env['REPLAB_ATTACH'] || process.env['ETCDCTL_ENDPOINTS'] || '';
   if (given.length > 0)
     throw usageError('attach', 'Name the URLs as arguments or with --from, but not both.');
   // The error for a missing file would print the name, and with it the password.

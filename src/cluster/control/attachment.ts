@@ -1,3 +1,4 @@
+import type { SecureVersion } from 'node:tls';
 import type { NodeId } from '../../replication/node-id.ts';
 
 /** The way to one server. */
@@ -8,8 +9,39 @@ export interface Endpoint {
   /** Other users of the machine can reach every port, so servers that can ask for a password do. */
   readonly password: string | null;
   readonly database: string | null;
-  /** Only for clusters that replab did not start. `name`: the host in the certificate. */
-  readonly tls?: { readonly name: string; readonly verifies: boolean };
+  /** Only servers that replab did not start have these two. */
+  readonly tls?: TlsSettings | undefined;
+  readonly postgres?: PgSettings;
+}
+
+export interface TlsSettings {
+  /** The host in the certificate. */
+  readonly name: string;
+  readonly verifies: boolean;
+  /** The check covers only the signature of the certificate. */
+  readonly takesAnyName?: boolean;
+  /** These four are texts in PEM format. Without `ca`, the authorities of Node.js and of the system count. */
+  readonly ca?: string;
+  readonly crl?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  readonly minVersion?: SecureVersion;
+  readonly maxVersion?: SecureVersion;
+  /** PostgreSQL may do without TLS: `prefer` tries with it first, and `allow` tries without it first. */
+  readonly optional?: 'prefer' | 'allow';
+  /** PostgreSQL's `sslnegotiation=direct`. */
+  readonly isDirect?: boolean;
+}
+
+export interface PgSettings {
+  readonly options?: string;
+  readonly applicationName?: string;
+  readonly channelBinding?: 'disable' | 'prefer' | 'require';
+  /** The login methods that `require_auth` allows. */
+  readonly methods?: readonly string[];
+  readonly connectMs?: number;
+  /** The idle time before a TCP keepalive; 0 is the default of the system. */
+  readonly keepAliveMs?: number;
 }
 
 /** A cluster that runs elsewhere. It contains the logins, so only the record of the cluster may have it. */

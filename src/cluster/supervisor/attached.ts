@@ -4,7 +4,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors.ts';
 import type { Handlers } from '../control/server.ts';
 import { AttachedServer } from '../engines/attached/attached-server.ts';
-import { findAttachedNode } from '../engines/attached/attachment.ts';
+import { viewAttachedServer } from '../engines/attached/attachment.ts';
 import { requireWritePermission } from '../engines/attached/guard.ts';
 import { nothingSynced, type Engine } from '../engines/engine.ts';
 import { findRealMode } from '../engines/engines.ts';
@@ -13,20 +13,13 @@ import type { Attachment } from '../control/attachment.ts';
 /** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
 export async function loadAttachedEngine(spec: ClusterSpec, attached: Attachment): Promise<Engine> {
   const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
-  const setting = { members: spec.nodes, options: spec.options, peers: {}, hubs: {} };
   const refuse = (): never => refuseAttached(spec.name, 'reach the disks of its servers');
   return {
     bootMs: 30_000,
     disk: { copy: refuse, loseUnsynced: refuse, sync: () => Promise.resolve(nothingSynced) },
     start({ node: id, onEvent }) {
-      const endpoint = attached.servers[id]!;
       return new AttachedServer(recipe, {
-        id,
-        endpoint,
-        ports: { server: endpoint.port },
-        isAttached: true,
-        readSetting: () => setting,
-        findNode: (host, port) => findAttachedNode(attached, host, port),
+        ...viewAttachedServer(spec, attached.servers, id),
         note: (name, fields = {}) => onEvent(name, fields),
       });
     },

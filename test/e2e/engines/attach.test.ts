@@ -135,8 +135,8 @@ test.skipIf(!(await isEngineInstalled('redis')))('the examples of attach work', 
 
 test.for([
   ['redis://:hunter2@a:1,postgres://b', 'one engine'],
-  ['postgres://u:hunter2@a,b/db', 'URL 1 is not of the form'],
-  ['postgres://u:hunter2@a/db?sslmode=prefer', 'URL 1 has a parameter'],
+  ['postgres://u:hunter2@a:b/db', 'URL 1 is not of the form'],
+  ['postgres://u:hunter2@a/db?krbsrvname=x', 'URL 1 has the parameter krbsrvname'],
   ['postgres://u:hunter2@a postgres://u:hunter2@a:5432', 'Two URLs name a:5432'],
 ] as const)('%s is refused without its password', async ([urls, why]) => {
   const { exit, stderr } = await shell().say(['attach', urls]);

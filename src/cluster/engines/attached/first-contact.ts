@@ -1,55 +1,91 @@
 import { lookup } from 'node:dns/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError, usageError } from '../../control/errors.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { findRealEngine, findRealMode } from '../engines.ts';
 import type { Driver } from '../real/driver.ts';
-import type { Endpoint, RealEngine } from '../real/real-engine.ts';
-import { formatServerAddress, hideLogin, normalizeHost } from './attachment.ts';
+import type { Endpoint } from '../real/real-engine.ts';
+import { describeServerError, logInAt } from '../urls/log-in.ts';
+import type { UrlServer } from '../urls/url-parts.ts';
+import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
 import type { Attachment } from '../../control/attachment.ts';
 
-const answerMs = 10_000;
 /** A server may be down for a while. Other failures, such as a wrong password, do not end by themselves. */
-const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH/;
+const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|timeout expired/;
 
-interface Failure {
-  readonly isAbsent: boolean;
-  readonly text: string;
+interface Contact {
+  readonly spec: ClusterSpec;
+  readonly mayWrite: boolean;
+  /** The time that each server has. */
+  readonly withinMs: number;
+  readonly signal: AbortSignal;
+}
+
+interface Visit {
+  readonly id: NodeId;
+  /** With the login that has worked. */
+  readonly endpoint: Endpoint;
+  readonly failure: { readonly isAbsent: boolean; readonly text: string } | null;
 }
 
 /**
- * Logs in to each server, and creates replab's table if the user allows writes. Returns a sentence for each server that
- * is down. Throws if all are, or if one refuses.
+ * Logs in to each server, probes it, and creates replab's table if the user allows writes. `absent` has a sentence for
+ * each server that is down. Throws if all are, or if one refuses.
  */
 export async function contactServers(
-  engine: RealEngine,
-  { servers, mayWrite }: Attachment,
-  signal: AbortSignal,
-): Promise<readonly string[]> {
-  await refuseDoubles(servers);
-  const visit = (id: NodeId, use: (driver: Driver) => Promise<void>) =>
-    visitServer(engine, id, servers[id]!, signal, use);
-  const [ids, writers] = [Object.keys(servers), new Set<NodeId>()];
+  servers: readonly UrlServer[],
+  contact: Contact,
+): Promise<{ readonly attached: Attachment; readonly absent: readonly string[] }> {
+  const { spec, mayWrite } = contact;
+  await refuseDoubles(servers.map(({ endpoint }) => endpoint));
+  const writers = new Set<NodeId>();
   let needsTable = false;
-  const visits = ids.map((id) =>
-    visit(id, async (driver) => {
-      if ((await driver.locate()).leads) writers.add(id);
-      needsTable = mayWrite && driver.createKeyTable !== undefined;
-    }),
+  const visits = await Promise.all(
+    spec.nodes.map((id, i) =>
+      visitServer(id, servers[i]!, contact, async (driver) => {
+        if ((await driver.locate()).leads) writers.add(id);
+        needsTable = mayWrite && driver.createKeyTable !== undefined;
+      }),
+    ),
   );
-  const failures = (await Promise.all(visits)).filter((one) => one !== null);
-  const fatal = failures.find(({ isAbsent }) => !isAbsent || failures.length === ids.length);
+  const failures = visits.flatMap(({ failure }) => failure ?? []);
+  const fatal =
+    failures.find(({ isAbsent }) => !isAbsent) ??
+    (failures.length === visits.length ? failures[0] : undefined);
   if (fatal !== undefined) throw new ReplabError('attach-failed', { detail: fatal.text });
   if (needsTable) {
     const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${writers.size} do`;
     if (writers.size !== 1) throw new ReplabError('attach-failed', { detail });
-    const failure = await visit([...writers][0]!, (driver) => driver.createKeyTable!());
+    const { id, endpoint } = visits.find((one) => writers.has(one.id))!;
+    const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, (driver) =>
+      driver.createKeyTable!(),
+    );
     if (failure !== null) throw new ReplabError('attach-failed', { detail: failure.text });
   }
-  return failures.map(({ text }) => `${text}.`);
+  return {
+    attached: { servers: chooseEndpoints(servers, visits), mayWrite },
+    absent: failures.map(({ text }) => `${text}.`),
+  };
+}
+
+/** A server that is down gets the reading of its URL that has worked for another one. */
+function chooseEndpoints(servers: readonly UrlServer[], visits: readonly Visit[]): Attachment['servers'] {
+  const { user, password } = visits.find(({ failure }) => failure === null)!.endpoint;
+  return Object.fromEntries(
+    visits.map(({ id, endpoint, failure }, i) => {
+      const others = failure === null ? [] : servers[i]!.fallbacks.map((one) => one.endpoint);
+      return [
+        id,
+        others.find((one) => user !== null && one.user === user && one.password === password) ?? endpoint,
+      ];
+    }),
+  );
 }
 
 /** One server under two names would look like two leaders. */
-async function refuseDoubles(servers: Attachment['servers']): Promise<void> {
-  const resolved = Object.values(servers).map(async (server) => {
+async function refuseDoubles(servers: readonly Endpoint[]): Promise<void> {
+  const resolved = servers.map(async (server) => {
     // The login reports a name that does not exist.
     const found = await lookup(server.host, { all: true }).catch(() => []);
     return { server, addresses: found.map(({ address }) => `${normalizeHost(address)} ${server.port}`) };
@@ -66,30 +102,49 @@ async function refuseDoubles(servers: Attachment['servers']): Promise<void> {
 }
 
 async function visitServer(
-  engine: RealEngine,
   id: NodeId,
-  endpoint: Endpoint,
-  interrupted: AbortSignal,
+  server: UrlServer,
+  { spec, withinMs, signal: interrupted }: Contact,
   use: (driver: Driver) => Promise<void>,
-): Promise<Failure | null> {
-  const open = await engine.loadDriver();
-  const late = AbortSignal.timeout(answerMs);
+): Promise<Visit> {
+  const engine = findRealEngine(spec.engine)!;
+  const [open, recipe] = await Promise.all([
+    engine.loadDriver(),
+    findRealMode(spec)!.loadRecipe(spec.options),
+  ]);
+  const late = AbortSignal.timeout(withinMs);
   const signal = AbortSignal.any([interrupted, late]);
-  let driver: Driver | null = null;
-  const close = (): void => driver?.close();
-  signal.addEventListener('abort', close);
   try {
-    driver = await open(endpoint, signal);
-    await use(driver);
-    return null;
+    const endpoint = await logInAt(server, async (tried) => {
+      await engine.attaching!.checkServer?.(tried, signal);
+      await useAndClose(await open(tried, signal), signal, use);
+      return tried;
+    });
+    const view = viewAttachedServer(spec, { [id]: endpoint }, id);
+    await useAndClose(recipe.control(view), signal, (control) => control.status());
+    return { id, endpoint, failure: null };
   } catch (error) {
     interrupted.throwIfAborted();
-    const { message, code } = error as NodeJS.ErrnoException;
-    const reason = late.aborted ? 'it does not answer' : hideLogin(message || String(code), endpoint);
-    const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason.replace(/\.$/, '')}`;
-    return { isAbsent: late.aborted || absences.test(`${code} ${message}`), text };
+    if (error instanceof ReplabError) throw error;
+    const { endpoint } = server;
+    const reason = late.aborted
+      ? `it does not answer within ${formatDuration(withinMs)}`
+      : describeServerError(error, server);
+    const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason}`;
+    return { id, endpoint, failure: { isAbsent: late.aborted || absences.test(reason), text } };
+  }
+}
+
+async function useAndClose<T extends { close(): void }>(
+  connection: T,
+  signal: AbortSignal,
+  use: (connection: T) => Promise<unknown>,
+): Promise<void> {
+  signal.addEventListener('abort', () => connection.close());
+  try {
+    signal.throwIfAborted();
+    await use(connection);
   } finally {
-    signal.removeEventListener('abort', close);
-    close();
+    connection.close();
   }
 }

@@ -9,7 +9,7 @@ export const etcdEngine: RealEngine = {
   title: 'etcd',
   packages: { debian: 'etcd-server', brew: 'etcd' },
   schemes: ['http', 'https', 'etcd', 'etcds'],
-  attaching: { usualPort: 2379, tlsSchemes: ['https', 'etcds'] },
+  attaching: { loadUrlReader: async () => (await import('../urls/etcd-url.ts')).readEtcdUrl },
   nameHost: nameSecretHost,
   hidesSuspects: true,
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',

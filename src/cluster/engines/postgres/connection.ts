@@ -2,6 +2,7 @@ import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
 import { maxResult } from '../../../replication/limits.ts';
 import type { Endpoint } from '../real/real-engine.ts';
+import { createPgClient } from './client.ts';
 
 /** The result of one statement. All values are in the text form of PostgreSQL. */
 export interface PgResult {
@@ -40,22 +41,8 @@ export class PgConnection {
   #last: Promise<unknown> = Promise.resolve();
 
   private constructor(endpoint: Endpoint) {
-    const { host, port, password, tls } = endpoint;
-    const user = endpoint.user ?? 'postgres';
     this.#endpoint = endpoint;
-    // `pg` reads a variable for each of these settings that is absent or empty.
-    const fixed = { options: ' ', replication: 'false', sslnegotiation: 'postgres', client_encoding: 'utf8' };
-    this.#client = new pg.Client({
-      ...(fixed as pg.ClientConfig),
-      host,
-      port,
-      user,
-      database: endpoint.database ?? user,
-      password: () => password ?? '',
-      application_name: 'replab',
-      ssl: tls === undefined ? false : { host: tls.name, rejectUnauthorized: tls.verifies },
-      stream: () => this.#socket,
-    });
+    this.#client = createPgClient(endpoint, this.#socket);
     this.#client.on('error', () => this.close());
     this.#client.on('end', () => this.close());
     this.#client.on('notice', (notice) => this.#notices.push(notice));
@@ -63,6 +50,22 @@ export class PgConnection {
 
   /** `signal` ends only the attempt to connect. */
   static async open(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
+    const { optional, ...tls } = endpoint.tls ?? {};
+    if (optional === undefined) return await PgConnection.#connect(endpoint, signal);
+    const ways = [
+      { ...endpoint, tls: tls as Endpoint['tls'] },
+      { ...endpoint, tls: undefined },
+    ];
+    const [first, second] = optional === 'prefer' ? ways : ways.toReversed();
+    return await PgConnection.#connect(first!, signal).catch(async (error: NodeJS.ErrnoException) => {
+      if (isUnreached(error)) throw error;
+      return await PgConnection.#connect(second!, signal).catch((next: NodeJS.ErrnoException) => {
+        throw rateLoginError(next) > rateLoginError(error) ? next : error;
+      });
+    });
+  }
+
+  static async #connect(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
     signal.throwIfAborted();
     const connection = new PgConnection(endpoint);
     const close = (): void => connection.close();
@@ -144,12 +147,18 @@ export class PgConnection {
     }
   }
 
+  /** Ends the connection in a way that the server does not log. The process does not wait for the server. */
+  quit(): void {
+    this.#socket.unref();
+    void this.#client.end();
+  }
+
   /** Ends the connection with RST. */
   close(): void {
     this.#closed.abort();
     if (this.#socket.destroyed) return;
-    if (this.#socket.readyState === 'open' && this.#endpoint.tls === undefined)
-      this.#socket.resetAndDestroy();
+    const isPlainTcp = this.#endpoint.tls === undefined && !this.#endpoint.host.startsWith('/');
+    if (this.#socket.readyState === 'open' && isPlainTcp) this.#socket.resetAndDestroy();
     else this.#socket.destroy();
   }
 }
@@ -194,6 +203,20 @@ export class PgLine {
 export function namePgRows(result: PgResult | undefined): readonly unknown[] {
   const { fields = [], rows = [] } = result ?? {};
   return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
+}
+
+function isUnreached(error: NodeJS.ErrnoException): boolean {
+  return (
+    error instanceof AggregateError ||
+    ['connect', 'getaddrinfo'].includes(error.syscall ?? '') ||
+    error.message === 'timeout expired'
+  );
+}
+
+/** Of the errors with and without TLS, one often says only that the server wants the other way. */
+function rateLoginError({ message }: Error): number {
+  if (message.includes('does not support SSL')) return 0;
+  return /pg_hba\.conf|SSL required/.test(message) ? 1 : 2;
 }
 
 /** The server translates the severity, so the classes of errors that end a session count as well. */

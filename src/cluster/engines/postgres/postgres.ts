@@ -9,7 +9,7 @@ export const postgresEngine: RealEngine = {
   title: 'PostgreSQL',
   packages: { debian: 'postgresql', brew: 'postgresql@18' },
   schemes: ['postgres', 'postgresql'],
-  attaching: { usualPort: 5432, tlsSchemes: [] },
+  attaching: { loadUrlReader: async () => (await import('../urls/postgres-url.ts')).readPostgresUrl },
   login: { user: 'postgres', database: 'postgres' },
   isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },

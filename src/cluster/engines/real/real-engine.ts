@@ -1,6 +1,7 @@
 import type { ModeFace } from '../../../replication/mode.ts';
 import type { ModeName } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { UrlReader } from '../urls/url-parts.ts';
 import type { OpenDriver } from './driver.ts';
 import type { ServerRecipe } from './server.ts';
 import type { Endpoint } from '../../control/attachment.ts';
@@ -20,8 +21,12 @@ export interface RealEngine {
   readonly packages: { readonly debian: string; readonly brew: string };
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
   readonly schemes: readonly [string, ...string[]];
-  /** Absent if `attach` cannot connect to this engine. A URL with one of `tlsSchemes` is never used without TLS. */
-  readonly attaching?: { readonly usualPort: number; readonly tlsSchemes: readonly string[] };
+  /** Absent if `attach` cannot connect to this engine. */
+  readonly attaching?: {
+    loadUrlReader(): Promise<UrlReader>;
+    /** Rejects if the server is of a kind that replab cannot watch. */
+    checkServer?(endpoint: Endpoint, signal: AbortSignal): Promise<void>;
+  };
   /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
   readonly speaksResp?: true;
   /** For servers without a login, whose HTTP interface answers only for a host name that is made from the password. */

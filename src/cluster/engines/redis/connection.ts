@@ -1,7 +1,8 @@
-import { createConnection, isIP, type Socket } from 'node:net';
+import { createConnection, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { RespValue } from '../../../node/process/resp-value.ts';
 import type { Endpoint } from '../real/real-engine.ts';
+import { buildTlsOptions } from '../real/tls-options.ts';
 import { speakResp, type RespConnection } from '../resp-connection.ts';
 
 /** Callers have their own deadlines, and close the connection then. */
@@ -19,7 +20,7 @@ export class RedisConnection {
 
   private constructor({ host, port, tls }: Endpoint) {
     const socket = createConnection({ host, port, noDelay: true });
-    this.#stream = tls === undefined ? socket : secure(socket, tls);
+    this.#stream = tls === undefined ? socket : connectTls({ socket, ...buildTlsOptions(tls) });
     this.#resp = speakResp(socket, { stream: this.#stream, isBinary: true });
   }
 
@@ -102,16 +103,14 @@ export class RedisLine {
   }
 }
 
-function secure(socket: Socket, { name, verifies }: NonNullable<Endpoint['tls']>): Socket {
-  const server = isIP(name) === 0 ? { servername: name } : {};
-  return connectTls({ socket, host: name, ...server, rejectUnauthorized: verifies });
-}
-
 function listLogin({ user, password, database }: Endpoint): readonly RedisCommand[] {
   // Servers before version 6 know only the form without a user.
   const name = user === null || user === 'default' ? [] : [user];
-  const login = password === null && name.length === 0 ? ['PING'] : ['AUTH', ...name, password ?? ''];
-  return [login.map(toRedisBytes), ...(database === null ? [] : [['SELECT', database]])];
+  const login =
+    password === null && name.length === 0 ? [] : [['AUTH', ...name, password ?? ''].map(toRedisBytes)];
+  // As in redis-cli, the first database needs no right to SELECT.
+  const commands = [...login, ...(database === null || database === '0' ? [] : [['SELECT', database]])];
+  return commands.length === 0 ? [['PING']] : commands;
 }
 
 export function requireReply(reply: RespValue): RespValue {

@@ -8,7 +8,11 @@ export const redisEngine: RealEngine = {
   title: 'Redis',
   packages: { debian: 'redis-server', brew: 'redis' },
   schemes: ['redis', 'rediss', 'valkey', 'valkeys'],
-  attaching: { usualPort: 6379, tlsSchemes: ['rediss', 'valkeys'] },
+  attaching: {
+    loadUrlReader: async () => (await import('../urls/redis-url.ts')).readRedisUrl,
+    checkServer: async (endpoint, signal) =>
+      (await import('./standalone.ts')).requireStandalone(endpoint, signal),
+  },
   speaksResp: true,
   // redis-cli sends the user of a URL even if it is empty.
   login: { user: 'default', database: null },

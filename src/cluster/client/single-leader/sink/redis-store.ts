@@ -1,12 +1,8 @@
 import type { RespValue } from '../../../../node/process/resp-value.ts';
-import { openResp } from '../../../engines/resp-connection.ts';
-import {
-  decodeCredential,
-  storeFailure,
-  type DocumentKey,
-  type SinkStore,
-  type StoreOpening,
-} from './store.ts';
+import { usageError } from '../../../control/errors.ts';
+import { listItems, readScalar, RedisConnection, toRedisBytes } from '../../../engines/redis/connection.ts';
+import { connectStore, listStoreServers } from './store-server.ts';
+import type { DocumentKey, SinkStore, StoreOpening } from './store.ts';
 
 /** Redis runs a script as one atomic step. The empty text stands for a document that does not exist. */
 const swapScript = `
@@ -22,19 +18,14 @@ export async function openRedisStore(
   target: string,
   { withinMs }: Pick<StoreOpening, 'withinMs'>,
 ): Promise<SinkStore> {
-  const url = URL.parse(target);
-  if (url === null) throw storeFailure(target, 'this is not a valid URL');
-  const credentials = [url.username, url.password].filter(Boolean).map(decodeCredential);
-  const connection = openResp(`${url.hostname.replaceAll(/[[\]]/g, '') || '127.0.0.1'}:${url.port || 6379}`);
-  const ask = async (words: readonly string[]): Promise<RespValue> => {
-    const answer = await connection.ask(words, withinMs);
-    if (answer.type === 'reply' && answer.value.kind !== 'error') return answer.value;
-    connection.close();
-    if (answer.type === 'reply') throw storeFailure(target, `Redis answered: ${textOf(answer.value)}`);
-    throw storeFailure(target, 'detail' in answer ? answer.detail : 'Redis did not answer in time');
-  };
-  if (url.password !== '') await ask(['AUTH', ...credentials]);
-  await ask(['SELECT', url.pathname.slice(1) || '0']);
+  const [server, other] = await listStoreServers(target);
+  if (other !== undefined)
+    throw usageError('sink', 'The URL names several hosts, but a store in Redis has one.');
+  const store = await connectStore(target, server!, withinMs, (endpoint, signal) =>
+    RedisConnection.open(endpoint, signal),
+  );
+  const ask = (words: readonly string[]): Promise<RespValue> =>
+    store.ask((connection) => connection.call(words.map(toRedisBytes)));
 
   return {
     read: async (key) => textOf(await ask(['GET', redisKey(key)])),
@@ -44,9 +35,9 @@ export async function openRedisStore(
       const found = new Map<string, string | null>();
       let cursor = '0';
       do {
-        const [next, page] = itemsOf(await ask(['SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000']));
-        const keys = itemsOf(page!).map((key) => textOf(key)!);
-        const texts = keys.length === 0 ? [] : itemsOf(await ask(['MGET', ...keys]));
+        const [next, page] = listItems(await ask(['SCAN', cursor, 'MATCH', pattern, 'COUNT', '1000']));
+        const keys = listItems(page!).map((key) => textOf(key)!);
+        const texts = keys.length === 0 ? [] : listItems(await ask(['MGET', ...keys]));
         for (const [i, key] of keys.entries()) found.set(key, textOf(texts[i]!));
         cursor = textOf(next!)!;
       } while (cursor !== '0');
@@ -60,7 +51,7 @@ export async function openRedisStore(
       const answer = await ask(['EVAL', swapScript, String(swaps.length), ...swaps.map(redisKey), ...texts]);
       return answer.kind === 'integer' && answer.value === '1';
     },
-    close: () => connection.close(),
+    close: () => store.connection.close(),
   };
 }
 
@@ -70,9 +61,6 @@ function redisKey({ collection, id }: DocumentKey): string {
 }
 
 function textOf(value: RespValue): string | null {
-  return 'text' in value ? value.text : null;
-}
-
-function itemsOf(value: RespValue): readonly RespValue[] {
-  return value.kind === 'array' ? value.items : [];
+  const bytes = readScalar(value);
+  return bytes === null ? null : Buffer.from(bytes, 'latin1').toString();
 }

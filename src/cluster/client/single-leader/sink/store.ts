@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ReplabError, usageError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
 
 export interface DocumentKey {
@@ -42,16 +42,4 @@ export function hashOf(text: string): string {
 
 export function storeFailure(target: string, detail: string): ReplabError {
   return new ReplabError('sink-failed', { target: hidePassword(target), detail });
-}
-
-/** Decodes the user or the password of a URL. The error does not repeat the text, because it may be secret. */
-export function decodeCredential(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    throw usageError(
-      'sink',
-      'The user or the password in the URL has a % that encodes no character: write it as %25.',
-    );
-  }
 }

@@ -1,8 +1,6 @@
 import { join } from 'node:path';
 import { ReplabError, usageError } from '../../../control/errors.ts';
 import { openFolderStore } from './folder-store.ts';
-import { openPostgresStore } from './postgres-store.ts';
-import { openRedisStore } from './redis-store.ts';
 import { type SinkStore, type StoreOpening } from './store.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
 
@@ -30,15 +28,16 @@ export const sinkStores: readonly StoreRow[] = [
   },
   {
     form: 'redis://HOST:PORT/DB',
-    pattern: /^redis:\/\//,
-    summary: 'Redis, with JSON text in the keys replab:COLLECTION:ID',
-    open: openRedisStore,
+    pattern: /^(redis|valkey)s?:\/\//i,
+    summary:
+      'Redis, with JSON text in the keys replab:COLLECTION:ID; rediss:// uses TLS, and REDISCLI_AUTH may have the password',
+    open: async (target, opening) => (await import('./redis-store.ts')).openRedisStore(target, opening),
   },
   {
     form: 'postgres://USER@HOST/DB',
-    pattern: /^postgres(ql)?:\/\//,
-    summary: 'PostgreSQL, with the table replab_documents; needs psql',
-    open: openPostgresStore,
+    pattern: /^postgres(ql)?:\/\//i,
+    summary: 'PostgreSQL, with the table replab_documents; it takes the URLs and variables of psql',
+    open: async (target, opening) => (await import('./postgres-store.ts')).openPostgresStore(target, opening),
   },
 ];
 

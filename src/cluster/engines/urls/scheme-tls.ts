@@ -1,0 +1,37 @@
+import type { Endpoint } from '../../control/attachment.ts';
+import { chooseValue, findSetting, type Setting } from './setting.ts';
+import { readTlsFiles } from './tls-files.ts';
+import { UrlError, type UrlParts } from './url-parts.ts';
+
+/** redis-cli and etcdctl have options for these. replab takes them in the URL, under the names of PostgreSQL. */
+export const tlsParameters: readonly string[] = [
+  'sslmode',
+  'sslrootcert',
+  'sslcert',
+  'sslkey',
+  'sslpassword',
+];
+
+/** TLS for an engine whose URLs ask for it by their scheme. `defaults`: for parameters that the URL lacks. */
+export function readSchemeTls(
+  { scheme, parameters }: UrlParts,
+  isSecure: boolean,
+  defaults: Readonly<Record<string, Setting | undefined>> = {},
+): (host: string) => Pick<Endpoint, 'tls'> {
+  const find = (name: string) => findSetting(Object.fromEntries(parameters), name) ?? defaults[name];
+  const modes = ['disable', 'require', 'verify-ca', 'verify-full'];
+  const mode = chooseValue(find('sslmode'), modes) ?? (isSecure ? 'verify-full' : 'disable');
+  if (mode === 'disable') {
+    if (isSecure) throw new UrlError(`asks for TLS with ${scheme}://, and for none with sslmode=disable`);
+    const idle = tlsParameters.slice(1).find((name) => parameters.has(name));
+    if (idle !== undefined) throw new UrlError(`has ${idle}, but ${scheme}:// has no TLS. Use ${scheme}s://`);
+    return () => ({});
+  }
+  const [ca, cert, key] = [find('sslrootcert'), find('sslcert'), find('sslkey')];
+  if (mode === 'verify-ca' && !ca) throw new UrlError('has sslmode=verify-ca, which needs sslrootcert=FILE');
+  if (key && !cert) throw new UrlError(`has a key (${key.from}), but no certificate for it`);
+  const files = readTlsFiles({ ca, cert, key, passphrase: find('sslpassword') });
+  const verifies = mode !== 'require' || parameters.has('sslrootcert');
+  const check = { verifies, ...(verifies && mode !== 'verify-full' && { takesAnyName: true }) };
+  return (name) => ({ tls: { name, ...check, ...files } });
+}

@@ -1,0 +1,39 @@
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { ReplabError } from '../../control/errors.ts';
+import { readUserFile } from '../../control/user-files.ts';
+import { UrlError } from './url-parts.ts';
+
+export interface Setting {
+  readonly value: string;
+  /** The name of the parameter or the variable, for errors. */
+  readonly from: string;
+}
+
+/** An empty value counts as none. */
+export function findSetting(source: Readonly<Record<string, unknown>>, from: string): Setting | undefined {
+  const value = source[from];
+  return typeof value === 'string' && value !== '' ? { value, from } : undefined;
+}
+
+export function chooseValue<const T extends string>(
+  setting: Setting | undefined,
+  choices: readonly T[],
+): T | undefined {
+  if (setting === undefined) return undefined;
+  const choice = choices.find((one) => one.toLowerCase() === setting.value.toLowerCase());
+  if (choice !== undefined) return choice;
+  throw new UrlError(
+    `has a value of ${setting.from} that replab cannot follow. It takes ${choices.join(', ')}`,
+  );
+}
+
+export function readSettingFile({ value, from }: Setting): string {
+  try {
+    return readUserFile(value, inputLimits.certificate);
+  } catch (error) {
+    if (error instanceof ReplabError) throw error;
+    throw new UrlError(
+      `needs ${value} (${from}), which cannot be read: ${(error as NodeJS.ErrnoException).code}`,
+    );
+  }
+}
