@@ -118,7 +118,7 @@ class LinkedClient implements KeyValueClient {
       const target: ClientTarget | null =
         named ?? writers.shift() ?? (await this.#findWriter(shard, end - performance.now()));
       // A timer may fire a millisecond early, so a search that took all the time may end just before `end`.
-      if (performance.now() >= end - 1) throw refusal ?? this.#notSent(shard, withinMs);
+      if (performance.now() >= end - 1) throw refusal ?? this.#notSent(shard, withinMs, target);
       if (target === null || hops > maxHops) throw refusal ?? this.#notTaken(shard);
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
@@ -241,8 +241,13 @@ class LinkedClient implements KeyValueClient {
     });
   }
 
-  #notSent(shard: number, withinMs: number): ReplabError {
-    if (this.#rules.writer !== null) return errorOfExchange({ type: 'late' }, this.#factsOf(shard), withinMs);
+  #notSent(shard: number, withinMs: number, target: ClientTarget | null): ReplabError {
+    if (this.#rules.writer !== null)
+      return errorOfExchange(
+        { type: 'late' },
+        { ...this.#factsOf(shard), ...(target && { node: target.node }) },
+        withinMs,
+      );
     const detail = `no node was found within ${formatDuration(withinMs)}`;
     return new ReplabError('unavailable', { ...this.#factsOf(shard), detail });
   }

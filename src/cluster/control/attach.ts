@@ -49,7 +49,7 @@ export async function attach(root: string, name: string, deadlineMs = helloMs): 
     const client = await connect(name, record, Math.max(1, end - performance.now()));
     const { spec, life, unnamedLife, attached } = record;
     if (client !== null) return { client, dir, spec, life, unnamedLife, attached };
-    if (performance.now() > end) throw unresponsiveError(name, record);
+    if (performance.now() > end) throw unresponsiveError(name, record, deadlineMs);
     // The supervisor does not listen yet, or no longer. Look again.
     await wait(20);
   }
@@ -69,14 +69,21 @@ async function connect(
     return client;
   } catch (error) {
     client.close();
-    if (!(error instanceof ReplabError)) throw unresponsiveError(cluster, record);
+    if (!(error instanceof ReplabError)) throw unresponsiveError(cluster, record, withinMs);
     if (error.code === 'supervisor-gone') return null;
     throw error;
   }
 }
 
-function unresponsiveError(cluster: string, record: ClusterRecord): ReplabError {
-  return new ReplabError('unresponsive', { cluster, pid: record.supervisor.pid });
+/** Even a healthy supervisor may need this long to answer. */
+const shortestFairMs = 100;
+
+function unresponsiveError(cluster: string, record: ClusterRecord, deadlineMs: number): ReplabError {
+  return new ReplabError('unresponsive', {
+    cluster,
+    pid: record.supervisor.pid,
+    isHasty: deadlineMs < shortestFairMs,
+  });
 }
 
 /**

@@ -233,10 +233,18 @@ export const clusterErrors = {
   ),
   unresponsive: row(
     timeout,
-    (f) => `The supervisor of ${f.cluster} does not answer.`,
-    (f) => `Its process${f.pid ? ` (pid ${f.pid})` : ''} is alive, but busy or stopped.`,
     (f) =>
-      `Try again. If it still does not answer, end the cluster by force and keep its data: \`replab down${c(f)} --keep\`.`,
+      f.isHasty === true
+        ? `The time was up before the supervisor of ${f.cluster} could answer.`
+        : `The supervisor of ${f.cluster} does not answer.`,
+    (f) =>
+      f.isHasty === true
+        ? 'Even a healthy one may need longer.'
+        : `Its process${f.pid ? ` (pid ${f.pid})` : ''} is alive, but busy or stopped.`,
+    (f) =>
+      f.isHasty === true
+        ? 'Give it more time: `--timeout 10s`.'
+        : `Try again. If it still does not answer, end the cluster by force and keep its data: \`replab down${c(f)} --keep\`.`,
     false,
   ),
   'wrong-token': row(

@@ -223,13 +223,17 @@ export const leaderErrors = {
     (f) =>
       f.program && f.node
         ? `${f.node} did not let the client in within ${f.within}.`
-        : `No leader was found within ${f.within}.`,
+        : f.node
+          ? `The time (${f.within}) was up before the request went to ${f.node}.`
+          : `No leader was found within ${f.within}.`,
     (f) =>
       because(
         f,
         f.program && f.node
           ? 'The login did not end, so replab sent nothing.'
-          : 'replab searched for it until the time was up, and sent nothing.',
+          : f.node
+            ? 'replab sent nothing.'
+            : 'replab searched for it until the time was up, and sent nothing.',
       ),
     (f) => endCause(f, 'Give it more time: `--timeout 30s`.'),
   ),
