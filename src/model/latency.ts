@@ -96,6 +96,14 @@ export function formatLatency(matrix: LatencyMatrix): readonly string[] {
   );
 }
 
+/** The regions that a valid table names and the cluster lacks. One table may serve several clusters. */
+export function listUnusedRegions(text: string, regions: readonly string[]): readonly string[] {
+  const words = wordsOf(text);
+  const pairs = typeof words === 'string' ? words : pairsOf(words);
+  const named = typeof pairs === 'string' ? [] : [...pairs.keys()].map((pair) => pair.split(' ')[0]!);
+  return [...new Set(named)].filter((region) => !regions.includes(region));
+}
+
 /** True if `text` is a latency, and not the path of a file that contains one. */
 export function isLatency(text: string): boolean {
   return Object.hasOwn(presets, text) || text.includes('=') || parseDuration(text) !== null;
@@ -110,7 +118,11 @@ function wordsOf(text: string): readonly string[] | string {
   }
   try {
     const object = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    return Object.entries(object).map(([pair, value]) => respellWords(`${pair}=${String(value)}`));
+    // JSON.parse keeps only the last of two equal keys, so the text has to show a pair that is given twice.
+    const keys = [...text.matchAll(/("(?:[^"\\]|\\.)*")(\s*:)?/g)].filter((match) => match[2] !== undefined);
+    return keys
+      .map(([, key]) => JSON.parse(key!) as string)
+      .map((pair) => respellWords(`${pair}=${String(object[pair])}`));
   } catch {
     return 'it is not valid JSON';
   }

@@ -13,7 +13,7 @@ import { defineCommand, type Context, type DocumentResult } from './command.ts';
 import { fixed } from './completes.ts';
 import { opening } from './opening.ts';
 import { withOwnCluster } from './own-cluster.ts';
-import { completing, duration, flag, integer, oneOf, parseWordOf, text } from './params.ts';
+import { completing, span, flag, integer, oneOf, parseWordOf, text } from './params.ts';
 
 const modeNames = replicationModes.map(({ name }) => name);
 const exits = { valid: exitCodes.ok, violated: exitCodes.violated, unknown: exitCodes.inconclusive };
@@ -32,7 +32,7 @@ export const chaosCommand = defineCommand({
   ],
   args: {},
   options: {
-    for: duration('how long the faults go on', 20_000),
+    for: span('how long the faults go on', 20_000),
     profile: oneOf(chaosProfiles.join('|'), 'the kinds of faults', chaosProfiles, 'gentle'),
     mode: completing(
       fixed(...modeNames),

@@ -5,7 +5,7 @@ import { ReplabError } from '../../cluster/control/errors.ts';
 import { engineNames } from '../../cluster/engines/engines.ts';
 import {
   completing,
-  duration,
+  span,
   flag,
   integerOr,
   notOneOf,
@@ -89,7 +89,7 @@ export const labCommand = defineCommand({
     all: flag('run: run all labs'),
     repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
     jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),
-    pace: duration('run: wait this long between commands, as a reader does; --timeout does not count it', 0),
+    pace: span('run: wait this long between commands, as a reader does; --timeout does not count it', 0),
     keep: flag('run, step: keep events, logs and results, even if the lab passes'),
     'without-fix': flag(
       'run: leave out the commands that solve the problem; the lab must then fail with exit code 1',

@@ -121,6 +121,19 @@ export function duration(summary: string, fallbackMs: number): Option<number> {
   };
 }
 
+/** A time that passes in full. Unlike a deadline, it cannot be cut to what a timer takes. */
+export function span(summary: string, fallbackMs: number): Option<number> {
+  const option = duration(summary, fallbackMs);
+  return {
+    ...option,
+    parse(given) {
+      const ms = option.parse(given);
+      if (given === undefined || parseDurationOption(given) <= ms) return ms;
+      throw new UsageError(`a duration of at most ${exactDuration(ms)}`);
+    },
+  };
+}
+
 /** `--for`: the time after which something ends by itself. Null if absent: it does not end by itself. */
 export function lasting(summary: string): Option<number | null> {
   return {

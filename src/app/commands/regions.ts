@@ -1,5 +1,12 @@
+import { checkJsonDepth } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
-import { defaultLatency, isLatency, latencyPresets, parseLatency } from '../../model/latency.ts';
+import {
+  defaultLatency,
+  isLatency,
+  latencyPresets,
+  parseLatency,
+  listUnusedRegions,
+} from '../../model/latency.ts';
 import {
   parseRegions,
   regionNames,
@@ -51,9 +58,16 @@ export async function regionsFor(
 
 /** Reads the latencies in `text`, or in the file with this name. */
 async function readLatency(context: Context, text: string, names: readonly string[]): Promise<LatencyMatrix> {
-  const said = isLatency(text) ? text : await fileAt(context, text);
+  const said = isLatency(text)
+    ? text
+    : checkJsonDepth(await fileAt(context, text), text, inputLimits.latency).trim();
   const matrix = parseLatency(said, names);
   if (typeof matrix === 'string') throw misread('latency', text, matrix);
+  const unused = listUnusedRegions(said, names);
+  if (unused.length > 0)
+    context.announce(
+      `--latency: the cluster has no region ${unused.join(', ')}, so those round trips are left out.`,
+    );
   return matrix;
 }
 

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { defineCommand } from './command.ts';
-import { completing, duration, lasting, optional, text } from './params.ts';
+import { completing, span, lasting, optional, text } from './params.ts';
 import { findRun, runSummary, runWords } from './find-run.ts';
 
 export const reportCommand = defineCommand({
@@ -17,7 +17,7 @@ export const reportCommand = defineCommand({
       ...text('FILE', 'the file to write, which ends in .html; the default is named after the run'),
       short: 'o',
     },
-    from: duration('leave out the time before this; times count from `up`', 0),
+    from: span('leave out the time before this; times count from `up`', 0),
     to: lasting('leave out the time after this'),
   },
   examples: [

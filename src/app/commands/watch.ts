@@ -3,7 +3,7 @@ import { usageError } from '../../cluster/control/errors.ts';
 import { parseDuration } from '../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from './command.ts';
 import { opening } from './opening.ts';
-import { completing, duration, flag, oneOf, text, UsageError } from './params.ts';
+import { completing, span, flag, oneOf, text, UsageError } from './params.ts';
 import { runSummary, runWords } from './find-run.ts';
 import { pushed } from './streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
@@ -39,7 +39,7 @@ export const watchCommand = defineCommand({
   args: {},
   options: {
     view: oneOf('VIEW', `the first view: ${viewNames.join(', ')}`, viewNames, 'overview'),
-    every: duration('the shortest time between two updates', 250),
+    every: span('the shortest time between two updates', 250),
     once: flag('show the current state once, and end'),
     plain: flag('print lines instead of a screen'),
     ascii: flag('use only ASCII characters'),

@@ -1,4 +1,5 @@
-import { splitWords, type Word } from '../../lib/shell-words.ts';
+import { commandLimits } from '../../lib/input-limits.ts';
+import { splitWords, trimContinuation, type Word } from '../../lib/shell-words.ts';
 import type { CommandLine } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { respellNames } from '../commands/line-names.ts';
@@ -10,7 +11,7 @@ import { withPasted } from '../../lib/pasted.ts';
  */
 export function readCommandLines(file: string, first: number, text: string): readonly CommandLine[] {
   const commands: CommandLine[] = [];
-  const lines = text.split('\n');
+  const lines = text.split('\n').map(trimContinuation);
   let typed = '';
   let began = first;
   let above: string[] = [];
@@ -22,6 +23,12 @@ export function readCommandLines(file: string, first: number, text: string): rea
         continue;
       }
     }
+    if (first + i - began >= commandLimits.lines)
+      throw mistake(
+        file,
+        began,
+        `A command has at most ${commandLimits.lines} lines. Is a quote not closed?`,
+      );
     // Between two words, the indent of a continued line would only be a gap in the middle of the command.
     const isBetweenWords = /[^\\] $/.test(typed) && splitWords(typed).type === 'words';
     const joined = typed + (isBetweenWords ? one.trimStart() : one);
@@ -59,6 +66,8 @@ function commandOf(
   split: readonly Word[],
   above: readonly string[],
 ): CommandLine | null {
+  if (split.length > commandLimits.words)
+    throw mistake(file, line, `A command has at most ${commandLimits.words} words.`);
   const negated = split[0]?.text === '!';
   const bare = negated ? split.slice(1) : split;
   const words = bare[0]?.text.toLowerCase() === 'replab' ? bare.slice(1) : bare;

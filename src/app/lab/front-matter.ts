@@ -1,7 +1,8 @@
-import { isMap, isScalar, isSeq, LineCounter, parseDocument, type Node, type YAMLMap } from 'yaml';
+import { isMap, isScalar, isSeq, LineCounter, parseDocument, visit, type Node, type YAMLMap } from 'yaml';
 import { builtInEngine, engineNames } from '../../cluster/engines/engines.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
+import { checkYamlDepth } from './lab-syntax.ts';
 import type { FrontMatter, LabMeasure } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { respellAs } from '../commands/spellings.ts';
@@ -19,11 +20,14 @@ export interface Front {
 
 /** Reads the fields between the two `---` lines at the start of a lab. Throws `bad-lab`. */
 export function readFront(file: string, source: string): Front {
-  const match = /^---[ \t]*\n(.*?\n)---[ \t]*(?:\n|$)/s.exec(source);
+  const match = /^(\s*)---[ \t]*\n(.*?\n)---[ \t]*(?:\n|$)/s.exec(source);
   if (match === null) {
     throw mistake(file, 1, 'Expected front matter: `---`, fields such as `title: …`, and `---` again.');
   }
-  const [whole, yaml = ''] = match;
+  const [whole, above = '', inner = ''] = match;
+  // Empty lines above the front matter count in the numbers of its lines.
+  const yaml = above.replaceAll(/[^\n]/g, '') + inner;
+  checkYamlDepth(file, 2, yaml);
   const front = new FrontReader(file, yaml).read();
   return { front, body: source.slice(whole.length), bodyLine: whole.split('\n').length };
 }
@@ -44,6 +48,14 @@ class FrontReader {
     if (error !== undefined) {
       throw mistake(this.file, this.lineAt(error.pos[0]), `The front matter is no YAML: ${error.message}.`);
     }
+    visit(document, {
+      Alias: (_, alias) => {
+        throw this.wrong(
+          alias,
+          `YAML reads *${alias.source} as an alias, which a lab cannot have. Write the value, or put it in quotes.`,
+        );
+      },
+    });
     const root = document.contents;
     if (!isMap(root)) throw mistake(this.file, 2, 'Expected fields such as `title: …` in the front matter.');
     for (const { key } of root.items) this.checkName(key);

@@ -166,7 +166,9 @@ function runResult(
 ): CommandResult {
   let exit: ExitCode = exitCodes.ok;
   const items = pushed<StreamItem>(async (push) => {
-    const printer = asked.tap ? tapPrinter(push) : textPrinter(push, asked.engines, aid.width);
+    // An interrupted command ends with the document of that error, which has to be its only one.
+    const print: Push = (item) => push(context.signal.aborted ? { ...item, json: null } : item);
+    const printer = asked.tap ? tapPrinter(print) : textPrinter(print, asked.engines, aid.width);
     const wrong = faulty.map((one) =>
       faultyResult(one, context.chance.seed, againOf(one, asked, context, aid)),
     );

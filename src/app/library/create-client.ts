@@ -5,6 +5,7 @@ import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/gu
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { showCounts } from '../../cluster/client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
+import { checkSqlScript } from '../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { createChance } from '../../lib/chance.ts';
@@ -95,6 +96,7 @@ async function runSql(
 ): Promise<SqlDone> {
   requireTables(connection);
   const text = parseSqlText(statements, params);
+  checkSqlScript(statements, connection.spec.engine);
   if (!Number.isInteger(holdMs) || holdMs < 0 || holdMs > maxHoldMs)
     throw new ReplabError('usage', { message: `holdMs is a whole number from 0 to ${maxHoldMs}.` });
   const reads = onlyReads(statements);

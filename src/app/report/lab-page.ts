@@ -1,3 +1,4 @@
+import { parseOrNull } from '../../cluster/recording/files.ts';
 import type { PageRun, StoryCommand, StoryPart, TimeRange, Timeline } from '../page/page-data.ts';
 
 /** The file in the folder of a lab's run that has its `LabPage`. */
@@ -12,12 +13,11 @@ export interface LabPage extends Omit<PageRun, 'timelines'> {
 
 /** Null if the file is damaged, or of another version. The run then has a page without the text of its lab. */
 export function parseLabPage(text: string): LabPage | null {
-  try {
-    const page = JSON.parse(text) as LabPage;
-    return page.schema === 'replab.lab-page/1' ? page : null;
-  } catch {
-    return null;
-  }
+  const page = parseOrNull(text) as LabPage | null;
+  return page?.schema === 'replab.lab-page/1' &&
+    [page.story, page.scenes].every((list) => Array.isArray(list))
+    ? page
+    : null;
 }
 
 /** Puts the lab on the time axes of its clusters. `origins` has the wall clock at the start of each axis. */

@@ -1,14 +1,32 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { isUtf8 } from 'node:buffer';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { decodeFile } from '../../lib/decode-file.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { paths } from '../control/state-dir.ts';
 import { listJournals, type JournalFile } from '../../node/process/recording/journal.ts';
 
-/** Null if the file cannot be read. A running cluster may delete an old file at any time. */
-export function readTextOrNull(path: string): string | null {
+/** Null if the file cannot be read or is too large. A running cluster may delete an old file at any time. */
+export function readBytesOrNull(path: string): Buffer | null {
   try {
-    return readFileSync(path, 'utf8');
+    const file = statSync(path);
+    return file.isFile() && file.size <= inputLimits.recording.bytes ? readFileSync(path) : null;
   } catch {
     return null;
   }
+}
+
+/** A line with invalid bytes becomes one that is no JSON, so that its reader reports it and keeps the other lines. */
+export function readTextOrNull(path: string): string | null {
+  const bytes = readBytesOrNull(path);
+  if (bytes === null) return null;
+  const whole = decodeFile(bytes, { allowNul: true });
+  if ('text' in whole) return whole.text;
+  const lines = bytes
+    .toString('latin1')
+    .split('\n')
+    .map((line) => Buffer.from(line, 'latin1'));
+  return lines.map((line) => (isUtf8(line) ? line.toString() : 'damaged')).join('\n');
 }
 
 /** Empty if the folder cannot be read. */
@@ -33,8 +51,9 @@ export function readWholeLines(path: string): readonly string[] | null {
   return readTextOrNull(path)?.split('\n').slice(0, -1) ?? null;
 }
 
-/** Null if the text is no JSON. */
+/** Null if the text is no JSON, or is nested more deeply than replab writes it. */
 export function parseOrNull(text: string): unknown {
+  if (isJsonDeeperThan(text, inputLimits.recording.depth)) return null;
   try {
     return JSON.parse(text);
   } catch {

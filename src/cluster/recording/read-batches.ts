@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
 import type { JournalFile } from '../../node/process/recording/journal.ts';
+import { readBytesOrNull } from './files.ts';
 
 export interface Batches<R> {
   readonly batches: readonly Batch<R>[];
@@ -14,22 +14,15 @@ export function readBatches<R>(files: readonly JournalFile[]): Batches<R> {
   const batches: Batch<R>[] = [];
   let isDamaged = false;
   for (const { path } of files) {
-    const bytes = readBytes(path);
+    // A file that cannot be read leaves a hole between the batches, and the reader reports that.
+    const bytes = readBytesOrNull(path) ?? Buffer.alloc(0);
     for (let at = 0, end = bytes.indexOf('\n'); end >= 0; at = end + 1, end = bytes.indexOf('\n', at)) {
-      const batch = parseBatch<R>(bytes.subarray(at, end));
+      // Git on Windows gives a copy CRLF, which the checksum does not cover.
+      const batch = parseBatch<R>(bytes.subarray(at, bytes[end - 1] === 13 ? end - 1 : end));
       if (batch === null) isDamaged = true;
       else batches.push(batch);
     }
   }
   const isRotated = (files[0]?.number ?? 1) > 1;
   return { batches, keptFromUs: isRotated ? (batches[0]?.toUs ?? 0) : 0, isDamaged };
-}
-
-/** A file that cannot be read leaves a hole between the batches, and the reader reports that. */
-function readBytes(path: string): Buffer {
-  try {
-    return readFileSync(path);
-  } catch {
-    return Buffer.alloc(0);
-  }
 }

@@ -1,4 +1,4 @@
-import { basename, join } from 'node:path';
+import { join, parse } from 'node:path';
 import { manualHistory, paths } from '../control/state-dir.ts';
 import { HistoryMistake } from '../../verify/history/mistake.ts';
 import { readHistory } from '../../verify/history/read-history.ts';
@@ -9,7 +9,7 @@ import type { RecordedHistory } from './recording.ts';
 export function readRecordedHistories(dir: string, gaps: string[]): readonly RecordedHistory[] {
   const files = [
     ...listHistories(paths.formerHistories(dir)).map((path) => ({ path, name: manualHistory })),
-    ...listHistories(paths.histories(dir)).map((path) => ({ path, name: basename(path, '.ndjson') })),
+    ...listHistories(paths.histories(dir)).map((path) => ({ path, name: parse(path).name })),
   ];
   return files
     .flatMap(({ path, name }) => {
@@ -24,13 +24,13 @@ export function readRecordedHistories(dir: string, gaps: string[]): readonly Rec
 }
 
 function listHistories(dir: string): readonly string[] {
-  return listNames(dir).flatMap((name) => (name.endsWith('.ndjson') ? [join(dir, name)] : []));
+  return listNames(dir).flatMap((name) => (name.toLowerCase().endsWith('.ndjson') ? [join(dir, name)] : []));
 }
 
 /** Returns the reason if the history is of no use. */
 function readOne(path: string, name: string): RecordedHistory | string {
   const whole = readTextOrNull(path);
-  if (whole === null) return 'its file cannot be read';
+  if (whole === null) return 'its file is too large, or cannot be read';
   // A command may be writing the last line just now.
   const text = whole.slice(0, whole.lastIndexOf('\n') + 1);
   const header = parseOrNull(text.slice(0, text.indexOf('\n'))) as { readonly beganMs?: unknown } | null;

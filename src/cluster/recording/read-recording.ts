@@ -1,11 +1,13 @@
-import { chmodSync, copyFileSync, existsSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inputLimits } from '../../lib/input-limits.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import { isSpec, readRecord } from '../control/cluster-record.ts';
 import { ReplabError, stateFileError } from '../control/errors.ts';
 import { snapshotJournal } from '../control/recording-facts.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
+import { tooLarge } from '../control/user-files.ts';
 import { findJournals, formatAxisTime, listNames, parseOrNull, readTextOrNull } from './files.ts';
 import { readRecordedEvents } from './read-events.ts';
 import { readRecordedHistories } from './read-histories.ts';
@@ -24,9 +26,10 @@ const aboutPath = (dir: string): string => join(paths.recording(dir), 'about.jso
 
 /**
  * Reads the recording in the directory of a cluster, which may be running, or in a copy from `copyRecording`. Throws
- * `recording-unreadable`.
+ * `recording-unreadable`, `over-limit`.
  */
 export function readRecording(dir: string): Recording {
+  if (existsSync(aboutPath(dir))) checkCopySize(dir);
   const about = readAbout(dir);
   if (typeof about === 'string') throw new ReplabError('recording-unreadable', { path: dir, detail: about });
   const { spec, version, originMs } = about;
@@ -74,6 +77,16 @@ export function copyRecording(dir: string, to: string): void {
 /** True for the directory of a cluster and for a copy, even if `readRecording` then finds them damaged. */
 export function hasRecording(dir: string): boolean {
   return existsSync(aboutPath(dir)) || existsSync(paths.events(dir)) || readRecord(dir).type === 'record';
+}
+
+/** In the directory of a cluster, such a file is only a gap, because the user has not chosen it. */
+function checkCopySize(dir: string): void {
+  const folders = [paths.recording(dir), paths.formerHistories(dir), paths.histories(dir)];
+  const files = folders.flatMap((folder) => listNames(folder).map((name) => join(folder, name)));
+  const large = [paths.events(dir), ...files].find(
+    (path) => existsSync(path) && statSync(path).size > inputLimits.recording.bytes,
+  );
+  if (large !== undefined) throw tooLarge(large, inputLimits.recording);
 }
 
 /** Returns the reason if the folder has no usable recording. */

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { SnapshotLine } from '../control/recording-facts.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
 import type { JournalFile } from '../../node/process/recording/journal.ts';
-import { formatAxisTime, readWholeLines } from './files.ts';
+import { formatAxisTime, parseOrNull, readWholeLines } from './files.ts';
 
 /** Reads the snapshots, and adds to `gaps`. Snapshots share their unchanged parts. */
 export function readRecordedSnapshots(files: readonly JournalFile[], gaps: string[]): readonly Snapshot[] {
@@ -16,7 +16,8 @@ export function readRecordedSnapshots(files: readonly JournalFile[], gaps: strin
     if (i > 0 && number !== files[i - 1]!.number + 1) noteHole('a file is gone');
     try {
       for (const [row, text] of readWholeLines(path)!.entries()) {
-        const { delta, isAfterFailure } = JSON.parse(text) as SnapshotLine;
+        if (text.trim() === '') continue;
+        const { delta, isAfterFailure } = parseOrNull(text) as SnapshotLine;
         const last = snapshots.at(-1);
         const read = applyDelta(row === 0 ? null : last, delta);
         if (!isSnapshot(read)) throw new TypeError('the line has no snapshot');

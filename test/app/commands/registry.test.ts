@@ -35,7 +35,11 @@ describe.for(commandNames)('%s', (name) => {
     const waits = Object.values((await commands[name].load()).options).filter(
       ({ placeholder, parse }) => placeholder === 'DURATION' && typeof parse(undefined) === 'number',
     );
-    const times = waits.flatMap(({ parse }) => ['1.0001s', '0.5ms', '99999h'].map((text) => parse(text)));
+    const times = waits.flatMap(({ parse }) => ['1.0001s', '0.5ms', '576h'].map((text) => parse(text)));
+    for (const { parse, summary } of waits) {
+      if (summary.startsWith('the longest time')) times.push(parse('99999h'));
+      else expect(() => parse('99999h')).toThrow('at most 576h');
+    }
     for (const ms of [...times, timeoutOf(name, '1.0001s'), timeoutOf(name, '99999h')]) {
       expect(ms).toSatisfy(Number.isSafeInteger);
       expect(ms).toBeLessThan(longestTimerMs);

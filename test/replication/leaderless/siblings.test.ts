@@ -87,6 +87,8 @@ test('a context is read back, for its own key only', () => {
   expect(parseContext('x', formatContext('x', none))).toEqual(none);
   const hiding = { clusterId: 'c01d9e', seen: [], hidden: clock };
   expect(parseContext('x', formatContext('x', hiding))).toEqual(hiding);
+  expect(parseContext('x', `${text},n9:1`)).not.toBeNull();
+  expect(parseContext('x', `${text},n9:1,n9:2`)).toBeNull();
   expect(parseContext('y', text)).toBeNull();
   expect(parseContext('x', `${text},n3`)).toBeNull();
 });

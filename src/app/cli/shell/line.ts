@@ -1,4 +1,5 @@
 import { ReplabError } from '../../../cluster/control/errors.ts';
+import { commandLimits } from '../../../lib/input-limits.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
 import { withPasted } from '../../../lib/pasted.ts';
 
@@ -22,6 +23,11 @@ export function readLine(text: string): ShellRequest {
     );
   }
   if (split.type === 'open') return { type: 'more' };
+  if (split.words.length > commandLimits.words)
+    throw new ReplabError('over-limit', {
+      source: 'The command',
+      detail: `A command has at most ${commandLimits.words} words`,
+    });
   const typed = split.words.map((word) => word.text);
   const negated = typed[0] === '!';
   const words = negated ? typed.slice(1) : typed;

@@ -6,7 +6,9 @@ export function* splitScript(script: string): Generator<{ readonly text: string;
   let text = '';
   let quote = '';
   for (const [i, typed] of lines.entries()) {
-    const line = quote === '' ? trimContinuation(typed) : typed;
+    const trimmed = trimContinuation(typed);
+    // Inside quotes, spaces belong to the value.
+    const line = trimmed === typed || splitWords(quote + typed).type === 'open' ? typed : trimmed;
     text += line;
     // Only the new line is split: after a stray quote, splitting all lines again would take quadratic time.
     if (splitWords(quote + line).type === 'open' && i + 1 < lines.length) {

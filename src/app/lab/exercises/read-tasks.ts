@@ -1,6 +1,7 @@
 import { marked, type Tokens } from 'marked';
 import { parse, YAMLParseError } from 'yaml';
 import { readCommandLines } from '../command-lines.ts';
+import { checkYamlDepth } from '../lab-syntax.ts';
 import { hintsOf, type CommandLine, type LabPart, type Section } from '../lab.ts';
 import { mistake } from '../mistake.ts';
 import { putOnEngine } from '../on-engine.ts';
@@ -106,6 +107,7 @@ function checkGoal(file: string, line: number, goal: readonly CommandLine[]): vo
 
 function readLimits(file: string, { line, text }: Fence): TaskLimits {
   const wrong = (expected: string): Error => mistake(file, line, expected);
+  checkYamlDepth(file, line + 1, text);
   const { allow, forbid, commands, seconds, ...others } = parseLimits(text, wrong);
   const [other] = Object.keys(others);
   if (other !== undefined)
@@ -137,7 +139,8 @@ function parseLimits(text: string, wrong: (expected: string) => Error): Readonly
     if (typeof value === 'object' && value !== null && !Array.isArray(value))
       return value as Record<string, unknown>;
   } catch (error) {
-    if (!(error instanceof YAMLParseError)) throw error;
+    // An alias without an anchor, or too many aliases, give a ReferenceError.
+    if (!(error instanceof YAMLParseError || error instanceof ReferenceError)) throw error;
     throw wrong(`The limits are no YAML: ${error.message}.`);
   }
   throw wrong('Expected limits such as `commands: 5`, one on each line.');

@@ -1,0 +1,204 @@
+import { createHash } from 'node:crypto';
+import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { describe, expect, test } from 'vitest';
+import { splitScript } from '../../src/app/cli/shell/script.ts';
+import { readTypedLines } from '../../src/app/cli/typed-lines.ts';
+import { readTextFile } from '../../src/app/commands/input.ts';
+import { valueOfBytes } from '../../src/app/commands/values.ts';
+import { openAll, openLab } from '../../src/app/lab/catalogue.ts';
+import { readAnswerFile } from '../../src/app/lab/exercises/answer-file.ts';
+import { digestLab, isDigestOf } from '../../src/app/lab/exercises/handout.ts';
+import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
+import { readLab } from '../../src/app/lab/read-lab.ts';
+import { skeleton } from '../../src/app/lab/skeleton.ts';
+import { noteSkippedBlocks, noteSkippedFiles } from '../../src/app/lab/skipped.ts';
+import { loadSinkRule } from '../../src/cluster/client/single-leader/sink/rule.ts';
+import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
+import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors.ts';
+import { readRecordedEvents } from '../../src/cluster/recording/read-events.ts';
+import { readRecording } from '../../src/cluster/recording/read-recording.ts';
+import { decodeFile } from '../../src/lib/decode-file.ts';
+import { inputLimits } from '../../src/lib/input-limits.ts';
+import { isJsonDeeperThan } from '../../src/lib/nesting.ts';
+import { splitWords } from '../../src/lib/shell-words.ts';
+import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
+import { tempDir } from '../support/until.ts';
+
+const { signal } = new AbortController();
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
+const crlf = (text: string): string => text.replaceAll('\n', '\r\n');
+const nest = (open: string, close: string, depth: number): string =>
+  `${open.repeat(depth)}1${close.repeat(depth)}`;
+const wordsOf = (lab: Lab) => blocksOf(lab).map(({ commands }) => commands.map(({ words }) => words));
+
+const forms: Readonly<Record<string, (text: string) => Buffer>> = {
+  'UTF-8 with a byte order mark and CRLF': (text) => Buffer.from(`\uFEFF${crlf(text)}`),
+  'UTF-16 of PowerShell': (text) => utf16(`\uFEFF${crlf(text)}`),
+  'UTF-16BE': (text) => utf16(`\uFEFF${text}`).swap16(),
+  'UTF-16LE without a mark': utf16,
+  'UTF-16BE without a mark': (text) => utf16(text).swap16(),
+};
+
+function save(name: string, content: string | Buffer, dir = tempDir()): string {
+  const path = join(dir, name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, content);
+  return path;
+}
+
+/** The exit code and the cause. */
+async function refusalOf(read: () => unknown): Promise<string> {
+  try {
+    await read();
+    return 'accepted';
+  } catch (thrown) {
+    const error = toReplabError(thrown);
+    return `${exitCodeOf(error)} ${String(error.facts['detail'] ?? error.facts['message'])}`;
+  }
+}
+
+describe.for(Object.entries(forms))('saved as %s', ([, encode]) => {
+  const text = 'a é\n一上 😀\n';
+
+  test('a file has the same text', async () => {
+    expect(await readTextFile({ signal }, save('t', encode(text)), inputLimits.token)).toBe(text);
+  });
+
+  test('a pipe has the same lines, even if it brings one byte at a time', async () => {
+    const typed = readTypedLines(Readable.from([...encode(text)].map((byte) => Buffer.of(byte))), signal);
+    expect([await typed.next(), await typed.next(), await typed.next()]).toEqual(['a é', '一上 😀', null]);
+  });
+
+  test('a lab with trailing spaces and the extension .MD has the same commands and digest', () => {
+    const source = skeleton.replace('put x old', 'put x \\\n  old');
+    const dir = dirname(save('one.MD', encode(`\n${source}`.replaceAll('\n', '  \n'))));
+    const plain = readLab('one', 'one.md', source);
+    expect(openAll(dir).labs.map(wordsOf)).toEqual([wordsOf(plain)]);
+    expect(digestLab(openLab(dir, 'one'))).toBe(digestLab(plain));
+  });
+
+  test('a rule works, with the files that it imports', async () => {
+    const dir = dirname(save('a.TS', encode('export const a: string = "é";\n')));
+    save('b.js', encode('exports.b = require("./c.json");\n'), dir);
+    save('c.json', encode('"名"\n'), dir);
+    const source =
+      'import { a } from "./a.TS";\nimport { b } from "./b.js";\nexport const map = () => ({ id: a + b });';
+    const rule = await loadSinkRule(save('rule.MJS', encode(source), dir));
+    expect(await rule.map({ table: 't', id: '1', row: {} })).toMatchObject({ id: 'é名' });
+  });
+});
+
+test.for([
+  ['line 2 is damaged or in another encoding', Buffer.from('a\ncafé\nb', 'latin1')],
+  ['begins as UTF-16', utf16('\uFEFFab').subarray(0, -1)],
+  ['begins as UTF-16', utf16('\uFEFFa\uD800b')],
+  ['UTF-32', utf16('\uFEFF\0a\0')],
+  ['line 2 has a NUL byte', Buffer.from('select 1;\n\0\0\0')],
+  ['RTF', Buffer.from('{\\rtf1 a}')],
+] as const)('bytes that are no plain text are named: %s', ([cause, bytes]) => {
+  expect(decodeFile(bytes)).toEqual({ wrong: expect.stringContaining(cause) });
+});
+
+test('a value loses only its byte order mark', () => {
+  for (const bytes of [Buffer.from('é \r\n'), Buffer.from('\uFEFFé \r\n'), utf16('\uFEFFé \r\n')])
+    expect(valueOfBytes(bytes, 'f')).toBe('é \r\n');
+});
+
+test('a digest of an earlier release, which counted trailing spaces, still matches', () => {
+  const digest = createHash('sha256').update('a  \nb').digest('hex').slice(0, 16);
+  expect(isDigestOf({ source: 'a  \n\nb\n', tasks: [] }, digest)).toBe(true);
+  expect(isDigestOf({ source: 'a  \n\nc\n', tasks: [] }, digest)).toBe(false);
+});
+
+test('a script joins lines after a backslash and inside quotes', () => {
+  const commands = [...splitScript("put \\  \n x \\\n1\nput y 'a \\ \nb' # it's\nget a\\ \n")];
+  expect(commands.map(({ line }) => line)).toEqual([3, 5, 6]);
+  const expected = [
+    ['put', 'x', '1'],
+    ['put', 'y', 'a \\ \nb'],
+    ['get', 'a '],
+  ];
+  expect(commands.map(({ text }) => splitWords(text))).toMatchObject(
+    expected.map((words) => ({ words: words.map((text) => ({ text })) })),
+  );
+});
+
+test.for([
+  ['replab', "select 'a\\';\n\\c shop", '8 \\c is a command of psql'],
+  ['replab', '-- x\n.mode csv', '8 .mode is a command of the sqlite3 shell'],
+  ['replab', 'select t\n.a, [\\c], source from t -- \\c', 'accepted'],
+  ['postgres', "select $a$ it's $a$ \\gset", '8 \\gset is a command of psql'],
+  ['postgres', 'COPY t (a) FROM stdin;\n1\n\\.', '8 COPY FROM stdin needs psql'],
+  ['postgres', "select $$\\d$$, E'a''\\'\\d' /* /* */ \\d */", 'accepted'],
+  ['mariadb', 'DELIMITER //', '8 DELIMITER is a command of the mariadb client'],
+  ['mariadb', "select 'it\\'s \\n', \\N # \\c", 'accepted'],
+] as const)('commands of clients in SQL on %s: %j', async ([engine, sql, said]) => {
+  expect(await refusalOf(() => checkSqlScript(sql, engine))).toContain(said);
+});
+
+describe('past a limit', () => {
+  test.for<readonly [string, (path: string) => unknown]>([
+    ['h.edn', (path) => readTextFile({ signal }, path, inputLimits.history)],
+    ['endless', () => readTextFile({ signal }, '/dev/zero', inputLimits.token)],
+    ['one.md', (path) => openLab(null, path)],
+    ['rule.mjs', loadSinkRule],
+    ['recording/about.json', (path) => readRecording(dirname(dirname(path)))],
+  ])('a huge file is refused: %s', async ([name, read]) => {
+    const path = save(name, '');
+    truncateSync(path, 2 ** 32);
+    expect(await refusalOf(() => read(path))).toMatch(/^3 .*has at most \d+ MiB/);
+  });
+
+  test.for([
+    ['YAML in brackets', '[]', nest('[', ']', 20_000)],
+    ['YAML in blocks', '[]', `\n${nest('- ', '', 20_000)}`],
+    ['quotations', 'What it is about', nest('>', '', 5000)],
+    ['emphasis', 'What it is about', nest('*', '*', 200)],
+    ['brackets of an expression', 'cut.event', nest('(', ')', 20_000)],
+    ['operators of an expression', 'cut.event', nest('1+', '', 300)],
+  ] as const)('a lab is refused for nested %s', async ([, plain, deep]) => {
+    expect(await refusalOf(() => readLab('one', 'one.md', skeleton.replace(plain, deep)))).toMatch(
+      /^3 .*nested too deeply/,
+    );
+  });
+
+  test('JSON and SQL are refused from the first level too many, and strings do not count', async () => {
+    expect(['[{"a":"\\"[["},[]]', '[{"a":[]}]'].map((text) => isJsonDeeperThan(text, 2))).toEqual([
+      false,
+      true,
+    ]);
+    expect(readAnswerFile(save('a.json', nest('[', ']', 201)))).toMatch(/^It is nested too deeply/);
+    expect(await refusalOf(() => checkSqlScript(nest('(', ')', 1000), 'replab'))).toBe('accepted');
+    expect(await refusalOf(() => checkSqlScript(nest('(', ')', 1001), 'replab'))).toMatch(/^3 .*1000 levels/);
+  });
+});
+
+describe('input that is left out is named', () => {
+  test('a lab with another extension, and commands in a quotation', () => {
+    const dir = dirname(save('one.md', `${skeleton}\n> \`\`\`replab\n> heal\n> \`\`\`\n`));
+    save('two.md.txt', skeleton, dir);
+    save('notes.txt', 'no lab', dir);
+    expect(noteSkippedFiles(dir)).toEqual([expect.stringContaining('two.md.txt is left out')]);
+    expect(noteSkippedBlocks(openLab(dir, 'one'))).toEqual([
+      expect.stringContaining(`one.md:${skeleton.split('\n').length + 1}:`),
+    ]);
+  });
+
+  test('latencies of another region, or of a pair that JSON has twice', () => {
+    expect(listUnusedRegions('eu:us=8ms\neu:ap=9ms', ['eu', 'us'])).toEqual(['ap']);
+    expect(parseLatency('{"eu:us": "8ms", "eu:us": "9ms"}', ['eu', 'us'])).toContain('given twice');
+  });
+
+  test('the last events of a recording, if they have invalid bytes or are nested too deeply', () => {
+    const lines = ['1', '"é"', nest('[', ']', 300)].map(
+      (value, i) => `{"seq":${i + 1},"axisMs":0,"name":"up","fields":{"a":${value}}}\n`,
+    );
+    const gaps: string[] = [];
+    expect(
+      readRecordedEvents(dirname(save('events.ndjson', Buffer.from(lines.join(''), 'latin1'))), gaps),
+    ).toHaveLength(1);
+    expect(gaps).toEqual(['The file of events has 2 damaged lines.']);
+  });
+});
