@@ -159,3 +159,10 @@ export interface HitView {
 export function describeSilence({ probeError }: NodeView): string {
   return probeError == null ? 'does not answer' : `gives an error: ${probeError}`;
 }
+
+/** A clause for each server that gives an error in place of its status. */
+export function listProbeErrors(nodes: readonly NodeView[]): readonly string[] {
+  return nodes
+    .filter(({ probeError }) => probeError != null)
+    .map((node) => `${node.id} ${describeSilence(node)}`);
+}

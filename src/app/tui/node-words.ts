@@ -15,6 +15,7 @@ export function roleOf(node: NodeView, { snapshot, glyphs }: Scene): Span {
   if (state === 'starting') return ['caution', `${glyphs.busy} starting`];
   if (state === 'unknown') return ['caution', `${glyphs.unknown} unknown`];
   if (stopped !== null) return ['bad', `${glyphs.down} halted`];
+  if (node.probeError != null) return ['caution', `${glyphs.unknown} error`];
   if (role === null) return ['caution', `${glyphs.unknown} silent ${wholeUnits(busyMs)}`];
   if (leads(node, snapshot)) return ['good', `${glyphs.writer} ${role}`];
   if (isReplaced(node, snapshot)) return ['bad', `${glyphs.writer} ${role} OLD`];

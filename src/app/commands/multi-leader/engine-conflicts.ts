@@ -2,6 +2,7 @@ import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/
 import { ReplabError } from '../../../cluster/control/errors.ts';
 import { findRealEngine } from '../../../cluster/engines/engines.ts';
 import { count } from '../../../lib/text.ts';
+import { listProbeErrors } from '../../../model/snapshot.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import type { DocumentResult } from '../command.ts';
 import { escapeControls } from '../quoted.ts';
@@ -55,6 +56,7 @@ export function showEngineConflicts(
           ...(silent.length > 0
             ? [style.caution(`${nodeList(silent)} did not answer, and may have more`)]
             : []),
+          ...listProbeErrors(nodes),
         ].join('\n'),
         ...(counted.length === 0
           ? []

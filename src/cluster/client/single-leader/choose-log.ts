@@ -1,3 +1,4 @@
+import { listProbeErrors } from '../../../model/snapshot.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors.ts';
@@ -12,7 +13,12 @@ export function chooseLog(snapshot: SingleLeaderSnapshot, named: NodeId | null):
   const id = named ?? snapshot.leaders.find(({ newest }) => newest)?.id ?? findFurthest(snapshot);
   const view = nodes.find((node) => node.id === id);
   if (view === undefined || view.received === null)
-    throw new ReplabError('node-down', { cluster, node: id, state: view?.state ?? 'removed' });
+    throw new ReplabError('node-down', {
+      cluster,
+      node: id,
+      state: view?.state ?? 'removed',
+      serverError: view?.probeError ?? null,
+    });
   return view;
 }
 
@@ -24,6 +30,7 @@ function findFurthest(snapshot: SingleLeaderSnapshot): NodeId {
     throw new ReplabError('selector-empty', {
       selector: '@leader',
       roles: observedRoles(snapshot),
+      because: listProbeErrors(snapshot.nodes)[0] ?? null,
       cluster: snapshot.cluster,
     });
   }

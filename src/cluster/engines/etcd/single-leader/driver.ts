@@ -12,7 +12,14 @@ import type {
 import type { Endpoint } from '../../real/real-engine.ts';
 import { ownKeyPrefix } from '../../attached/attachment.ts';
 import { EtcdError, EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
-import { decodeEtcdText, ownEtcdRange, readEtcdPages, watchEtcdChanges, type EtcdRange } from './keys.ts';
+import {
+  decodeEtcdText,
+  encodeEtcdText,
+  ownEtcdRange,
+  readEtcdPages,
+  watchEtcdChanges,
+  type EtcdRange,
+} from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
 import { readEtcdPlace, type EtcdStatus } from './place.ts';
 
@@ -41,6 +48,12 @@ export const openEtcdDriver: OpenDriver = async (endpoint, signal) => {
     signal.removeEventListener('abort', close);
   }
 };
+
+/** A text that looks like bytes in hex must not equal these bytes, so it gets one more backslash. */
+function showDistinctly(base64 = ''): string {
+  const text = decodeEtcdText(base64);
+  return /^\\+x[\da-f]+$/.test(text) && encodeEtcdText(text) === base64 ? `\\${text}` : text;
+}
 
 class EtcdDriver implements Driver {
   readonly #endpoint: Endpoint;
@@ -92,7 +105,7 @@ class EtcdDriver implements Driver {
     for await (const page of readEtcdPages(this.#gateway, range)) pages.push(page);
     const pairs = pages
       .flatMap(({ kvs = [] }) => kvs)
-      .map(({ key, value }) => [decodeEtcdText(key), decodeEtcdText(value)] as const);
+      .map(({ key, value }) => [showDistinctly(key), showDistinctly(value)] as const);
     return { place: readEtcdPlace(pages[0]!), pairs, tables: [] };
   }
 
