@@ -29,7 +29,7 @@ const login = encodeURIComponent(outsidePassword);
 const slowly = { deadlineMs: 60_000 };
 
 /** Starts a server that ends with the test. */
-function serve(command: readonly string[], signal: NodeJS.Signals = 'SIGKILL') {
+export function serve(command: readonly string[], signal: NodeJS.Signals = 'SIGKILL') {
   const [program, ...args] = [...(parentDeathCommand() ?? []), ...command];
   const start = () => {
     const child = spawn(program!, args, { stdio: 'ignore', cwd: '/' });
@@ -45,7 +45,7 @@ function serve(command: readonly string[], signal: NodeJS.Signals = 'SIGKILL') {
   };
 }
 
-async function findServer(engine: string): Promise<string> {
+export async function findServer(engine: string): Promise<string> {
   return (await findRealEngine(engine)!.find(process.env))!.server;
 }
 

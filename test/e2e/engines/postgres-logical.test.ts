@@ -4,6 +4,7 @@ import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
+import { connectAsApp } from './postgres-access.ts';
 
 const installation = (await isEngineInstalled('postgres')) ? await findPostgres(process.env) : null;
 const version = installation === null ? 0 : readMajorVersion(installation);
@@ -39,6 +40,51 @@ async function expectIndexToDiffer({ ok, say }: Shell): Promise<void> {
   await ok('expect', 'divergence.state = "equal"', '--within', '30s');
 }
 
+const otherSettings = [
+  "timezone = 'Asia/Tokyo'",
+  'datestyle = german',
+  'intervalstyle = iso_8601',
+  'extra_float_digits = -9',
+  'bytea_output = escape',
+  'search_path = s',
+  'quote_all_identifiers = on',
+  'standard_conforming_strings = off',
+  'lock_timeout = 1',
+  'statement_timeout = 500',
+];
+
+/** Leaves the nodes equal. */
+async function expectOnlyDataToCount(replab: Shell): Promise<void> {
+  const { ok, say } = replab;
+  const [first, second] = [await connectAsApp(replab, 'n1'), await connectAsApp(replab, 'n2')];
+  for (const app of [second, first])
+    await app.query(String.raw`create schema s; create table s.kinds (at timestamptz default '2026-02-01 12:00Z',
+      i interval default '1 day', f float8 default pi(), b bytea default '\x00ff', r regclass default 's.kinds', v int)`);
+  await first.query('insert into s.kinds default values');
+  await second.query(otherSettings.map((setting) => `alter role postgres set ${setting}`).join(';'));
+  await ok('wait', 'caught-up');
+
+  await second.query('begin; lock s.kinds');
+  const diff = say(['diff']);
+  const waiting = `select pg_stat_clear_snapshot(); select from pg_stat_activity
+    where usename = 'postgres' and wait_event_type = 'Lock' and clock_timestamp() > query_start + '0.6s'`;
+  await until('diff to outlast the limits of its role', async () => (await second.query(waiting)).length > 0);
+  await second.query('commit');
+  expect(await diff).toMatchObject({ exit: 0 });
+
+  await second.query('begin; lock s.kinds');
+  expect(await say(['diff', '--timeout', '5s'])).toMatchObject({
+    exit: 2,
+    stdout: expect.stringMatching(/n2 .*`--timeout`/),
+  });
+  await second.query('alter table s.kinds alter v type bigint, add check (v > 0); commit');
+  expect((await say(['diff'])).stdout).toMatch(
+    /v +integer +bigint\n.*no such definition +CHECK \(\(v > 0\)\)/,
+  );
+  await second.query('alter role postgres reset all');
+  for (const app of [first, second]) await app.query('drop schema s cascade');
+}
+
 describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
   test(
     'a subscriber differs by an index, waits for its table, halts at a duplicate, and never leads',
@@ -50,6 +96,7 @@ describe.skipIf(version < 15)('PostgreSQL with a logical log', () => {
       await ok('wait', 'caught-up', '--timeout', '60s');
       expect(await ok('get', 'x', '--read', 'n2')).toContain('copied');
       await expectIndexToDiffer(replab);
+      await expectOnlyDataToCount(replab);
       const created = await say(['sql', `${createTable}; insert into t values (1, 'a')`]);
       expect(created.stdout + created.stderr).toContain('does not copy CREATE TABLE');
       await awaitStatus(replab, /n2 halted.*"public.t" does not exist.*repeat the DDL/);

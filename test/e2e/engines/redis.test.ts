@@ -31,25 +31,56 @@ describe.skipIf(!(await isEngineInstalled('redis')))('Redis', { timeout: 180_000
     expect((await say(['cas', 'é', 'other', '1', '--at', 'n2', '--json'])).stdout).toContain('"not-leader"');
     const [leader, follower] = [await connect(await ok('url', 'n1')), await connect(await ok('url', 'n2'))];
     const members = Array.from({ length: 600 }, (_, i) => `m${i}`);
+    await follower.call(['CONFIG', 'SET', 'hll-sparse-max-bytes', '0', 'zset-max-listpack-entries', '0']);
     await leader.call(
+      ['PFADD', 'counted', ...members],
+      ['SETRANGE', 'long', '1100000', 'x'],
       ['SADD', 'set', ...members],
       ['HSET', 'hash', ...members],
       ['RPUSH', 'list', 'a', 'b'],
-      ['ZADD', 'zset', '1.5', 'a'],
+      ['ZADD', 'zset', '1.5', 'a', '-0', 'b'],
       ['XADD', 'stream', '*', 'a', 'b'],
       ['SELECT', '3'],
       ['SET', 'bytes', '\u00FE'],
     );
     await ok('wait', 'converged');
+    await follower.call(['PFCOUNT', 'counted']);
     await ok('diff');
+
+    const allow = async (...rights: readonly string[]): Promise<void> => {
+      for (const server of [leader, follower])
+        await server.call(['ACL', 'SETUSER', 'guest', 'on', '>secret', ...rights]);
+    };
+    await allow('~*', '+@read', '+info', '+ping', '+select');
+    const urls = [await ok('url', 'n1'), await ok('url', 'n2')];
+    await ok(
+      'attach',
+      '-c',
+      'guest',
+      urls.map((url) => url.trim().replace(/\/\/.*@/, '//guest:secret@')).join(),
+    );
+    await ok('diff', '-c', 'guest');
+    await allow('resetkeys', '~[^h]*', '-select');
+    expect(await say(['diff', '-c', 'guest'])).toMatchObject({
+      exit: 2,
+      stdout: expect.stringContaining('cannot compare hash, database 3: NOPERM'),
+    });
+    await ok('down', '-c', 'guest');
+
     // Neither byte is UTF-8, so a decoder would show both as the same character.
     await follower.call(
       ['CONFIG', 'SET', 'replica-read-only', 'no'],
+      ['PFADD', 'counted', 'another'],
+      ['SETRANGE', 'long', '1100000', 'y'],
+      ['XGROUP', 'CREATE', 'stream', 'readers', '0'],
+      ['SET', 'list', '(list) "a", "b"'],
       ['SELECT', '3'],
       ['SET', 'bytes', '\u00FF'],
     );
     const different = await say(['diff']);
     expect([different.exit, different.stdout]).toEqual([1, expect.stringContaining('(db 3) bytes')]);
+    for (const key of ['counted', 'long', 'stream', 'list'])
+      expect(different.stdout).toMatch(new RegExp(`n2 +${key} +diverged`));
     await until('the digests differ', async () => (await say(['status'])).stdout.includes('diverged'));
   });
 
