@@ -31,6 +31,7 @@ const summaries: Readonly<Record<string, string>> = {
   mariadb: 'MariaDB as the engine: versions, settings and limits',
   etcd: 'etcd as the engine: versions, settings and limits',
   attaching: 'watch and test a database cluster that runs elsewhere',
+  comparing: 'what diff compares on each engine, and when it cannot tell',
   redis: 'connect any Redis client to the built-in nodes',
   scripts: 'exit codes, JSON and expectations',
   library: 'clusters in tests of JavaScript and TypeScript',
