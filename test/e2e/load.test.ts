@@ -139,7 +139,7 @@ describe('load', () => {
     });
   });
 
-  test('one that is interrupted ends in good order', async () => {
+  test('one that is interrupted, or whose history is full, ends in good order', async () => {
     const own = await cluster('--nodes', '2');
     const started = own.start(['load', 'register', '--for', '10m']);
     await until('it goes on', () => readFileSync(historyOf(own, 'l1'), 'utf8').includes('"type":"ok"'));
@@ -147,6 +147,12 @@ describe('load', () => {
     expect(await started.ended).toMatchObject({ exit: 130 });
     expect(await own.ok('events', '--name', 'load-stopped')).toMatch(/id=l1 {2}ops=\d+ /);
     expect(await own.json('check', 'l1', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
+
+    await own.ok('load', 'register', '--background', '--max-history', '20KB', '--settle', '1m');
+    await until('it ends', async () => (await own.ok('load', 'ls')).includes('ended (limit of history)'));
+    expect(await own.ok('load', 'stop')).toContain('its history reached the size of --max-history');
+    expect(readFileSync(historyOf(own, 'l2')).length).toBeLessThan(40_000);
+    expect(await own.json('check', 'l2', '--as', 'convergence')).toMatchObject({ verdict: 'valid' });
   });
 
   test('ids go on over down and up; too little done is thin', async () => {

@@ -42,7 +42,9 @@ export function loadInBackground(context: Context, asked: AskedLoad): Promise<Do
 export function stopLoad(context: Context, asked: string | null): Promise<DocumentResult> {
   return withCluster(opening(context), async (cluster) => {
     context.progress('waiting for the last operations, and for all nodes to catch up');
-    const { id, changed, event } = await cluster.request('load-stop', { id: asked });
+    const { id, changed, event } = await cluster.request('load-stop', {
+      id: asked ?? (await findEndedAtLimit(cluster)),
+    });
     const document = await documentOf(cluster, id);
     return {
       kind: 'document',
@@ -51,6 +53,13 @@ export function stopLoad(context: Context, asked: string | null): Promise<Docume
       next: afterLoad(cluster.name, document),
     };
   });
+}
+
+/** The newest load, if none runs and it has ended at a limit. Its user expects that it still runs. */
+async function findEndedAtLimit(cluster: ClusterConnection): Promise<string | null> {
+  const id = historiesOf(cluster.dir).findLast(isLoadId);
+  if (id === undefined || (await cluster.request('loads', {})).loads.length > 0) return null;
+  return readLoadReport(cluster, id)?.limit ? id : null;
 }
 
 async function documentOf(cluster: ClusterConnection, id: string): Promise<LoadDocument> {
@@ -70,6 +79,7 @@ interface Listed {
   readonly id: string;
   /** `lost`: its process was killed. */
   readonly state: 'running' | 'ended' | 'lost';
+  readonly limit: LoadDocument['limit'];
   readonly workload: string | null;
   readonly pid: number | null;
   readonly ops: number | null;
@@ -91,6 +101,7 @@ export function listLoads(context: Context): Promise<DocumentResult> {
       return {
         id,
         state,
+        limit: document?.limit ?? null,
         workload: plan?.workload ?? document?.workload ?? null,
         pid,
         ops: document?.ops ?? null,
@@ -117,11 +128,11 @@ export function listLoads(context: Context): Promise<DocumentResult> {
 
 const paints = { running: 'good', ended: 'dim', lost: 'caution' } as const;
 
-function rowOf({ id, state, workload, ops, ok, okPerS, pid }: Listed): readonly TableCell[] {
+function rowOf({ id, state, limit, workload, ops, ok, okPerS, pid }: Listed): readonly TableCell[] {
   const number = (one: number | null): string => (one === null ? '-' : String(Math.round(one)));
   return [
     { text: id, paint: 'bold' },
-    { text: state, paint: paints[state] },
+    { text: limit === null ? state : `${state} (limit of ${limit})`, paint: paints[state] },
     workload ?? '?',
     number(ops),
     number(ok),

@@ -10,7 +10,8 @@ import {
 } from '../../cluster/client/session/read-policy.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import type { LoadPlan } from '../../cluster/control/load-plan.ts';
+import { exactSize, parseSize } from '../../lib/size.ts';
+import { loadLimits, type LoadPlan } from '../../cluster/control/load-plan.ts';
 import { findModeOf } from '../../cluster/engines/engines.ts';
 import type { Workload } from '../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../verify/workloads/workloads.ts';
@@ -29,12 +30,28 @@ const asPrefix: Option<string> = {
   parse: (given = 'u') => parseIdentity(given),
 };
 
+const largestHistory = exactSize(loadLimits.historyBytes);
+
+const maxHistory: Option<number | null> = {
+  placeholder: 'SIZE',
+  summary: `end the load when its history has this size; ${exactSize(loadLimits.endlessHistoryBytes)} for a load without an end, else ${largestHistory}`,
+  fallback: null,
+  parse(given) {
+    if (given === undefined) return null;
+    const bytes = parseSize(given) ?? 0;
+    if (bytes < 10_000 || bytes > loadLimits.historyBytes)
+      throw new UsageError(`a size from 10KB to ${largestHistory}`);
+    return bytes;
+  },
+};
+
 /** The options that describe a load. */
 export const loadOptions = {
   clients: integerOr('number of clients', 1, 10_000, 10),
   rate: rate('operations per second of all clients together, such as 200/s, or max for no limit'),
   for: lasting('how long the load runs; 5s if --ops is not given'),
-  ops: integer('N', 'number of operations', 1, 1_000_000),
+  ops: integer('N', 'number of operations', 1, loadLimits.operations),
+  'max-history': maxHistory,
   keys: integerOr('number of keys in use at the same time', 1, 100_000, 10),
   reads: share('share of reads, such as 50%; the default depends on the workload'),
   read: completing(
@@ -75,6 +92,7 @@ export function planOf(
     ratePerS,
     forMs: options.for ?? (ops === null && !endless ? defaultForMs : null),
     ops,
+    ...(options['max-history'] !== null && { historyBytes: options['max-history'] }),
     keys,
     seed,
     reads: options.reads ?? workloads[workload].reads,

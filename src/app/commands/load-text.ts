@@ -7,6 +7,11 @@ import { count } from '../../lib/text.ts';
 import type { Style } from './style.ts';
 import { listVisibility } from './visibility-text.ts';
 
+const limitTexts = {
+  history: 'the load ended because its history reached the size of --max-history',
+  operations: 'the load ended because it reached the limit of a million operations',
+};
+
 export function loadText(report: LoadReport, style: Style): string {
   const { id, workload, plan, mode, tookMs, ok, refused, unknown, okPerS, readsAt, errors, thin } = report;
   const bad = [
@@ -22,6 +27,7 @@ export function loadText(report: LoadReport, style: Style): string {
     ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
     ...anomalyLines(report, style),
     ...stalenessLines(report, style),
+    ...(report.limit ? [style.caution(`  ${limitTexts[report.limit]}`)] : []),
     ...undecidedLine(report, style),
     ...(report.doubt === null ? [] : [style.caution(`  in the end ${report.doubt}`)]),
     ...(report.notBegun > 0

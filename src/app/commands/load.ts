@@ -22,7 +22,7 @@ export const loadCommand = defineCommand({
     `Workloads:\n${workloadNames.map((name) => `  ${name}\n      ${workloads[name].summary}`).join('\n')}`,
     'All operations and their results are recorded as a history, and at the end the load reads every key from every node that has caught up. `replab check` checks the history. The keys begin with the id of the load, so they are new.',
     'With a rate, operations start at fixed times, also while earlier ones are slow, and their latency counts from these times. With `--rate max`, each client sends its next operation as soon as it has an answer.',
-    '`--background`: the load runs in its own process until `load stop`, `--for` or `down`. The command prints the id of the load after the first acknowledged operation. If there is none within --timeout, it ends with exit 5 and the reason. `load stop` ends the load and prints its report.',
+    '`--background`: the load runs in its own process until `load stop`, `--for`, `--max-history`, a million operations or `down`. The command prints the id of the load after the first acknowledged operation. If there is none within --timeout, it ends with exit 5 and the reason. `load stop` ends the load and prints its report.',
     'Anomalies are counted by the rules of `check`. Latencies are those of acknowledged operations. In `--json`, `windows` has the figures of each second, so that you can compare before, during and after a fault.',
   ],
   args: {

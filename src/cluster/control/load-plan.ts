@@ -10,6 +10,8 @@ export interface LoadPlan {
   readonly forMs: number | null;
   /** How many operations the load sends; null: no limit. */
   readonly ops: number | null;
+  /** The load ends when its history has this size. Without it, `loadLimits` decides. */
+  readonly historyBytes?: number;
   readonly keys: number;
   readonly seed: number;
   /** The share of reads, from 0 to 1. */
@@ -35,3 +37,12 @@ export interface LoadPlan {
   /** With fewer acknowledged operations than this, the result is inconclusive. */
   readonly min: number;
 }
+
+/** The sizes leave room for the final reads below the largest history that `check` reads. */
+export const loadLimits = {
+  /** All operations stay in memory until the end, when they are checked. */
+  operations: 1_000_000,
+  historyBytes: 300_000_000,
+  /** For a load without `forMs` and `ops`, which its user may have forgotten. */
+  endlessHistoryBytes: 50_000_000,
+} as const;

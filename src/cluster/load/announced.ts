@@ -19,7 +19,7 @@ export interface Announced {
   readonly event: number;
 }
 
-export interface AnnouncedOptions extends Omit<LoadRunOptions, 'id' | 'startTMs'> {
+export interface AnnouncedOptions extends Omit<LoadRunOptions, 'id' | 'startTMs' | 'interrupted'> {
   onBegin?(id: string, event: number): void;
 }
 
@@ -57,7 +57,13 @@ export async function runAnnounced(
   const { id, event: began, tMs } = await begun.promise;
   onBegin?.(id, began);
   const stopSignal = AbortSignal.any([signal, stopped.signal]);
-  const report = await runLoad(cluster, plan, { ...options, signal: stopSignal, id, startTMs: tMs });
+  const report = await runLoad(cluster, plan, {
+    ...options,
+    signal: stopSignal,
+    interrupted: signal,
+    id,
+    startTMs: tMs,
+  });
   const [clusterEnd] = clusterEnds;
   if (clusterEnd !== undefined) throw clusterEnd;
   const document: LoadDocument = { schema: 'replab.load/1', cluster: cluster.name, ...report };
@@ -85,6 +91,7 @@ function figuresOf({
   reads,
   writes,
   staleReads,
+  limit,
 }: LoadReport): Facts {
   return {
     ops,
@@ -96,5 +103,6 @@ function figuresOf({
     readP50Ms: reads.latencyMs.p50,
     writeP50Ms: writes.latencyMs.p50,
     staleReads,
+    ...(limit !== null && { limit }),
   };
 }

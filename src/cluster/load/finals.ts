@@ -11,8 +11,8 @@ import type { FinalPage, Generator, Workload } from '../../verify/workloads/work
 import { doubtSilentNodes, type FinalPlan, type FinalReading } from './final-reading.ts';
 import type { HistoryFile } from './history-file.ts';
 import { loadRules } from './modes.ts';
+import { readSteadyPages } from './steady-pages.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import type { Missing } from '../client/condition.ts';
 import { waitFor } from '../client/wait-for.ts';
 
 export interface Finals {
@@ -35,9 +35,12 @@ export interface FinalsOptions {
   /** The first process number that no client has used. */
   readonly process: number;
   readonly plan: Pick<LoadPlan, 'settleMs' | 'levels' | 'repair'>;
+  readonly interrupted: AbortSignal;
 }
 
 const pageKeys = 1000;
+/** After an interruption, healthy nodes still have this long to catch up. */
+const lastWaitMs = 2000;
 
 /**
  * Reads every key at every node, and bypasses all faults. First it waits until no node is behind, at most `settleMs`.
@@ -49,21 +52,24 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     plan: { settleMs, levels, repair },
   } = options;
   const rules = isOnRealEngine(cluster.spec) ? null : loadRules(cluster.spec.mode);
-  const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs)) === true;
-  const settled = await settle(cluster, settleMs);
-  const { readings, doubt } =
-    rules?.planFinals({ ...settled, options: { ...settled.options, ...levels } }) ??
-    planByNode(cluster, settled);
-  const keys = options.generator.keys();
-  const operations: Operation[] = [];
-  const nodes: string[] = [];
-  let { process } = options;
-  for (const reading of readings) {
-    const read = await readTogether(options, reading, keys, process);
-    process += reading.nodes.length * keys.length;
-    nodes.push(...read.nodes);
-    operations.push(...read.operations);
-  }
+  let interruptedMs: number | undefined;
+  const mustEnd = (): boolean =>
+    options.interrupted.aborted && performance.now() - (interruptedMs ??= performance.now()) > lastWaitMs;
+  const isRepaired = repair === true && (await rules?.repairAtEnd?.(cluster, settleMs, mustEnd)) === true;
+  const endMs = performance.now() + settleMs;
+  const plan = (seen: Snapshot): FinalPlan => {
+    if (!areSettled(seen) && mustEnd() && performance.now() < endMs)
+      return { readings: [], doubt: 'the load was interrupted before all nodes had caught up' };
+    return (
+      rules?.planFinals({ ...seen, options: { ...seen.options, ...levels } }) ?? planByNode(cluster, seen)
+    );
+  };
+  const settled = await settle(cluster, endMs, mustEnd);
+  const { nodes, operations, doubt } = await recordFinalReads(
+    options,
+    plan(settled),
+    async () => plan(await settle(cluster, endMs, mustEnd)).readings,
+  );
   const logs = await readLogRecords(await cluster.freshSnapshot(), cluster.name);
   options.history.endWith(logs);
   const isBlind = nodes.length === 0 && logs.every(({ log }) => log === null);
@@ -77,15 +83,15 @@ function noneRead({ nodes }: Snapshot): string {
     : 'no node was known to have all writes, so replab cannot tell whether writes are lost';
 }
 
-async function settle(cluster: ClusterConnection, settleMs: number): Promise<Snapshot> {
-  const findMissing = (seen: Snapshot): Missing =>
-    nodesToAwait(seen).every(isSettled) ? null : 'a node is behind';
-  return (await waitFor(cluster.freshSnapshot, findMissing, settleMs)).snapshot;
+async function settle(cluster: ClusterConnection, endMs: number, mustEnd: () => boolean): Promise<Snapshot> {
+  const findMissing = (seen: Snapshot): string | null =>
+    areSettled(seen) || mustEnd() ? null : 'a node is behind';
+  return (await waitFor(cluster.freshSnapshot, findMissing, endMs - performance.now())).snapshot;
 }
 
 /** Nodes that are down or paused do not catch up, so they are not waited for. */
-function nodesToAwait({ nodes }: Snapshot): readonly NodeView[] {
-  return nodes.filter(({ state }) => state === 'running' || state === 'starting');
+function areSettled({ nodes }: Snapshot): boolean {
+  return nodes.filter(({ state }) => state === 'running' || state === 'starting').every(isSettled);
 }
 
 function isSettled({ state, replicas }: NodeView): boolean {
@@ -117,15 +123,16 @@ function planByNode(cluster: ClusterConnection, snapshot: Snapshot): FinalPlan {
 }
 
 /**
- * Reads all keys at some nodes; a node that does not answer is left out. Each key is an operation of its own at each
+ * Reads all keys at the nodes of the plan; a node that does not answer is left out. Each key is an operation of its own at each
  * node, and all of them are open while the nodes are read.
  */
-async function readTogether(
-  { prefix, workload, history }: FinalsOptions,
-  { nodes, read }: FinalReading,
-  keys: readonly string[],
-  process: number,
-): Promise<Pick<Finals, 'nodes' | 'operations'>> {
+async function recordFinalReads(
+  { prefix, workload, history, generator, process }: FinalsOptions,
+  { readings, doubt }: FinalPlan,
+  planAgain: () => Promise<FinalPlan['readings']>,
+): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'>> {
+  const keys = generator.keys();
+  const nodes = readings.flatMap((reading) => reading.nodes);
   const open = nodes.map((node, place) =>
     keys.map((key, i) => ({
       key,
@@ -139,9 +146,9 @@ async function readTogether(
       }),
     })),
   );
-  const pages = await read(`${prefix}/`);
+  const pages = await readSteadyPages(readings, `${prefix}/`, planAgain);
   const ended = open.map((own, place) => {
-    const page = pages[place] ?? null;
+    const page = pages?.[place] ?? null;
     const node = nodes[place]!;
     const all = own.map(({ key, operation }) =>
       page === null
@@ -151,8 +158,9 @@ async function readTogether(
     return page === null ? [] : all;
   });
   return {
-    nodes: nodes.filter((node, place) => node !== null && (pages[place] ?? null) !== null) as string[],
+    nodes: nodes.filter((node, place) => node !== null && (pages?.[place] ?? null) !== null) as string[],
     operations: ended.flat(),
+    doubt: pages === null ? 'late writes still changed the data, so no value is final' : doubt,
   };
 }
 

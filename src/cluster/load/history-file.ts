@@ -41,6 +41,7 @@ export class HistoryFile {
   #failure: Error | null = null;
   #events = 0;
   #operations = 0;
+  #writtenBytes = 0;
 
   /** `header` may have fields that checkers do not use. */
   constructor(path: string, header: Header & Readonly<Record<string, unknown>>, nowMs: () => number) {
@@ -53,6 +54,11 @@ export class HistoryFile {
     }
     this.#write({ schema: 'replab.history/1', ...header });
     this.flush();
+  }
+
+  /** About the size of the file, with the lines that wait. */
+  get bytes(): number {
+    return this.#writtenBytes + this.#lines.length;
   }
 
   begin({ process, session, f, key, value, final }: Begun): OpenOperation {
@@ -114,7 +120,7 @@ export class HistoryFile {
     this.#lines = '';
     if (lines === '' || this.#failure !== null) return;
     try {
-      writeSync(this.#file, lines);
+      this.#writtenBytes += writeSync(this.#file, lines);
     } catch (error) {
       this.#failure = stateFileError(this.path, error);
     }

@@ -12,7 +12,7 @@ export interface LoadRules {
   /** Chooses the final reads, once the nodes agree or the time for that is over. */
   planFinals(snapshot: Snapshot): FinalPlan;
   /** For `--repair`. True if all replicas must be equal afterwards. */
-  repairAtEnd?(cluster: ClusterConnection, settleMs: number): Promise<boolean>;
+  repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
   watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;
 }
 

@@ -69,6 +69,8 @@ export interface LoadReport extends LoadTally, Anomalies {
    * them.
    */
   readonly notBegun: number;
+  /** The limit that ended the load; null if it ended as planned, or was stopped. */
+  readonly limit: 'history' | 'operations' | null;
   readonly okPerS: number;
   readonly reads: Side;
   readonly writes: Side;
@@ -108,6 +110,7 @@ export interface Measured {
   readonly startTMs: number;
   readonly tookMs: number;
   readonly notBegun: number;
+  readonly limit: LoadReport['limit'];
   readonly nodes: readonly string[];
   readonly recorded: readonly Recorded[];
   readonly found: Found;
@@ -130,6 +133,7 @@ export function reportOf(measured: Measured): LoadReport {
     startTMs,
     tookMs: Math.round(tookMs),
     notBegun: measured.notBegun,
+    limit: measured.limit,
     ...all,
     okPerS: perS(all.ok, tookMs),
     reads: sideOf(reads, tookMs),

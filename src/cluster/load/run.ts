@@ -3,7 +3,7 @@ import { openAxisClock } from '../client/axis-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { modeRules } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors.ts';
-import type { LoadPlan } from '../control/load-plan.ts';
+import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import { paths } from '../control/state-dir.ts';
 import type { SubjectKind } from '../../verify/checkers/subject.ts';
 import type { Header, Operation } from '../../verify/history/operation.ts';
@@ -30,12 +30,11 @@ export interface LoadRunOptions {
   readonly startTMs: number;
   /** Ends the load early, but waits for the operations in progress. */
   readonly signal: AbortSignal;
+  /** Also shortens the wait before the final reads. */
+  readonly interrupted: AbortSignal;
   /** Called with every operation that is over. */
   onDone(recorded: Recorded, atMs: number): void;
 }
-
-/** All operations stay in memory until the end, when they are checked. */
-const mostOperations = 1_000_000;
 
 /** Runs a load to its end. Errors of operations are part of the result; only a full disk makes it throw. */
 export async function runLoad(
@@ -60,10 +59,17 @@ export async function runLoad(
   const watch = loadRules(opening.mode)?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
   try {
     const recorded: Recorded[] = [];
-    const pace = createPace(plan, nowMs, AbortSignal.any([options.signal, live.gone]), mostOperations);
+    const full = new AbortController();
+    const pace = createPace(
+      plan,
+      nowMs,
+      AbortSignal.any([options.signal, live.gone, full.signal]),
+      loadLimits.operations,
+    );
     const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs, watch };
     const sessions = await runClients(dependencies, (one) => {
       recorded.push(one);
+      if (history.bytes >= findHistoryLimit(plan)) full.abort();
       options.onDone(one, nowMs());
     });
     const tookMs = nowMs();
@@ -75,6 +81,7 @@ export async function runLoad(
       history,
       process: (recorded.length + 1) * plan.clients * plan.pipeline,
       plan,
+      interrupted: options.interrupted,
     });
     const happened = await listHappened(cluster, opening, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
@@ -92,6 +99,7 @@ export async function runLoad(
       startTMs,
       tookMs,
       notBegun: pace.notBegun(),
+      limit: nameLimit(plan, recorded.length, full.signal.aborted),
       nodes: [...new Set([...opening.nodes.map((node) => node.id), ...finals.logs.map(({ node }) => node)])],
       recorded,
       found,
@@ -105,6 +113,16 @@ export async function runLoad(
     live.close();
     history.close();
   }
+}
+
+function findHistoryLimit({ historyBytes, forMs, ops }: LoadPlan): number {
+  return historyBytes ?? loadLimits[forMs === null && ops === null ? 'endlessHistoryBytes' : 'historyBytes'];
+}
+
+function nameLimit({ ops }: LoadPlan, done: number, isFull: boolean): LoadReport['limit'] {
+  if (done === ops) return null;
+  if (done === loadLimits.operations) return 'operations';
+  return isFull ? 'history' : null;
 }
 
 async function listHappened(

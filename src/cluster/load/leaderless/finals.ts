@@ -75,13 +75,21 @@ function pageAt(
 }
 
 /** True if all replicas were compared, and no hint or message was left that could change one of them afterwards. */
-export async function repairAtEnd(cluster: ClusterConnection, settleMs: number): Promise<boolean> {
+export async function repairAtEnd(
+  cluster: ClusterConnection,
+  settleMs: number,
+  mustEnd: () => boolean,
+): Promise<boolean> {
   const handedOff = leaderlessConditions['handed-off'].create([]);
   const { snapshot, missing } = await waitFor(
     cluster.freshSnapshot,
-    (seen) => (seen.nodes.some(({ pending }) => (pending ?? 0) > 0) ? 'writes are open' : handedOff(seen)),
+    (seen) => {
+      if (mustEnd()) return null;
+      return seen.nodes.some(({ pending }) => (pending ?? 0) > 0) ? 'writes are open' : handedOff(seen);
+    },
     settleMs,
   );
+  if (mustEnd()) return false;
   try {
     const { skipped } = await cluster.request('repair', { nodes: [] });
     return missing === null && snapshot.faults.length === 0 && skipped.length === 0;
