@@ -30,12 +30,13 @@ const entryPoints: Readonly<Record<string, string>> = {
   reaper: 'src/cluster/supervisor/reaper.ts',
 };
 
-/** These start with each cluster or load, and use most of their code. */
+/** These start with each cluster or load, or while a node waits, and use most of their code. */
 const processes: readonly Precompiled[] = [
   { name: 'supervisor', source: 'src/cluster/supervisor/main.ts' },
   { name: 'proxy', source: 'src/cluster/proxy/worker.ts' },
   { name: 'load', source: 'src/cluster/load/main.ts' },
   { name: 'node', source: 'src/node/process/main.ts', flags: nodeFlags },
+  { name: 'sql-trial', source: 'src/node/store/time-limit/main.ts' },
 ];
 
 const options = {

@@ -32,3 +32,6 @@ export const maxHoldMs = 3_600_000;
 
 /** The results of one request of SQL have at most this many rows, and about this many characters. One row always fits. */
 export const maxResult = { rows: 10_000, chars: 4 * 1024 * 1024 };
+
+/** The memory of the process that tries a request of SQL. A runaway sort would fill the machine within its time limit. */
+export const maxSqlMemoryBytes = 1024 * 1024 * 1024;

@@ -160,6 +160,8 @@ export type RefusedCode =
   | 'sql-error'
   /** SQLite would run the statement, but a node that shares its transactions among clients cannot. */
   | 'sql-not-allowed'
+  /** The request has run for longer than the node allows. */
+  | 'sql-time-limit'
   /** The log does not yet contain what the client has seen. */
   | 'behind'
   /** The log will never contain what the client has seen, because it is not part of this log's history. */

@@ -1,5 +1,6 @@
 import { formatDuration, parseDuration } from '../lib/duration.ts';
 import type { OptionSpec } from './mode.ts';
+import type { ModeOptions } from './protocol.ts';
 
 const hourMs = 3_600_000;
 
@@ -29,6 +30,19 @@ export const electionTimeout: OptionSpec = {
   // Nodes send heartbeats every 100 ms, or less often.
   check: durationFrom(300),
 };
+
+export const sqlTimeLimit: OptionSpec = {
+  name: 'sql-time-limit',
+  placeholder: 'DURATION',
+  summary: 'after how long a node ends a request of SQL',
+  fallback: '10s',
+  live: false,
+  check: durationFrom(100),
+};
+
+export function readSqlTimeLimit(options: ModeOptions): number {
+  return parseDuration(options[sqlTimeLimit.name] ?? sqlTimeLimit.fallback)!;
+}
 
 /** A live option that takes one of some words. The first word is the default. */
 export function wordOption(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {

@@ -5,7 +5,7 @@ import type { DiskId } from './node-id.ts';
 import type { Epoch, Containment, EpochStart, Position } from './position.ts';
 import type { Result, StateReadOp, WriteOp } from './request.ts';
 import type { Snapshots } from './snapshots.ts';
-import type { OrRefused, SqlTables } from './sql/tables.ts';
+import type { OrRefused, SqlTables, SqlText } from './sql/tables.ts';
 import type { Versions } from './versions.ts';
 import type { Assignment } from './write-plan.ts';
 
@@ -168,6 +168,8 @@ export interface HostStore extends Store {
   recover(): void;
   /** Call it between two turns. */
   checkpoint(): Checkpoint;
+  /** Whether the request costs far less after the commit of the open turn. */
+  prefersNewTurn?(text: SqlText): boolean;
   close(): void;
   /** Like `close`, for a disk that will not be opened again: nothing has to be made durable. */
   abandon(): void;

@@ -33,7 +33,7 @@ describe('the same workload under the four kinds of log', () => {
 });
 
 test('a query shows values without doubt, and a held transaction commits after its command has ended', async () => {
-  const { ok, json, say } = await cluster('--nodes', '1');
+  const { ok, json, say } = await cluster('--nodes', '1', '--sql-time-limit', '300ms');
   await ok('sql', 'CREATE TABLE t (v)');
   const insert = "INSERT INTO t VALUES (NULL), ('NULL'), (x'00ff'), (1.0), ('a' || char(27))";
   expect(await json('sql', insert, '--hold', '300ms', '--background')).toMatchObject({ kind: 'open' });
@@ -45,6 +45,9 @@ test('a query shows values without doubt, and a held transaction commits after i
   expect(await json('sql', 'COMMIT')).toMatchObject({ changed: 1 });
   const refused = await say(['sql', 'DELETE FROM t; DELETE FROM u']);
   expect(refused).toMatchObject({ exit: 8, stderr: expect.stringContaining('no such table: u') });
+  const runaway = await say(['sql', `DELETE FROM t WHERE v = 6; SELECT count(*) FROM t${', t'.repeat(20)}`]);
+  expect(runaway).toMatchObject({ exit: 8, stderr: expect.stringContaining('The limit is 300ms.') });
+  expect(await json('sql', 'SELECT count(*) FROM t')).toMatchObject({ value: 6 });
 });
 
 test('a follower halts at a statement that fails there, and skip lets it go on', async () => {

@@ -30,6 +30,8 @@ export interface UpOptions extends Settings {
   readonly pageSize?: string | number;
   /** With a trigger log: the tables and columns that followers get, such as `users.id,users.name,orders`. */
   readonly publish?: string;
+  /** After how long a node ends a request of SQL. */
+  readonly sqlTimeLimit?: Duration;
 }
 
 /** A duration as on the command line: `250ms`, `10s`, `1m`. */

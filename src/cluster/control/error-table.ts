@@ -49,6 +49,7 @@ export const refusedCodes = {
   unsupported: 'unsupported',
   'sql-error': 'sql-error',
   'sql-not-allowed': 'sql-not-allowed',
+  'sql-time-limit': 'sql-time-limit',
   behind: 'not-seen-yet',
   'write-lost': 'write-lost',
   'cross-shard': 'cross-shard',

@@ -91,6 +91,12 @@ export const nodeErrors = {
     (f) => detail(f, 'It could harm the writes of other clients.'),
     '`replab help log-kinds` lists the limits of SQL.',
   ),
+  'sql-time-limit': row(
+    refused,
+    'The node has ended the statement at its time limit.',
+    (f) => `${detail(f, 'It ran too long.')} No statement of the request has changed anything.`,
+    'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. A new cluster can have a higher `--sql-time-limit`.',
+  ),
   'not-an-integer': row(
     refused,
     (f) => `${f.key ?? 'The value'} is not an integer.`,

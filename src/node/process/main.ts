@@ -7,6 +7,7 @@ import { unreachable } from '../../lib/assert.ts';
 import { readLogFormat } from '../../replication/log-kinds.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { TraceEvent } from '../../replication/protocol.ts';
+import { readSqlTimeLimit } from '../../replication/shared-options.ts';
 import { openDisk } from '../store/shard-store.ts';
 import { StoreError } from '../store/store-error.ts';
 import type { FromNode, NodeInit, ToNode, MemberAddresses } from './ipc.ts';
@@ -82,6 +83,7 @@ async function startNode(init: NodeInit): Promise<void> {
     setting: {
       format: readLogFormat(init.options, init.self),
       node: init.self,
+      timeLimitMs: readSqlTimeLimit(init.options),
       wall: () => machine.clock.wall(),
     },
   });

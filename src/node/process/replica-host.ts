@@ -59,6 +59,10 @@ export class ReplicaHost {
       clock,
       first: [this.#operators, transport.lane('ctl', shard)],
       rest: [transport.lane('log', shard), transport.lane('bulk', shard), requests],
+      prefersNewTurn: (input) =>
+        input.type === 'request' &&
+        'sql' in input.request.op &&
+        store.prefersNewTurn?.(input.request.op) === true,
       applyEffects: (effects) => this.#applyEffects(effects),
     });
   }

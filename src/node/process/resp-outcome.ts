@@ -79,6 +79,7 @@ const sentences = {
   unsupported: 'this replication mode does not support the operation',
   'sql-error': 'SQLite has refused the statement',
   'sql-not-allowed': 'this node does not run the statement',
+  'sql-time-limit': 'this node has ended the statement at its time limit',
   behind: 'this node does not yet have the entries that the client has seen',
   'write-lost': "this node's log has other entries in place of those that the client has seen",
   'cross-shard': 'the keys are in different shards; a tag as in cart:{alice} keeps keys together',

@@ -23,6 +23,8 @@ export interface TurnLoopOptions {
   readonly first: readonly Source[];
   /** The other sources, which are served in turn. */
   readonly rest: readonly Source[];
+  /** Whether the open turn should end before this input. */
+  prefersNewTurn?(input: Input): boolean;
   /** Called with the effects of each turn, in order. The loop itself sets the timers. */
   applyEffects(effects: readonly Effect[]): void;
 }
@@ -48,6 +50,8 @@ export class TurnLoop {
   /** The last turn did not take all inputs that had arrived. */
   #backlog = false;
   #longestMs = 0;
+  /** The first input of the next turn. */
+  #postponed: TakenInput | null = null;
 
   constructor(options: TurnLoopOptions) {
     this.#options = options;
@@ -107,6 +111,7 @@ export class TurnLoop {
 
   #hasInput(): boolean {
     const { first, rest } = this.#options;
+    if (this.#postponed !== null) return true;
     return first.some((source) => source.waiting > 0) || rest.some((source) => source.waiting > 0);
   }
 
@@ -136,6 +141,10 @@ export class TurnLoop {
     ) {
       const taken = this.#takeInput(at);
       if (taken === null) break;
+      // It is set first, so that an error of the store does not lose the input.
+      this.#postponed = taken;
+      if (inputs > 0 && this.#options.prefersNewTurn?.(taken.input) === true) break;
+      this.#postponed = null;
       inputs += 1;
       bytes += taken.bytes;
       yield taken.input;
@@ -146,6 +155,7 @@ export class TurnLoop {
 
   #takeInput(at: Clock): TakenInput | null {
     const { first, rest } = this.#options;
+    if (this.#postponed !== null) return { ...this.#postponed, input: { ...this.#postponed.input, ...at } };
     for (const source of first) {
       const taken = source.take(at);
       if (taken !== null) return taken;

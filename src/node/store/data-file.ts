@@ -32,6 +32,7 @@ import type { SqlSetting } from './sql/user-connection.ts';
 import type { TableStore } from './table-store.ts';
 import type { DiskState } from './disk.ts';
 import { corruptStore } from './store-error.ts';
+import { LimitedTables } from './time-limit/limited-tables.ts';
 import { transactionOf, type Transaction } from './transaction.ts';
 import { versionRows, versionSchema } from './version-rows.ts';
 
@@ -46,6 +47,7 @@ export interface DataFile {
   /** Replaces the state in memory with the state on disk. */
   reload(): void;
   checkpoint: TableStore['checkpoint'];
+  needsTrial: LimitedTables['needsTrial'];
   limitPages(pages: number | null): void;
   /** This number changes when another connection writes to the file. */
   fileVersion(): number;
@@ -110,6 +112,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
   const pages = setting.format.kind === 'wal' ? new PageTables(parts, pageFile, setting) : null;
   const tables = pages ?? new RowTables(parts, setting);
   const copies = new SqliteCopyTables({ ...parts, capture, tables, format: setting.format });
+  const limited = new LimitedTables(tables, setting);
   const medium: Medium = {
     turn,
     head,
@@ -117,7 +120,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
     atomically: savepointOf(sql, capture),
     logKind: setting.format.kind,
     kv: pages?.kv ?? kvRows(sql, capture, transaction.read),
-    tables,
+    tables: limited,
     ...(pages !== null && { commitPages: () => pages.commitPages() }),
     log: logRows(sql),
     dedupe: dedupeRows(sql),
@@ -147,6 +150,7 @@ function createDataFile(sql: DatabaseSync, options: DataFileOptions): DataFile {
       log.startTurn();
     },
     checkpoint: () => tables.checkpoint(),
+    needsTrial: (text) => limited.needsTrial(text),
     limitPages: (count) => sql.exec(`pragma max_page_count = ${count ?? sqliteMaxPages}`),
     fileVersion: () => (version.get() as { readonly data_version: number }).data_version,
     disableSyncs: () => sql.exec('pragma synchronous = off'),

@@ -1,6 +1,7 @@
 import { assert } from '../../lib/assert.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { Snapshots } from '../../replication/snapshots.ts';
+import type { SqlText } from '../../replication/sql/tables.ts';
 import type { Checkpoint, HostStore, Local, Log, State } from '../../replication/store.ts';
 import type { TurnState } from '../../replication/store-medium.ts';
 import type { Versions } from '../../replication/versions.ts';
@@ -113,6 +114,11 @@ class ShardStore implements SqliteStore {
     const data = this.#data;
     if (data === null || this.#stale) throw new Error('the store has not recovered from a failed turn');
     return { at: data.state.applied(), ...data.checkpoint() };
+  }
+
+  prefersNewTurn(text: SqlText): boolean {
+    const data = this.#openData;
+    return data.transaction.begun && data.needsTrial(text);
   }
 
   close(): void {

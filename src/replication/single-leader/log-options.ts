@@ -2,7 +2,7 @@ import { defaultPageSize, logKinds, parsePublication, readLogFormat } from '../l
 import type { OptionSpec } from '../mode.ts';
 import { isNodeId } from '../node-id.ts';
 import type { ModeOptions } from '../protocol.ts';
-import { fixedWordOption } from '../shared-options.ts';
+import { fixedWordOption, sqlTimeLimit } from '../shared-options.ts';
 
 const pageSizes = Array.from({ length: 8 }, (_, power) => String(512 << power));
 
@@ -46,6 +46,7 @@ export const logOptions: readonly OptionSpec[] = [
     check: (text) =>
       parsePublication(text) === null ? 'all, or a list such as users.id,users.name,orders' : null,
   },
+  sqlTimeLimit,
 ];
 
 /** Why the options of the log do not fit each other, or the other options; null if they do. */

@@ -43,6 +43,7 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'partly-done': { forPeople: 'which statements are missing' },
   'sql-error': { forPeople: 'which statement is meant' },
   'sql-not-allowed': { forPeople: 'which statement is meant' },
+  'sql-time-limit': { forPeople: 'how the statement can be cheaper' },
   behind: [
     {
       before: ['isolate n3', 'put x 1', 'wait caught-up n2', 'kill n1'],

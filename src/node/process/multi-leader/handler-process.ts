@@ -1,9 +1,9 @@
 import { statSync, readFileSync } from 'node:fs';
-import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
 import { maxVersionBytes } from '../../../replication/limits.ts';
 import type { HandlerAnswer, HandlerVersion } from '../../../replication/multi-leader/data/tools.ts';
-import { handlerScript, relayScript } from './handler-script.ts';
+import { BlockingProcess } from '../../store/blocking-process.ts';
+import { handlerScript } from './handler-script.ts';
 
 const limitMs = 200;
 const memoryMb = 64;
@@ -24,7 +24,7 @@ export class HandlerProcess {
   readonly #path: string;
   readonly #source: string = '';
   #failure: string | null = null;
-  #running: { readonly port: MessagePort; readonly signal: Int32Array } | null = null;
+  #running: BlockingProcess<Reply> | null = null;
   #restsUntilMs = -Infinity;
 
   constructor(path: string) {
@@ -42,8 +42,6 @@ export class HandlerProcess {
   /** Starts the process unless it runs. Returns why the handler cannot be used, or null. */
   load(): string | null {
     if (this.#running !== null || this.#failure !== null) return this.#failure;
-    const { port1, port2: port } = new MessageChannel();
-    const signal = new Int32Array(new SharedArrayBuffer(4));
     // A context is no security boundary. A handler that gets an object of the host must still not run code there, or open files.
     const guards = ['--disallow-code-generation-from-strings', '--permission'];
     const args = [
@@ -53,15 +51,7 @@ export class HandlerProcess {
       '-e',
       handlerScript,
     ];
-    const relay = new Worker(relayScript, {
-      eval: true,
-      execArgv: [],
-      workerData: { args, port, signal },
-      transferList: [port],
-    });
-    // The caller sees the death of the relay as its silence.
-    relay.on('error', () => {}).unref();
-    this.#running = { port: port1, signal };
+    this.#running = new BlockingProcess(args);
     const { error = null, isLate } = this.#ask(
       { source: this.#source, path: this.#path, limitMs: 10 * limitMs },
       silenceMs.start,
@@ -95,7 +85,7 @@ export class HandlerProcess {
   }
 
   close(): void {
-    this.#running?.port.close();
+    this.#running?.close();
     this.#running = null;
   }
 
@@ -106,14 +96,7 @@ export class HandlerProcess {
   }
 
   #ask(order: object, withinMs: number): Reply {
-    const { signal, port } = this.#running!;
-    Atomics.store(signal, 0, 0);
-    port.postMessage(order, []);
-    const endMs = performance.now() + withinMs;
-    // The notification of the previous reply can come late, so the flag decides.
-    while (Atomics.wait(signal, 0, 0, endMs - performance.now()) === 'ok');
-    const reply =
-      Atomics.load(signal, 0) === 1 ? (receiveMessageOnPort(port)?.message as Reply | null) : null;
+    const reply = this.#running!.ask(order, withinMs);
     if (!reply) this.close();
     return reply || { isLate: true };
   }

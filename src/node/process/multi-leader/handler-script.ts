@@ -1,4 +1,4 @@
-// Both scripts are text, so that they work from the sources and from the bundle.
+// The script is text, so that it works from the sources and from the bundle.
 
 /**
  * The process that runs a conflict handler. The handler gets a context without modules, clock or random numbers, and only
@@ -58,19 +58,4 @@ function describe(error) {
 process.on('unhandledRejection', () => {});
 process.on('disconnect', () => process.exit());
 process.on('message', async (order) => process.send(await ('source' in order ? load : call)(order).catch(describe)));
-`;
-
-/** The thread that talks to that process, because the main thread blocks while it waits for an answer. */
-export const relayScript = `
-const { workerData: { args, port, signal } } = require('node:worker_threads');
-const child = require('node:child_process').spawn(process.execPath, args, { env: {}, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] });
-
-function answer(message) {
-  port.postMessage(message);
-  Atomics.store(signal, 0, 1);
-  Atomics.notify(signal, 0);
-}
-
-child.on('message', answer).on('error', () => answer(null)).on('exit', () => answer(null));
-port.on('message', (order) => child.send(order)).on('close', () => child.kill('SIGKILL'));
 `;

@@ -14,6 +14,7 @@ import { kvStatements, type KvStatements } from '../kv-rows.ts';
 import { refuseSqlError } from '../sql/refusal.ts';
 import { parseRequest } from '../sql/request-rules.ts';
 import type { DataParts } from '../sql/row-tables.ts';
+import type { RequestValues } from '../sql/sql-functions.ts';
 import { tooManyChanges } from '../sql/table-transaction.ts';
 import { UserConnection, type SqlSetting } from '../sql/user-connection.ts';
 import { listSqlWarnings } from '../sql/warnings.ts';
@@ -59,9 +60,9 @@ export class PageTables implements TableStore {
     tryChange: () => false,
   };
 
-  execute(op: SqlWriteOp): ReturnType<TableStore['execute']> {
+  execute(op: SqlWriteOp, values?: RequestValues): ReturnType<TableStore['execute']> {
     this.#data.transaction.write();
-    const ran = this.#runRequest(op);
+    const ran = this.#runRequest(op, values);
     if (!ran.ok) return ran;
     const body = this.commitPages();
     if (body === null) return refuseSqlError(tooManyChanges());
@@ -107,6 +108,15 @@ export class PageTables implements TableStore {
     return null;
   }
 
+  findCostlyNames(): ReturnType<TableStore['findCostlyNames']> {
+    return this.#user.catalog.costly;
+  }
+
+  lendFile<T>(use: (file: string) => T): T {
+    this.#file.checkpoint();
+    return use(this.#file.path);
+  }
+
   install(items: Iterable<TableItem>, swapKeys: () => void): void {
     swapKeys();
     this.#file.discard();
@@ -143,13 +153,13 @@ export class PageTables implements TableStore {
   }
 
   /** Leaves the transaction open, unless it is refused. */
-  #runRequest(op: SqlWriteOp): OrRefused<{ readonly result: SqlResult }> {
+  #runRequest(op: SqlWriteOp, values?: RequestValues): OrRefused<{ readonly result: SqlResult }> {
     const connection = this.#user;
     const { sql } = connection;
     sql.exec('begin');
     try {
       const parsed = parseRequest(op);
-      connection.beginRequest(parsed);
+      connection.beginRequest(parsed, values);
       const statements = parsed.map((statement) => connection.run(statement));
       const warnings = listSqlWarnings(connection, parsed, this.#setting.format);
       return { ok: true, result: { kind: 'sql', statements, warnings } };

@@ -58,7 +58,7 @@ export function findDenial(action: SqlAction, rights: SqlRights): string | null 
     case constants.SQLITE_SAVEPOINT:
       return oneTransaction;
     case constants.SQLITE_RECURSIVE:
-      return "A recursive query may never end, and the node cannot interrupt it. To make many rows, select from json_each('[1,2,3]').";
+      return "A recursive query may never end, and a follower has no time limit. To make many rows, select from json_each('[1,2,3]').";
     default:
       return notReplicated;
   }

@@ -19,6 +19,8 @@ import type { Transaction } from '../transaction.ts';
 import { readSequences, writeSequences } from './catalog.ts';
 import { fullCode, refuseSqlError, SqlRefusal } from './refusal.ts';
 import { parseRequest } from './request-rules.ts';
+import { withScratchCopy } from './scratch-copy.ts';
+import type { RequestValues } from './sql-functions.ts';
 import { TableCapture } from './table-capture.ts';
 import { dropUserObjects, writeTableItems } from './table-items.ts';
 import { TableTransaction, type TableParts } from './table-transaction.ts';
@@ -49,14 +51,14 @@ export class RowTables implements TableStore {
     this.#setting = setting;
   }
 
-  execute(op: SqlWriteOp): OrRefused<Logged> {
+  execute(op: SqlWriteOp, given?: RequestValues): OrRefused<Logged> {
     const { draft } = op;
     if (draft !== undefined) return this.#commitDraft(op, draft);
     const { kind, replacesValues, publication } = this.#setting.format;
     const { repeatsStatements } = logKinds[kind];
     return this.#transact(!repeatsStatements, (request): Logged => {
       const sequences = replacesValues ? readSequences(this.#data.sql) : [];
-      const { result, values } = this.#runRequest(request, op);
+      const { result, values } = this.#runRequest(request, op, { values: given });
       if (repeatsStatements)
         return { result, body: describeStatement(op, replacesValues ? { ...values, sequences } : undefined) };
       // A write to a table that is not published needs an entry too, so that a repetition is recognised.
@@ -65,7 +67,7 @@ export class RowTables implements TableStore {
     });
   }
 
-  draft(text: SqlText): OrRefused<{ readonly draft: SqlDraft }> {
+  draft(text: SqlText, values?: RequestValues): OrRefused<{ readonly draft: SqlDraft }> {
     const { sql, head } = this.#data;
     const { digest } = head();
     const drafted = this.#transact(true, (request) => {
@@ -74,7 +76,7 @@ export class RowTables implements TableStore {
           'sql-not-allowed',
           'A transaction that overlaps others cannot change the schema.',
         );
-      const { result } = this.#runRequest(request, text, { overlaps: true });
+      const { result } = this.#runRequest(request, text, { values, overlaps: true });
       // As in other databases, an id that was given out is not given out again, even after a rollback.
       const sequences = readSequences(sql);
       this.#rollBack();
@@ -108,6 +110,16 @@ export class RowTables implements TableStore {
     };
     const applied = this.#transact(false, work, 'retry');
     return applied.ok ? null : applied.detail!;
+  }
+
+  findCostlyNames(): ReturnType<TableStore['findCostlyNames']> {
+    return this.#parts.connection.catalog.costly;
+  }
+
+  /** Only this connection sees what the turn has written, so that case needs a copy. */
+  lendFile<T>(use: (file: string) => T): T {
+    const { sql, file, transaction } = this.#data;
+    return transaction.begun ? withScratchCopy(sql, `${file}-scratch`, this.#setting, use) : use(file);
   }
 
   install(items: Iterable<TableItem>, swapKeys: () => void): void {
@@ -182,7 +194,7 @@ export class RowTables implements TableStore {
   #runRequest(
     request: TableTransaction,
     text: SqlText,
-    given: { readonly values?: ReplacedValues | undefined; readonly overlaps?: true } = {},
+    given: { readonly values?: RequestValues | undefined; readonly overlaps?: true } = {},
   ) {
     const { connection, format } = this.#parts;
     const parsed = parseRequest(text);

@@ -3,6 +3,7 @@ import { constants, type DatabaseSync } from 'node:sqlite';
 import type { ColumnValue } from '../../../replication/entry.ts';
 import { maxResult, maxValueBytes } from '../../../replication/limits.ts';
 import type { LogFormat } from '../../../replication/log-kinds.ts';
+import { findCostlyNames, type CostlyNames } from '../../../replication/sql/cost.ts';
 import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, replacesRows, writesRows } from '../../../replication/sql/statements.ts';
 import type { SqlReadOp, SqlTables, StatementResult } from '../../../replication/sql/tables.ts';
@@ -21,10 +22,17 @@ export interface SqlSetting {
   wall(): number;
   /** The seed of `random()` for a request. Without it, each seed is random. */
   drawSeed?(): string;
+  /** Without it, a request may run for any time. */
+  readonly timeLimitMs?: number;
+}
+
+export function drawValues(setting: SqlSetting): RequestValues {
+  return { wall: Math.floor(setting.wall()), seed: setting.drawSeed?.() ?? randomBytes(8).toString('hex') };
 }
 
 /** With the results of `replacesRows` and `readsWriteCounters` for the whole schema. */
 interface KnownCatalog extends Catalog {
+  readonly costly: CostlyNames;
   readonly replaces: boolean;
   readonly readsWriteCounters: boolean;
 }
@@ -78,6 +86,7 @@ export class UserConnection {
       const tokens = catalog.objects.flatMap(({ create }) => tokenizeSql(create));
       this.#catalog = {
         ...catalog,
+        costly: findCostlyNames(catalog.objects),
         replaces: replacesRows(tokens),
         readsWriteCounters: readsWriteCounters(tokens),
       };
@@ -98,10 +107,7 @@ export class UserConnection {
 
   /** Returns the values with which the statements of the request run: the given ones, or those of this node. */
   beginRequest(statements: readonly BoundStatement[], given?: RequestValues): RequestValues {
-    const values = given ?? {
-      wall: Math.floor(this.#setting.wall()),
-      seed: this.#setting.drawSeed?.() ?? randomBytes(8).toString('hex'),
-    };
+    const values = given ?? drawValues(this.#setting);
     this.functions.begin(values);
     this.#room = { ...maxResult };
     // Otherwise these functions would describe a write of replab, or of another client. The insert sets the first

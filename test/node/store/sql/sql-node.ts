@@ -17,10 +17,16 @@ export class SqlNode {
   readonly dir = fastDir();
   readonly #open: () => SqliteStore;
 
-  constructor(node: string, options: ModeOptions) {
+  constructor(node: string, options: ModeOptions, timeLimitMs?: number) {
     let requests = 0;
     const drawSeed = (): string => `${node}/${(requests += 1)}`;
-    const setting = { drawSeed, format: readLogFormat(options, node), node, wall: () => this.wall };
+    const setting = {
+      timeLimitMs,
+      drawSeed,
+      format: readLogFormat(options, node),
+      node,
+      wall: () => this.wall,
+    };
     this.#open = () =>
       openStore({ dir: this.dir, cluster: 'c1', disk: diskOf(node), durability: 'normal', setting });
     this.store = this.#open();

@@ -1,0 +1,61 @@
+import type { EntryBody } from '../../../replication/entry.ts';
+import { mayRunLong } from '../../../replication/sql/cost.ts';
+import type { Refused, SqlReadOp, SqlTables, SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
+import { drawValues, type SqlSetting } from '../sql/user-connection.ts';
+import type { RequestValues } from '../sql/sql-functions.ts';
+import type { TableStore } from '../table-store.ts';
+import { runTrialProcess } from './trial-process.ts';
+import type { TrialOutcome } from './trial.ts';
+
+/**
+ * Puts a time limit on the requests of clients. node:sqlite cannot interrupt a statement, so one that may run long runs
+ * in a process that can be killed. The node itself runs such a write only after it has ended there.
+ */
+export class LimitedTables implements SqlTables {
+  readonly #tables: TableStore;
+  readonly #setting: SqlSetting;
+
+  constructor(tables: TableStore, setting: SqlSetting) {
+    this.#tables = tables;
+    this.#setting = setting;
+  }
+
+  needsTrial({ sql }: SqlText): boolean {
+    return this.#setting.timeLimitMs !== undefined && mayRunLong(sql, this.#tables.findCostlyNames());
+  }
+
+  execute(op: SqlWriteOp): ReturnType<SqlTables['execute']> {
+    if (op.draft !== undefined) return this.#tables.execute(op);
+    return this.#write(op, (values) => this.#tables.execute(op, values));
+  }
+
+  draft(text: SqlText): ReturnType<SqlTables['draft']> {
+    return this.#write(text, (values) => this.#tables.draft(text, values));
+  }
+
+  read(op: SqlReadOp): ReturnType<SqlTables['read']> {
+    return op.kind === 'query' && this.needsTrial(op)
+      ? this.#runTrial(op, false, drawValues(this.#setting))
+      : this.#tables.read(op);
+  }
+
+  /** An entry has no limit: a slow follower would otherwise refuse what its leader has committed. */
+  apply(body: EntryBody): string | null {
+    return this.#tables.apply(body);
+  }
+
+  #write<T>(text: SqlText, work: (values?: RequestValues) => T): T | Refused {
+    if (!this.needsTrial(text)) return work();
+    // With the same time and random numbers, both runs take the same steps.
+    const values = drawValues(this.#setting);
+    const tried = this.#runTrial(text, true, values);
+    return tried.ok ? work(values) : tried;
+  }
+
+  #runTrial({ sql, params = [] }: SqlText, writes: boolean, values: RequestValues): TrialOutcome {
+    const { format, node, timeLimitMs } = this.#setting;
+    return this.#tables.lendFile((file) =>
+      runTrialProcess({ file, text: { sql, params }, writes, format, node, values, limitMs: timeLimitMs! }),
+    );
+  }
+}

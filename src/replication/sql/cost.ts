@@ -1,0 +1,84 @@
+/** Tells from its text whether SQL needs only a few passes over its tables. In doubt, it may run long. */
+import { isKeyword, tokenizeSql, type SqlToken } from './sql-tokens.ts';
+import { changesSchema, splitStatements, writesRows } from './statements.ts';
+
+/** The names, in lower case, behind which the schema hides work. */
+export interface CostlyNames {
+  /** Views, and tables with a costly expression in a column, a constraint or an index. */
+  readonly always: ReadonlySet<string>;
+  /** Tables with triggers. */
+  readonly inWrites: ReadonlySet<string>;
+}
+
+/** In all statements of a request that walk a table. */
+const mostScans = 8;
+const mostScanTokens = 400;
+
+/** Joins, windows, common tables, patterns and `||`. */
+const costlyWords = ['join', 'over', 'with', 'like', 'glob', '|'];
+/** These can make a large value from a small one, or need more than linear time. */
+const costlyFunction =
+  /^(?:zeroblob|randomblob|printf|format|replace|instr|like|glob|[lr]?trim|(?:un)?hex|.*quote|concat.*|json.*|geopoly.*)$/;
+
+export function findCostlyNames(
+  objects: readonly { readonly type: string; readonly table: string; readonly create: string }[],
+): CostlyNames {
+  const [always, inWrites] = [new Set<string>(), new Set<string>()];
+  for (const { type, table, create } of objects) {
+    const name = dropQuotes(table.toLowerCase());
+    if (type === 'trigger') inWrites.add(name);
+    else if (type === 'view' || hasCostlyStep(tokenizeSql(create))) always.add(name);
+  }
+  return { always, inWrites };
+}
+
+export function mayRunLong(sql: string, { always, inWrites }: CostlyNames): boolean {
+  const statements = splitStatements(sql);
+  let [scans, scanTokens] = [0, 0];
+  return statements.some((statement, i) => {
+    const { tokens } = statement;
+    const isLast = i === statements.length - 1;
+    // A definition costs nothing until a later statement uses it.
+    if (isKeyword(tokens[0], 'create') && isKeyword(tokens[1], 'view', 'trigger')) return !isLast;
+    const writes = writesRows(statement) || changesSchema(statement);
+    const names = (set: ReadonlySet<string>): boolean =>
+      set.size > 0 && tokens.some(({ text }) => set.has(dropQuotes(text)));
+    if (hasCostlyStep(tokens) || names(always) || (writes && names(inWrites))) return true;
+    const loops = tokens.filter((token) =>
+      isKeyword(token, 'from', 'update', 'alter', 'index', 'reindex', 'pragma'),
+    );
+    if (loops.length === 0) return false;
+    scans += 1;
+    scanTokens += tokens.length;
+    // Each INSERT … SELECT can double a table.
+    const copiesRows = writes && tokens.some((token) => isKeyword(token, 'select'));
+    return (
+      loops.length > 1 ||
+      copiesRows ||
+      scans > mostScans ||
+      scanTokens > mostScanTokens ||
+      hasSeveralSources(tokens)
+    );
+  });
+}
+
+function hasCostlyStep(tokens: readonly SqlToken[]): boolean {
+  return tokens.some(
+    (token, i) =>
+      isKeyword(token, ...costlyWords) ||
+      // `AS (` begins a generated column.
+      (isKeyword(tokens[i + 1], '(') && (isKeyword(token, 'as') || costlyFunction.test(token.text))),
+  );
+}
+
+/** Whether the FROM clause has more than a name. */
+function hasSeveralSources(tokens: readonly SqlToken[]): boolean {
+  const from = tokens.findIndex((token) => isKeyword(token, 'from'));
+  const next = tokens.slice(from + 1).find((token) => isKeyword(token, ',', '(', 'where', 'group', 'order'));
+  return from >= 0 && next?.kind === 'sign';
+}
+
+/** A token keeps the doubled quotes inside a name. */
+function dropQuotes(name: string): string {
+  return name.replaceAll(/["'`]/g, '');
+}
