@@ -46,13 +46,17 @@ export const changeErrors = {
       `The log of ${f.node} has another entry at ${f.position}. The cursor comes from another cluster, or from before \`down\` and \`up\`.`,
     (f) => `Empty your copy, and read the log from its beginning: ${readAfter(f, 0)}.`,
   ),
+  'cursor-newer': row(
+    refused,
+    'The cursor was written by a newer replab.',
+    (f) => `It has format ${f.found}, and this replab reads only format ${f.known}.`,
+    'Use the newer replab.',
+  ),
   'changes-trimmed': row(
     refused,
     (f) => `The log of ${f.node} no longer has the changes up to ${f.base}.`,
     'The node has trimmed these entries, or has got a snapshot instead of them. A larger value of the setting log-keep keeps entries for longer.',
     (f) =>
-      typeof f.fix === 'string'
-        ? f.fix
-        : `Copy the present data in another way, or continue without these changes: ${readAfter(f, f.base)}.`,
+      `Copy the present data with the command sink, or continue without these changes: ${readAfter(f, f.base)}.`,
   ),
 } as const satisfies Record<string, ErrorRow>;

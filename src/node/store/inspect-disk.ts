@@ -3,14 +3,17 @@ import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
-import type { Entry } from '../../replication/entry.ts';
-import { forkOf, type Position } from '../../replication/position.ts';
+import type { Entry, Row } from '../../replication/entry.ts';
+import type { Publication } from '../../replication/log-kinds.ts';
+import { epochAt, forkOf, type Position } from '../../replication/position.ts';
+import type { TableItem } from '../../replication/sql/tables.ts';
 import type { LogHistory } from '../../replication/survival.ts';
 import { withStoreErrors } from './database.ts';
 import { dataFileName, nodeFileName } from './disk-names.ts';
 import { loadHead } from './head.ts';
 import { readConfigUpTo, readEntriesAfter } from './log-rows.ts';
 import { readDiscardedRows } from './node-file.ts';
+import { readTableItems } from './sql/table-items.ts';
 
 export interface InspectedLog extends LogHistory {
   readonly base: Position;
@@ -29,6 +32,25 @@ export function inspectLog(dir: string, shard: number, other: LogHistory | null)
     const fork = other === null ? last : forkOf(epochs, last, other.epochs, other.last);
     const tail = [...readEntriesAfter(sql, Math.max(fork.index, base.index))];
     return { epochs, last, base, config: readConfigUpTo(sql, last.index), tail };
+  });
+}
+
+export interface InspectedRows extends LogHistory {
+  /** The position whose state the items show. */
+  readonly at: Position;
+  /** The keys are rows of the table `kv`. */
+  readonly items: readonly TableItem[];
+}
+
+/** The replicated rows, from one transaction, so the node may write meanwhile. Not for a wal log. */
+export function inspectRows(dir: string, shard: number, publication: Publication | null): InspectedRows {
+  const file = join(dir, dataFileName(shard));
+  return readFile(file, (sql) => {
+    const { epochs, last, applied } = loadHead(sql, file);
+    const items = [...readTableItems(sql, publication)];
+    for (const row of sql.prepare('select key, value from kv').iterate())
+      items.push({ table: 'kv', rowid: null, row: { ...row } as Row });
+    return { epochs, last, at: { epoch: epochAt(epochs, applied), index: applied }, items };
   });
 }
 

@@ -8,5 +8,6 @@ export const changeAdvice: Readonly<Record<keyof typeof changeErrors, Advice>> =
   'position-discarded': { forPeople: 'how to undo changes in the copy' },
   'position-ahead': { forPeople: 'where the position comes from' },
   'cursor-foreign': { forPeople: 'how to empty the copy' },
+  'cursor-newer': { forPeople: 'installing the newer replab' },
   'changes-trimmed': { forPeople: 'whether the copy can do without the changes' },
 };

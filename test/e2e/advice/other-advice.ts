@@ -31,6 +31,7 @@ export const sinkAdvice: Readonly<Record<keyof typeof sinkErrors, Advice>> = {
   'sink-other-rule': { forPeople: 'where the file of the rule is' },
   'sink-fenced': { forPeople: 'when the newest leader can be reached' },
   'sink-foreign': { forPeople: 'whether the documents are still needed' },
+  'sink-newer': { forPeople: 'installing the newer replab' },
   'sink-misfit': { forPeople: 'what the documents should contain' },
   'no-such-document': { forPeople: 'which document is meant' },
   'bad-rule': { forPeople: 'what the rule is to do' },

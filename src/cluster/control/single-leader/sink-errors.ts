@@ -45,6 +45,13 @@ export const sinkErrors = {
     'Its position means nothing in this log.',
     'Name another store, or empty this one.',
   ),
+  'sink-newer': row(
+    refused,
+    'The store was written by a newer replab.',
+    (f) =>
+      `Its progress has the format ${f.found}, and this replab reads only ${f.known}. It has not changed the store.`,
+    'Use the newer replab, or name a new store.',
+  ),
   'sink-misfit': row(
     refused,
     'The contents of the store cannot be used.',

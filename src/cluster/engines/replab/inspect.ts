@@ -1,1 +1,7 @@
-export { inspectDiscarded, inspectLog, type InspectedLog } from '../../../node/store/inspect-disk.ts';
+export {
+  inspectDiscarded,
+  inspectLog,
+  inspectRows,
+  type InspectedLog,
+  type InspectedRows,
+} from '../../../node/store/inspect-disk.ts';

@@ -6,7 +6,7 @@ import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatPosition } from '../../../../replication/position.ts';
 import type { StreamItem } from '../../command.ts';
 import { escapeControls } from '../../quoted.ts';
-import { formatCursor, type Cursor } from './cursor.ts';
+import { cursorFormat, formatCursor, type Cursor } from './cursor.ts';
 
 export interface AskedChanges {
   readonly node: NodeId | null;
@@ -46,6 +46,7 @@ export async function* listChanges(
           chain,
           done: last ? null : number,
         }),
+        cursorFormat,
         shard,
         at: formatPosition(at),
         time: new Date(wall).toISOString(),

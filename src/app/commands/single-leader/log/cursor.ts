@@ -1,3 +1,4 @@
+import { ReplabError } from '../../../../cluster/control/errors.ts';
 import type { Hash48 } from '../../../../lib/hash.ts';
 import { formatPosition, parsePosition, type Position } from '../../../../replication/position.ts';
 import type { Option } from '../../command.ts';
@@ -14,6 +15,18 @@ export interface Cursor {
   readonly done: number | null;
   /** Null: the text does not say to which log it belongs. */
   readonly chain: Hash48 | null;
+}
+
+/**
+ * A cursor of format N may begin with `vN.`, and from format 2 on it must. Format 1 is printed without that, because
+ * scripts compare cursors with those that they have stored.
+ */
+export const cursorFormat = 1;
+
+function dropFormat(text: string): string {
+  const [prefix = '', found = cursorFormat] = /^v([1-9]\d*)\W/i.exec(text) ?? [];
+  if (Number(found) > cursorFormat) throw new ReplabError('cursor-newer', { found, known: cursorFormat });
+  return text.slice(prefix.length);
 }
 
 export function formatCursor({
@@ -44,7 +57,7 @@ export const afterOption: Option<Cursor | null> = {
   fallback: null,
   parse(given) {
     if (given === undefined) return null;
-    const cursor = parseCursor(given);
+    const cursor = parseCursor(dropFormat(given));
     if (cursor === null)
       throw new UsageError(
         'an index such as 12, or a position such as 1@n1/12, or a cursor of --cdc, or end',

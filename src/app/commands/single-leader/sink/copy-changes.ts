@@ -3,19 +3,12 @@ import { openCluster } from '../../../../cluster/client/cluster-connection.ts';
 import { requireBuiltInNodes } from '../../../../cluster/client/engines/drivers.ts';
 import { openNodeReader } from '../../../../cluster/client/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
-import {
-  readLogHistory,
-  requireRows,
-  streamChanges,
-} from '../../../../cluster/client/single-leader/change-stream.ts';
+import { readLogHistory, requireRows } from '../../../../cluster/client/single-leader/change-stream.ts';
 import { chooseLog } from '../../../../cluster/client/single-leader/choose-log.ts';
-import { applyTransactions, type SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
+import { catchUp } from '../../../../cluster/client/single-leader/sink/catch-up.ts';
+import type { SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
 import { StoreTransaction } from '../../../../cluster/client/single-leader/sink/store-transaction.ts';
-import {
-  findAbandoned,
-  findResumption,
-  readSinkProgress,
-} from '../../../../cluster/client/single-leader/sink/progress.ts';
+import { findAbandoned, readSinkProgress } from '../../../../cluster/client/single-leader/sink/progress.ts';
 import { loadSinkRule } from '../../../../cluster/client/single-leader/sink/rule.ts';
 import { type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
@@ -63,18 +56,12 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const progress = await readSinkProgress(new StoreTransaction(store), source);
     const reader = openNodeReader(view, { cluster: cluster.name, shard });
     const history = await readLogHistory(reader).finally(() => reader.close());
-    const after = findResumption(progress, history);
-    const abandoned = findAbandoned(progress, history).map(positionView);
-
-    const log = streamChanges(cluster, { node: named, shard, after, follow, signal: context.signal });
-    const steps = applyTransactions(withOwnAdvice(log), {
-      store,
-      source,
-      rule,
-      checksToken: fencing === 'check',
-      signal: context.signal,
-    });
+    const sink = { store, source, rule, checksToken: fencing === 'check', signal: context.signal };
+    const steps = withOwnAdvice(
+      catchUp(cluster, sink, { node: named, history, follow, onProgress: context.progress }),
+    );
     if (follow) {
+      const abandoned = findAbandoned(progress, history).map(positionView);
       if (abandoned.length > 0) context.announce(describeAbandoned(abandoned, view.id));
       isStreaming = true;
       return { kind: 'stream', items: describeSteps(steps, close) };
@@ -86,17 +73,15 @@ export async function copyChanges(context: Context, target: string, asked: Asked
       if (index % entriesPerProgress === 0)
         context.progress(`applying the log of ${view.id} at index ${index} of ${history.last.index}`);
     }
-    const positions = (await readSinkProgress(new StoreTransaction(store), source)).positions.map(
-      positionView,
-    );
+    const reached = await readSinkProgress(new StoreTransaction(store), source);
     const run = {
       cluster: cluster.name,
       target: hidePassword(target),
       node: view.id,
       shard,
       fencing,
-      positions,
-      abandoned,
+      positions: reached.positions.map(positionView),
+      abandoned: findAbandoned(reached, history).map(positionView),
     };
     return summarizeSink(run, tally, await listDocuments(store, null));
   } finally {
@@ -115,19 +100,14 @@ async function* describeSteps(steps: AsyncIterable<SinkStep>, close: () => void)
   }
 }
 
-const ownAdvice: Readonly<Record<string, string>> = {
-  'position-discarded':
-    'Repeat the command to go on with the new log. The discarded changes stay in the store; a new store does not get them.',
-  'changes-trimmed':
-    'A store needs every change. Use `--from` with a node that still has them, or begin again with a larger log-keep.',
-};
-
-/** The usual advice for these errors is about `log --cdc`, and does not help a store. */
+/** The usual advice for this error is about `log --cdc`, and does not help a store. */
 async function* withOwnAdvice<T>(log: AsyncIterable<T>): AsyncGenerator<T> {
   try {
     yield* log;
   } catch (error) {
-    if (!(error instanceof ReplabError) || !(error.code in ownAdvice)) throw error;
-    throw new ReplabError(error.code, { ...error.facts, fix: ownAdvice[error.code]! });
+    if (!(error instanceof ReplabError) || error.code !== 'position-discarded') throw error;
+    const fix =
+      'Repeat the command to go on with the new log. The discarded changes stay in the store; a new store does not get them.';
+    throw new ReplabError(error.code, { ...error.facts, fix });
   }
 }

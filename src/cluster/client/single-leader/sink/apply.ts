@@ -1,9 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { compareEpochs, type Epoch } from '../../../../replication/position.ts';
+import { ReplabError } from '../../../control/errors.ts';
 import type { LoggedTransaction } from '../change-stream.ts';
 import { changedDocuments } from './documents.ts';
 import { StoreTransaction, type SinkDocument } from './store-transaction.ts';
-import { readSinkProgress, type SinkSource } from './progress.ts';
+import { readSinkProgress, type SinkProgress, type SinkSource } from './progress.ts';
+import type { DocumentChange } from './row-notes.ts';
 import type { SinkConflict, SinkRule } from './rule.ts';
 import type { SinkStore } from './store.ts';
 
@@ -16,11 +18,16 @@ export interface Sink {
 }
 
 export interface SinkStep {
-  readonly transaction: LoggedTransaction;
+  readonly transaction: Omit<LoggedTransaction, 'chain' | 'wall'>;
+  /** Set if the step is a snapshot: the number of rows that differed from the store's. `changes` is then empty. */
+  readonly copiedRows?: number;
   /** The higher epoch for which the store refused the transaction; null if the store has applied it. */
   readonly fencedBy: Epoch | null;
   readonly conflicts: readonly (SinkConflict & { readonly resolved: SinkDocument | null })[];
 }
+
+/** The store has a part of a snapshot, to which no transaction fits. */
+export class UnfinishedSnapshot extends Error {}
 
 /**
  * Applies the transactions of a log to a store of documents. The store takes the documents of a transaction and its
@@ -42,19 +49,56 @@ export async function* applyTransactions(
 
 async function tryTransaction(
   transaction: LoggedTransaction,
-  { store, source, rule, checksToken, signal }: Sink,
+  sink: Sink,
 ): Promise<SinkStep | 'again' | 'applied-before'> {
+  const { store, source, rule, signal } = sink;
   const { at, sourceEpoch, changes } = transaction;
   const pending = new StoreTransaction(store, signal);
   const progress = await readSinkProgress(pending, source);
+  if (progress.isCopying) throw new UnfinishedSnapshot();
   if (progress.has(at)) return 'applied-before';
-
-  // The epoch of the source is the fencing token. A lower one comes from a leader that has been replaced.
-  if (checksToken && compareEpochs(sourceEpoch, progress.highestEpoch) < 0)
+  if (isFenced(sink, progress, sourceEpoch))
     return { transaction, fencedBy: progress.highestEpoch, conflicts: [] };
 
+  const documents = await unlessOvertaken(
+    changedDocuments(pending, changes, rule, source.shard),
+    sink,
+    progress,
+  );
+  if (documents === null) return 'again';
+  const conflicts = await writeDocuments(pending, documents, rule);
+  await progress.advance(at, sourceEpoch);
+  // The commit fails if a document, the position or the highest epoch has changed since it was read.
+  return (await pending.commit()) ? { transaction, fencedBy: null, conflicts } : 'again';
+}
+
+/** Notes that another sink changes while they are read can contradict each other. Such an error becomes null. */
+export async function unlessOvertaken<T>(
+  work: Promise<T>,
+  { store, source, signal }: Sink,
+  { stamp }: SinkProgress,
+): Promise<T | null> {
+  try {
+    return await work;
+  } catch (error) {
+    if (!(error instanceof ReplabError) || error.code === 'sink-failed') throw error;
+    if ((await readSinkProgress(new StoreTransaction(store, signal), source)).stamp === stamp) throw error;
+    return null;
+  }
+}
+
+/** The epoch of the source is the fencing token. A lower one comes from a leader that has been replaced. */
+export function isFenced({ checksToken }: Sink, { highestEpoch }: SinkProgress, token: Epoch): boolean {
+  return checksToken && compareEpochs(token, highestEpoch) < 0;
+}
+
+export async function writeDocuments(
+  pending: StoreTransaction,
+  changes: readonly DocumentChange[],
+  rule: SinkRule,
+): Promise<SinkStep['conflicts']> {
   const conflicts = [];
-  for (const { previous, incoming, ...key } of await changedDocuments(pending, changes, rule)) {
+  for (const { previous, incoming, ...key } of changes) {
     if (isDeepStrictEqual(previous, incoming)) continue;
     const stored = await pending.get(key);
     if (isDeepStrictEqual(stored, previous) || isDeepStrictEqual(stored, incoming)) {
@@ -67,8 +111,5 @@ async function tryTransaction(
       conflicts.push({ ...conflict, resolved });
     }
   }
-
-  await progress.advance(at, sourceEpoch);
-  // The commit fails if a document, the position or the highest epoch has changed since it was read.
-  return (await pending.commit()) ? { transaction, fencedBy: null, conflicts } : 'again';
+  return conflicts;
 }

@@ -7,21 +7,22 @@ import type { SinkRule } from './rule.ts';
 import { hashOf } from './store.ts';
 import { reshapeTables, type KnownTable } from './table-shapes.ts';
 
-const tablesKey = { collection: `${ownPrefix}sink`, id: 'tables' };
+export const tablesKey = { collection: `${ownPrefix}sink`, id: 'tables' };
 
 /** Turns the steps of a transaction into one change for each document. */
 export async function changedDocuments(
   pending: StoreTransaction,
   steps: readonly DecodedChange[],
   rule: SinkRule,
+  shard = 0,
 ): Promise<readonly DocumentChange[]> {
   let { tables } = (await pending.get<{ tables: readonly KnownTable[] }>(tablesKey)) ?? { tables: [] };
   const rows = new RowNotes(pending, rule);
   const insert = async (table: string, id: string, row: Row): Promise<void> => {
     // After a split brain, two leaders may both have inserted the row.
     await rows.remove(table, id);
-    const placed = await rule.map({ table, id, row });
-    if (placed !== null) await rows.keep(table, id, { placed, isMapped: rule.hasMap });
+    const note = await mapRow(rule, shard, { table, id, row });
+    if (note !== null) await rows.keep(table, id, note);
   };
   const idsOf = (table: string, row: Row, rowid: ColumnValue = null) =>
     findIds(pending, table, keyOf(tables, table), row, rowid);
@@ -55,6 +56,23 @@ export async function changedDocuments(
   return rows.finish();
 }
 
+/** Null if the rule leaves the row out. */
+export async function mapRow(
+  rule: SinkRule,
+  shard: number,
+  source: Parameters<SinkRule['map']>[0],
+): Promise<RowNote | null> {
+  const placed = await rule.map(source);
+  const hidesKey = source.table === 'kv' && keyInId(source.id) === null;
+  return placed && { placed, isMapped: rule.hasMap, ...(hidesKey && { shard }) };
+}
+
+/** The key of a row of `kv`; null if its id is a hash. */
+export function keyInId(id: string): string | null {
+  if (id.startsWith('#')) return null;
+  return id.startsWith('"') ? (JSON.parse(id) as string) : id;
+}
+
 function lostRows(table: string): ReplabError {
   return new ReplabError('sink-misfit', {
     detail: `the columns of ${table} have changed, and its rows have neither a key nor a rowid that leads to their documents`,
@@ -62,7 +80,7 @@ function lostRows(table: string): ReplabError {
   });
 }
 
-function keyOf(tables: readonly KnownTable[], table: string): readonly string[] {
+export function keyOf(tables: readonly KnownTable[], table: string): readonly string[] {
   const key = table === 'kv' ? ['key'] : tables.find(({ name }) => name === table)?.key;
   if (key !== undefined) return key;
   throw new ReplabError('sink-misfit', {
@@ -71,12 +89,23 @@ function keyOf(tables: readonly KnownTable[], table: string): readonly string[] 
 }
 
 /** The form of an id that is made from all values. No id of a key or of a rowid begins with this sign. */
-const countedId = /^=/;
+export const countedId = /^=/;
 
 /**
  * The id of a row is its key, or else its rowid. If the log has neither, the id is a hash of the values and a number
- * that counts equal rows: `used` is the last of them, and `free` the next.
+ * that counts equal rows. The caller adds that number.
  */
+export function beginId(key: readonly string[], row: Row, rowid: ColumnValue): string {
+  const values = key.map((column) => row[column] ?? null);
+  if (values.length > 0 && !values.includes(null)) {
+    const whole = values.map(idPart).join(',');
+    // A key can be longer than PostgreSQL allows in an index.
+    return Buffer.byteLength(whole) <= 80 ? whole : `#${hashOf(whole)}`;
+  }
+  return rowid === null ? `=${hashOf(JSON.stringify(Object.values(row)))}-` : `@${idPart(rowid)}`;
+}
+
+/** Among equal rows without a key, `used` is the last id and `free` the next. */
 async function findIds(
   pending: StoreTransaction,
   table: string,
@@ -84,16 +113,9 @@ async function findIds(
   row: Row,
   rowid: ColumnValue,
 ): Promise<{ readonly used: string; readonly free: string }> {
-  const values = key.map((column) => row[column] ?? null);
-  if (values.length > 0 && !values.includes(null)) {
-    const whole = values.map(idPart).join(',');
-    // A key can be longer than PostgreSQL allows in an index.
-    const id = Buffer.byteLength(whole) <= 80 ? whole : `#${hashOf(whole)}`;
-    return { used: id, free: id };
-  }
-  if (rowid !== null) return { used: `@${idPart(rowid)}`, free: `@${idPart(rowid)}` };
-  const hash = hashOf(JSON.stringify(Object.values(row)));
-  const idOf = (copy: number): string => `=${hash}-${copy}`;
+  const id = beginId(key, row, rowid);
+  if (!countedId.test(id)) return { used: id, free: id };
+  const idOf = (copy: number): string => `${id}${copy}`;
   const exists = async (copy: number): Promise<boolean> =>
     (await pending.get({ collection: rowsOf(table), id: idOf(copy) })) !== null;
   // The numbers have no gaps, so a binary search finds the last one.

@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+import { isNewerFormat } from '../../../../lib/format-version.ts';
 import {
   compareEpochs,
   containsAt,
@@ -30,15 +32,28 @@ export interface SinkProgress {
   readonly positions: readonly Position[];
   /** The highest fencing token that came with an applied transaction. */
   readonly highestEpoch: Epoch;
+  /** The store has a part of a snapshot, so its documents belong to no position. Only a snapshot can follow. */
+  readonly isCopying: boolean;
+  /** Changes with each write of a sink for this shard. */
+  readonly stamp: string;
+  /** Marks a part of a snapshot, and returns the new stamp. */
+  markCopying(token: Epoch): Promise<string>;
+  /** Ends a snapshot: the store then has exactly this log. */
+  restartAt(log: LogHistory, token: Epoch): Promise<void>;
   has(at: Position): boolean;
   advance(at: Position, token: Epoch): Promise<void>;
 }
 
 interface Kept extends Omit<SinkSource, 'shard'> {
+  /** Absent in the stores of replab 0.1.0, which have format 1. */
+  readonly schema?: string;
+  readonly copying?: Readonly<Record<number, string | undefined>>;
   readonly shards: Readonly<Record<number, readonly string[]>>;
   readonly tokens?: Readonly<Record<number, Epoch>>;
 }
 
+/** The version of all bookkeeping in a store. */
+const schema = 'replab.sink-progress/1';
 const progressKey = { collection: `${ownPrefix}sink`, id: 'progress' };
 
 export async function readSinkProgress(
@@ -46,23 +61,49 @@ export async function readSinkProgress(
   { life, shard, rule }: SinkSource,
 ): Promise<SinkProgress> {
   const kept: Kept = (await pending.get<Kept>(progressKey)) ?? { life, rule, shards: {} };
+  const found: unknown = kept.schema ?? schema;
+  if (isNewerFormat(found, schema)) throw new ReplabError('sink-newer', { found, known: schema });
+  if (found !== schema)
+    throw new ReplabError('sink-misfit', {
+      detail: `its progress has the unknown format ${JSON.stringify(found)}`,
+    });
   if (kept.life !== life) throw new ReplabError('sink-foreign');
   if (kept.rule !== rule) throw new ReplabError('sink-other-rule', { kept: kept.rule, given: rule });
   const positions = (kept.shards[shard] ?? []).map((text) => parsePosition(text)!);
   const highestEpoch = kept.tokens?.[shard] ?? positions.at(-1)?.epoch ?? zeroEpoch;
+  const write = (reached: readonly Position[], token: Epoch, mark?: string): Promise<void> =>
+    pending.set(progressKey, {
+      schema,
+      life,
+      rule,
+      shards: { ...kept.shards, [shard]: reached.map(formatPosition) },
+      tokens: { ...kept.tokens, [shard]: compareEpochs(token, highestEpoch) > 0 ? token : highestEpoch },
+      copying: { ...kept.copying, [shard]: mark },
+    } satisfies Kept);
   return {
     positions,
     highestEpoch,
+    isCopying: kept.copying?.[shard] !== undefined,
+    stamp: kept.copying?.[shard] ?? JSON.stringify(positions),
+    async markCopying(token) {
+      const mark = randomUUID();
+      await write(positions, token, mark);
+      return mark;
+    },
+    restartAt({ epochs, last }, token) {
+      const begun = epochs.filter(({ firstIndex }) => firstIndex <= last.index);
+      return write(
+        begun.map(({ epoch }, i) => ({ epoch, index: (begun[i + 1]?.firstIndex ?? last.index + 1) - 1 })),
+        token,
+      );
+    },
     has: (at) => positions.some(({ epoch, index }) => sameEpoch(epoch, at.epoch) && index >= at.index),
     advance(at, token) {
       const others = positions.filter(({ epoch }) => !sameEpoch(epoch, at.epoch));
-      const texts = [...others, at].toSorted((a, b) => compareEpochs(a.epoch, b.epoch)).map(formatPosition);
-      return pending.set(progressKey, {
-        life,
-        rule,
-        shards: { ...kept.shards, [shard]: texts },
-        tokens: { ...kept.tokens, [shard]: compareEpochs(token, highestEpoch) > 0 ? token : highestEpoch },
-      } satisfies Kept);
+      return write(
+        [...others, at].toSorted((a, b) => compareEpochs(a.epoch, b.epoch)),
+        token,
+      );
     },
   };
 }

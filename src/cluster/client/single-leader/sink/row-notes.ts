@@ -19,6 +19,8 @@ export interface RowNote {
   readonly isMapped: boolean;
   /** The rule placed the row under an earlier name of its table, and may leave it out under the present one. */
   readonly isRenamed?: true;
+  /** Only for a key whose id is a hash. A snapshot of one shard must not delete the keys of another. */
+  readonly shard?: number;
 }
 
 export const rowsOf = (table: string): string => `${ownPrefix}rows_${table}`;
