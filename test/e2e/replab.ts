@@ -16,6 +16,7 @@ export interface Ran {
 export interface RunOptions {
   readonly input?: string | Buffer;
   readonly env?: Readonly<Record<string, string>>;
+  readonly cwd?: string;
   /** Arguments of Node.js itself. */
   readonly nodeArgs?: readonly string[];
   /** A command that runs it, such as `prlimit --nofile=64`. */
@@ -58,6 +59,7 @@ export function shell(stateHome = tempDir()): Shell {
     const [file, ...rest] = words as [string, ...string[]];
     const child = execa(file, rest, {
       env: { ...env, ...options.env },
+      cwd: options.cwd ?? process.cwd(),
       extendEnv: false,
       input: options.input ?? '',
       reject: false,

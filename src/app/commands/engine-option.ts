@@ -58,6 +58,7 @@ export async function chooseEngineAndMode(
     const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
     throw new ReplabError('usage', { command: 'up', message });
   }
-  await requireInstallation(engine, process.env);
+  // For kept data, the launch also looks where the server was last time.
+  if (kept === null) await requireInstallation(engine, process.env);
   return chosen;
 }

@@ -62,6 +62,8 @@ export interface ClusterRecord {
   readonly writers?: WriterRecord;
   /** The process that cleans up after the servers of a real engine if the supervisor dies. */
   readonly reaper?: ProcessIdentity;
+  /** The server program of a real engine at the last start. */
+  readonly serverProgram?: string;
   /** The servers and their logins, if the cluster runs elsewhere. */
   readonly attached?: Attachment;
   /** The processes of loads in the background. */
@@ -251,6 +253,7 @@ const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => 
   writers: (value) =>
     value === undefined || (isObject(value) && isText(value.node) && isList(value.former, isCount)),
   reaper: (value) => value === undefined || isIdentity(value),
+  serverProgram: (value) => value === undefined || typeof value === 'string',
   attached: (value) => value === undefined || (isObject(value) && isObject(value.servers)),
   recording: (value) =>
     value === undefined ||

@@ -25,6 +25,7 @@ import { ClusterRecorder } from './recorder.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
+import type { Installation } from '../engines/real/real-engine.ts';
 import { loadEngine } from './real-servers.ts';
 
 /** The parts of a running cluster. */
@@ -57,8 +58,9 @@ export async function createCluster(
   record: RecordFile,
   proxy: Proxy,
   isRecorded = true,
+  installation?: Installation,
 ): Promise<RunningCluster> {
-  const { engine, services } = await loadEngine(record, () => cluster);
+  const { engine, services } = await loadEngine(record, installation, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);

@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { Facts } from '../control/message.ts';
+import type { Installation } from '../engines/real/real-engine.ts';
 import type { Attachment } from '../control/attachment.ts';
 
 /**
@@ -11,6 +12,7 @@ export interface ToSupervisor {
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
+  readonly installation?: Installation | undefined;
   readonly isRecorded?: boolean | undefined;
   /** The cluster also ends when the channel closes later. */
   readonly bound: boolean;

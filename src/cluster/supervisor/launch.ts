@@ -14,6 +14,10 @@ import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../engines/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
+import type { Installation } from '../engines/real/real-engine.ts';
+import { findRealEngine } from '../engines/engines.ts';
+import { requireInstallation } from '../engines/real/require-engine.ts';
+import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
 
 /** After a failed start the supervisor has this long to end its processes. Then they are all killed. */
@@ -54,9 +58,10 @@ export interface Launched {
  */
 export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   const dir = clusterDir(options.root, options.name);
-  options.signal?.throwIfAborted();
   const before = readRecord(dir);
   refuseTooLowLimits(nodesOf(before, options));
+  const installation = await findInstallation(before, options);
+  options.signal?.throwIfAborted();
   const child = spawnSupervisor(dir);
   const exited = once(child, 'exit').catch(() => {});
   const abort = Promise.withResolvers<never>();
@@ -65,7 +70,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   options.signal?.addEventListener('abort', onAbort, { once: true });
   let client: ControlClient | null = null;
   try {
-    const listening = await Promise.race([greet(child, dir, options), abort.promise]);
+    const listening = await Promise.race([greet(child, dir, options, installation), abort.promise]);
     const { spec, kept, reaped, event } = listening;
     client = await connectControl({
       socketPath: listening.socket,
@@ -116,6 +121,17 @@ function nodesOf(read: ReadRecord, { spec }: LaunchOptions): number {
   return spec?.nodes.length ?? kept;
 }
 
+/** The search depends on the working directory, so the supervisor cannot make it. */
+async function findInstallation(
+  read: ReadRecord,
+  { spec, attached }: LaunchOptions,
+): Promise<Installation | undefined> {
+  const kept = read.type === 'record' ? read.record : null;
+  const engine = findRealEngine((kept?.spec ?? spec)?.engine ?? '');
+  if (engine === null || (attached ?? kept?.attached) !== undefined) return undefined;
+  return await requireInstallation(engine, process.env, kept?.serverProgram);
+}
+
 function spawnSupervisor(dir: string): ChildProcess {
   const logFile = paths.supervisorLog(dir);
   refuseForeignDirectory(dir);
@@ -125,6 +141,7 @@ function spawnSupervisor(dir: string): ChildProcess {
     // Not execa, which is made for commands with a result. The daemon outlives this process.
     return spawn(process.execPath, [entryFile('supervisor'), dir], {
       cwd: '/',
+      env: buildSupervisorEnv(process.env),
       detached: true,
       stdio: ['ignore', log, log, 'ipc'],
     });
@@ -143,6 +160,7 @@ function greet(
   child: ChildProcess,
   dir: string,
   { name, spec, attached, isRecorded, onProgress, bound = false }: LaunchOptions,
+  installation: Installation | undefined,
 ): Promise<Listening> {
   return new Promise((resolve, reject) => {
     const failed = (): void => {
@@ -157,7 +175,7 @@ function greet(
       else if (answer.type === 'listening') resolve(answer);
       else reject(errorFromWire(answer.code, answer.facts));
     });
-    const start: ToSupervisor = { type: 'start', spec, attached, isRecorded, bound };
+    const start: ToSupervisor = { type: 'start', spec, installation, attached, isRecorded, bound };
     child.send(start, () => {});
   });
 }

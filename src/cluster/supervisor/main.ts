@@ -37,12 +37,13 @@ function tell(message: FromSupervisor): Promise<void> {
 async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promise<void> {
   let supervisor: Supervisor;
   try {
-    const { spec, attached, isRecorded } = message;
+    const { spec, attached, installation, isRecorded } = message;
     supervisor = await startSupervisor({
       dir: dir!,
       name: basename(dir!),
       spec,
       attached,
+      installation,
       isRecorded,
       proxy,
       onProgress: (line) => void tell({ type: 'progress', line }),

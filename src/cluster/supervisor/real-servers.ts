@@ -1,10 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { connectivityAmong } from '../../faults/connectivity.ts';
+import { assert } from '../../lib/assert.ts';
 import { regionNames } from '../../model/regions.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Engine } from '../engines/engine.ts';
 import { findRealEngine, findRealMode } from '../engines/engines.ts';
 import { buildEndpoint } from '../engines/real/login.ts';
+import type { Installation } from '../engines/real/real-engine.ts';
 import { requireFit } from '../engines/real/require-engine.ts';
 import { createServerEngine } from '../engines/real/server-engine.ts';
 import { chooseServerUser } from '../engines/real/server-user.ts';
@@ -20,13 +22,19 @@ export interface ClusterEngine {
 }
 
 /** `cluster` is called only when nodes start, because it needs the engine itself. */
-export async function loadEngine(record: RecordFile, cluster: () => RunningCluster): Promise<ClusterEngine> {
+export async function loadEngine(
+  record: RecordFile,
+  installation: Installation | undefined,
+  cluster: () => RunningCluster,
+): Promise<ClusterEngine> {
   const { spec } = record.now;
   const real = findRealEngine(spec.engine);
   if (real === null) return { engine: replabEngine, services: [] };
   const { attached } = record.now;
   if (attached !== undefined) return { engine: await loadAttachedEngine(spec, attached), services: [] };
-  const installation = await requireFit(real, spec);
+  assert(installation !== undefined, 'the launcher has found the programs of a real engine');
+  requireFit(installation, spec);
+  record.tryChange({ serverProgram: installation.server });
   const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
   const engine = createServerEngine({
     recipe,

@@ -13,6 +13,7 @@ import { type Life, createHandlers } from './methods.ts';
 import type { MigrationWatch } from './migrate-cluster.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/error-table.ts';
+import type { Installation } from '../engines/real/real-engine.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { limitToAttached } from './attached.ts';
 
@@ -23,6 +24,7 @@ export interface SupervisorOptions extends MigrationWatch {
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
   readonly attached?: Attachment | undefined;
+  readonly installation?: Installation | undefined;
   readonly isRecorded?: boolean | undefined;
   /** The proxy. It starts while the cluster is claimed. */
   readonly proxy: Promise<Proxy>;
@@ -34,12 +36,13 @@ export async function startSupervisor({
   name,
   spec,
   isRecorded,
+  installation,
   proxy,
   ...claiming
 }: SupervisorOptions): Promise<Supervisor> {
   const claim = await claimCluster(dir, name, spec, claiming);
   try {
-    const cluster = await createCluster(dir, claim.record, await proxy, isRecorded);
+    const cluster = await createCluster(dir, claim.record, await proxy, isRecorded, installation);
     const supervisor = new Supervisor(cluster, claim);
     await supervisor.begin();
     return supervisor;

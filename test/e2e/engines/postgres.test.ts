@@ -140,15 +140,24 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
   test('the npm package serves without pg_basebackup and pg_rewind, in a directory with odd characters', async () => {
     const project = tempDir();
     const native = await imitatePackage(project);
-    const found = await findPostgres({ REPLAB_ENGINE_PATH: project }, join(project, 'src'));
-    expect(Object.keys(found!.programs)).toEqual(['initdb']);
-    expect(readlinkSync(join(native, 'lib/libicu.so.60'))).toBe('libicu.so.60.2');
-
     const replab = shell(join(tempDir(), "it's odd"));
-    const env = { REPLAB_ENGINE_PATH: join(native, 'bin'), PGPORT: '1', PGOPTIONS: '-c nonsense=1' };
-    expect(await replab.run(['up', '--engine', 'postgres', '--nodes', '2'], { env })).toMatchObject({
+    // The empty folder only hides the PostgreSQL of the system.
+    const env = {
+      REPLAB_ENGINE_PATH: tempDir(),
+      PGPORT: '1',
+      PGOPTIONS: '-c nonsense=1',
+      PGSSLMODE: 'require',
+    };
+    const cwd = join(project, 'src');
+    mkdirSync(cwd);
+    expect(await replab.run(['up', '--engine', 'postgres', '--nodes', '2'], { env, cwd })).toMatchObject({
       exit: 0,
     });
+    expect(readlinkSync(join(native, 'lib/libicu.so.60'))).toBe('libicu.so.60.2');
+    expect(await replab.run(['sql', 'select 1'], { env })).toMatchObject({ exit: 0 });
+    await replab.ok('down', '--keep');
+    // Outside the project, a kept cluster still finds its server.
+    expect(await replab.run(['up'], { env })).toMatchObject({ exit: 0 });
     await replab.ok('cut', 'n1:n2');
     await put(replab, 'n1', 'lost');
     await replab.ok('promote', 'n2', '--force');

@@ -29,6 +29,6 @@ async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null>
     if (path === null) return null;
     programs[name] = path;
   }
-  const version = await readProgramVersion(server);
+  const version = await readProgramVersion(server, ['--no-defaults']);
   return version === null ? null : { version, server, programs };
 }

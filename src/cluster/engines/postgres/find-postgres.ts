@@ -15,12 +15,9 @@ const versionedDirs = [
 ];
 
 /** Prefers an installation of the system, because the npm package lacks `pg_basebackup` and `pg_rewind`. */
-export async function findPostgres(
-  env: NodeJS.ProcessEnv,
-  cwd = process.cwd(),
-): Promise<Installation | null> {
+export async function findPostgres(env: NodeJS.ProcessEnv, from?: string): Promise<Installation | null> {
   const installed = await inspectServer(findProgram(['postgres'], env, listVersionedDirs()));
-  return installed ?? (await inspectServer(findEmbedded(cwd)));
+  return installed ?? (await inspectServer(findEmbedded(from ?? process.cwd())));
 }
 
 export function readMajorVersion({ version }: Installation): number {

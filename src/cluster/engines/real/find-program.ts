@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { delimiter, isAbsolute, join } from 'node:path';
+import { delimiter, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../../control/is-program.ts';
 
 /** Packages install servers in these directories, but not every user has them on the path. */
@@ -16,7 +16,10 @@ export function findProgram(
 ): string | null {
   const only = readEnginePath(env);
   const dirs = only
-    ? only.split(delimiter)
+    ? only
+        .split(delimiter)
+        .filter(Boolean)
+        .map((dir) => resolvePath(dir))
     : [...(env['PATH'] ?? '').split(delimiter), ...serverDirs, ...more];
   const paths = dirs.filter((dir) => isAbsolute(dir)).flatMap((dir) => names.map((name) => join(dir, name)));
   return paths.find(isProgram) ?? null;
@@ -27,10 +30,18 @@ export function readEnginePath(env: NodeJS.ProcessEnv): string | null {
   return env['REPLAB_ENGINE_PATH'] || null;
 }
 
+/** The environment of an engine's programs. Variables such as `PGPORT` would point them at the user's own database. */
+export function buildProgramEnv(): Readonly<Record<string, string>> {
+  const passed = ['PATH', 'LD_LIBRARY_PATH', 'DYLD_LIBRARY_PATH'].flatMap((name) =>
+    process.env[name] === undefined ? [] : [[name, process.env[name]] as const],
+  );
+  return { ...Object.fromEntries(passed), LC_ALL: 'C' };
+}
+
 /** The first version number in the output of `PROGRAM --version`; null if the program does not run. */
-export function readProgramVersion(path: string): Promise<string | null> {
+export function readProgramVersion(path: string, options: readonly string[] = []): Promise<string | null> {
   return new Promise((resolve) => {
-    execFile(path, ['--version'], { timeout: 20_000 }, (error, output) =>
+    execFile(path, [...options, '--version'], { env: buildProgramEnv(), timeout: 20_000 }, (error, output) =>
       resolve(error === null ? (/\d+(?:\.\d+)+/.exec(output.replace(path, ''))?.[0] ?? null) : null),
     );
   });

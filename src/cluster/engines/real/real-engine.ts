@@ -40,8 +40,11 @@ export interface RealEngine {
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
   readonly modes: Readonly<Partial<Record<ModeName, RealMode>>>;
-  /** Null if the engine is not installed. It never talks to a server that runs on the machine. */
-  find(env: NodeJS.ProcessEnv): Promise<Installation | null>;
+  /**
+   * Null if the engine is not installed. It never talks to a server that runs on the machine. The search for an npm
+   * package begins at `from`, or else in the working directory.
+   */
+  find(env: NodeJS.ProcessEnv, from?: string): Promise<Installation | null>;
   loadDriver(): Promise<OpenDriver>;
 }
 

@@ -9,13 +9,10 @@ import {
   type ProcessIdentity,
 } from '../../control/process-identity.ts';
 import type { RunOptions } from './server.ts';
+import { buildProgramEnv } from './find-program.ts';
 
-/** The environment of an engine's programs. Variables such as `PGPORT` would point them at the user's own database. */
 export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
-  const passed = ['PATH', 'LD_LIBRARY_PATH', 'DYLD_LIBRARY_PATH'].flatMap((name) =>
-    process.env[name] === undefined ? [] : [[name, process.env[name]] as const],
-  );
-  return { ...Object.fromEntries(passed), LC_ALL: 'C', [markVariable]: mark };
+  return { ...buildProgramEnv(), [markVariable]: mark };
 }
 
 /** Sends SIGKILL to a process and its descendants, and returns them. A stopped process cannot start one more meanwhile. */

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
 import type { Endpoint } from '../../real/real-engine.ts';
+import { buildTlsOptions } from '../../real/tls-options.ts';
 import { nameSecretHost } from '../secret-host.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
@@ -165,9 +166,8 @@ class OneSocketAgent extends Agent {
   }
 }
 
-async function startTls(tcp: Socket, { name, verifies }: NonNullable<Endpoint['tls']>): Promise<Socket> {
-  const named = isIP(name) === 0 ? { servername: name } : { host: name };
-  const socket = connectTls({ socket: tcp, rejectUnauthorized: verifies, ...named }).on('error', () => {});
+async function startTls(tcp: Socket, tls: NonNullable<Endpoint['tls']>): Promise<Socket> {
+  const socket = connectTls({ socket: tcp, ...buildTlsOptions(tls) }).on('error', () => {});
   await once(socket, 'secureConnect');
   return socket;
 }
