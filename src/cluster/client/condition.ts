@@ -56,3 +56,11 @@ export function inEveryShard(create: () => Condition): Condition {
     return shards.length === 1 ? all[0]! : `${all[first]} (shard ${first})`;
   };
 }
+
+/** Nodes that agree prove nothing while another node has reached a later epoch. `only` limits this to some nodes. */
+export function describeOutdated({ health }: Snapshot, only: readonly NodeId[] = []): Missing {
+  const finding = health.shards
+    .flatMap(({ findings }) => findings)
+    .find(({ kind, node }) => kind === 'outdated' && (only.length === 0 || only.includes(node!)));
+  return finding === undefined ? null : `${finding.node} ${finding.text}`;
+}

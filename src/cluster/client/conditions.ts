@@ -6,6 +6,7 @@ import type { EngineAndMode } from '../engines/engines.ts';
 import { isDown } from './cluster-view.ts';
 import {
   chosen,
+  describeOutdated,
   firstMissing,
   inEveryShard,
   type Condition,
@@ -82,7 +83,7 @@ function notEqual(snapshot: Snapshot): Missing {
   const { difference } = snapshot.health.shards[0]!;
   if (difference === null)
     return `the mode ${snapshot.mode} does not say whether the nodes have the same data`;
-  return difference === '' ? null : difference;
+  return difference === '' ? describeOutdated(snapshot) : difference;
 }
 
 function isUp(up: readonly NodeView[], place: string): boolean {

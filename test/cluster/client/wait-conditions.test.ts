@@ -179,3 +179,33 @@ test('suspects: nodes that are paused or cut off are suspected, and no others', 
   expect(judge(nodeAt('n3', 10), ['n3'])).toBe('n1 still suspects n3');
   expect(judge(nodeAt('n3', 10), [])).toBeNull();
 });
+
+describe('while only a node that is down has the newest epoch', () => {
+  const later = statusOf(
+    [
+      [epochOf(1, 'n1'), 8],
+      [epochOf(2, 'n2'), 9],
+    ],
+    { role: 'leader' },
+  );
+  const alone = (n1: NodeObservation): Snapshot =>
+    sample({
+      before: [[n1, node('n2', { replicas: [later] })]],
+      nodes: [n1, node('n2', { ...silent, state: 'killed' })],
+    });
+
+  test.for(['caught-up', 'leader', 'converged'] as const)('a deposed leader does not meet %s', (name) => {
+    expect(conditions[name].create([])(alone(node('n1')))).toBe(
+      'n1 leads the old epoch 1@n1, but n2 has reached 2@n2',
+    );
+  });
+
+  test('the status is bad, and advises to start that node', () => {
+    expect(alone(node('n1')).health.shards[0]!.findings).toMatchObject([{ level: 'bad', next: 'start n2' }]);
+  });
+
+  test('followers have not converged', () => {
+    const snapshot = alone(node('n1', { replicas: [at(10)] }));
+    expect(conditions.converged.create()(snapshot)).toContain('n1 has only the old epoch');
+  });
+});

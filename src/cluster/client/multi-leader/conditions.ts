@@ -3,7 +3,7 @@ import type { NodeView } from '../../../model/snapshot.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import { isDown } from '../cluster-view.ts';
-import { chosen, firstMissing, type Condition } from '../condition.ts';
+import { chosen, describeOutdated, firstMissing, type Condition } from '../condition.ts';
 import type { ClientRules } from '../modes.ts';
 import { hasTrouble, readHave, regionOfNode, withRegions } from './view.ts';
 
@@ -13,9 +13,13 @@ export const regionConditions: NonNullable<ClientRules['conditions']> = {
   leader: {
     create: (named) => (snapshot) => {
       const unled = withRegions(snapshot).regions.find(({ leader }) => leader === null);
-      if (named.length === 0) return unled === undefined ? null : `the region ${unled.name} has no leader`;
-      return firstMissing(chosen(snapshot.nodes, named), ({ id }) =>
-        regionOfNode(snapshot, id).leader === id ? null : 'does not lead its region',
+      if (named.length === 0)
+        return unled === undefined ? describeOutdated(snapshot) : `the region ${unled.name} has no leader`;
+      return (
+        describeOutdated(snapshot, named) ??
+        firstMissing(chosen(snapshot.nodes, named), ({ id }) =>
+          regionOfNode(snapshot, id).leader === id ? null : 'does not lead its region',
+        )
       );
     },
     describe: ({ health }) => `the leaders are ${nodeList(health.shards[0]!.writers)}`,
@@ -42,11 +46,14 @@ function caughtUp(named: readonly NodeId[]): Condition {
     );
     if (unseen !== undefined) return `${unseen.id} does not answer`;
     if (snapshot.nodes.every(isDown)) return 'all nodes are down';
-    return firstMissing(chosen(snapshot.nodes, named), (node) => {
-      if (node.role === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
-      if (!isReady(node)) return `is still ${node.troubles!.join(' and ')}`;
-      const lacks = countLacking(readHave(node), mark);
-      return lacks === 0 ? null : `lacks ${count(lacks, 'change')}`;
-    });
+    return (
+      describeOutdated(snapshot) ??
+      firstMissing(chosen(snapshot.nodes, named), (node) => {
+        if (node.role === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
+        if (!isReady(node)) return `is still ${node.troubles!.join(' and ')}`;
+        const lacks = countLacking(readHave(node), mark);
+        return lacks === 0 ? null : `lacks ${count(lacks, 'change')}`;
+      })
+    );
   };
 }

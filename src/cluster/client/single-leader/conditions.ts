@@ -6,6 +6,7 @@ import { whyNotServing } from '../../../replication/single-leader/observer/leade
 import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import {
   chosen,
+  describeOutdated,
   firstMissing,
   inEveryShard,
   type Condition,
@@ -67,7 +68,10 @@ function caughtUp(nodes: readonly NodeId[]): Condition {
     if (newest === undefined || last === null) return 'there is no leader to catch up with';
     if (mark?.epoch !== newest.epoch.text) mark = { epoch: newest.epoch.text, last };
     const { last: from } = mark;
-    return firstMissing(chosen(snapshot.nodes, nodes), (node) => behindMark(node, from));
+    return (
+      describeOutdated(snapshot) ??
+      firstMissing(chosen(snapshot.nodes, nodes), (node) => behindMark(node, from))
+    );
   });
 }
 
@@ -94,7 +98,7 @@ function leader(nodes: readonly NodeId[]): Condition {
     if (meant === undefined)
       return `${leading.map(({ id }) => id).join(' and ')} leads, and not ${nodes.join(' or ')}`;
     const why = whyNotServing(snapshot.nodes.find(({ id }) => id === meant.id)!.replicas[meant.shard]!);
-    return why === null ? null : `${meant.id} ${why}`;
+    return why === null ? describeOutdated(snapshot, [meant.id]) : `${meant.id} ${why}`;
   });
   return nodes.length === 0 ? inEveryShard(() => oneLeads) : oneLeads;
 }

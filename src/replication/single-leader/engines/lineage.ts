@@ -1,6 +1,7 @@
 import type { EpochView } from '../../position-view.ts';
 import { sameEpoch, type Containment, type Position } from '../../position.ts';
 import type { LogPlace } from './status.ts';
+import { noDisk } from '../../node-id.ts';
 
 /** The epoch that the supervisor has given to a branch of a real engine's log. */
 export interface BranchView {
@@ -23,7 +24,10 @@ export function findPosition(lineage: Lineage, { branch, offset }: LogPlace): Po
 }
 
 export function findPlace(lineage: Lineage, { epoch, index }: Position): LogPlace | null {
-  const known = lineage.find((one) => sameEpoch(one.epoch, epoch));
+  // A position may be from the time before the leader of its epoch was known.
+  const known =
+    lineage.find((one) => sameEpoch(one.epoch, epoch)) ??
+    lineage.find((one) => epoch.disk === noDisk && one.epoch.number === epoch.number);
   return known === undefined ? null : { branch: known.branch, offset: index };
 }
 

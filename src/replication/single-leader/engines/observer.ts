@@ -38,6 +38,8 @@ export class ServerObserver implements Observer<ServerStatus> {
   #samples: readonly LogSample[] = [];
   #lastWriter: NodeId | null = null;
   #isMoving = false;
+  /** The last answer of each disk. */
+  readonly #heard = new Map<DiskId, ServerStatus>();
   readonly #failovers = new FailoverLog();
 
   readonly memory = {
@@ -60,13 +62,14 @@ export class ServerObserver implements Observer<ServerStatus> {
   note(answers: readonly ProbeAnswer<ServerStatus>[]): void {
     const answered = answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }));
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
+    for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
     const last = this.#lineage.at(-1)?.epoch;
     if (answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk))
       this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
+    // The source of a follower may be another follower, so only the leader's own answer gives an epoch its name.
     for (const { status } of answered)
-      if (status.hearsSource && !this.#knows(status.branch))
-        this.#learnBranch(status, diskOfNode(status.source));
+      if (status.hearsSource && !this.#knows(status.branch)) this.#learnBranch(status, noDisk);
     const [leader] = this.#listLeading(answered);
     const end = leader === undefined ? null : endOfServer(leader.status);
     const hasGrown =
@@ -93,6 +96,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   forget(): void {
     [this.#lineage, this.#uncertain, this.#samples, this.#lastWriter] = [[], [], [], null];
     this.#failovers.forget();
+    this.#heard.clear();
   }
 
   report(nodes: readonly SeenNode<ServerStatus>[], nowMs: number): ClusterReport {
@@ -102,7 +106,23 @@ export class ServerObserver implements Observer<ServerStatus> {
     const options = this.#cluster.readConfiguration?.()?.options ?? this.#cluster.options;
     const [lineage, { unit }] = [this.#lineage, this.#engine];
     const leading = this.#listLeading(answered);
-    const seen = { nodes, answered, leading, lineage, unit, options, nowMs, samples: this.#samples };
+    const silent = nodes.flatMap(({ id, disk, replicas }) => {
+      const status = replicas === null ? this.#heard.get(disk) : undefined;
+      return status === undefined ? [] : [{ id, status }];
+    });
+    const chosen = this.#cluster.readWriter?.() ?? null;
+    const seen = {
+      nodes,
+      answered,
+      silent,
+      chosen,
+      leading,
+      lineage,
+      unit,
+      options,
+      nowMs,
+      samples: this.#samples,
+    };
     const { shard, leaders } = reportServers(seen);
     const failovers = this.#failovers.view;
     const votesNeeded = options['failover'] === 'quorum' ? majorityOf(nodes.length) : 0;
@@ -141,6 +161,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   #learnBranch({ branch, ancestors, epochNumber }: ServerStatus, disk: DiskId): void {
     if (branch === null) return;
     const isFirstLook = this.#lineage.length === 0;
+    if (disk !== noDisk) this.#nameEpoch(branch, disk);
     const chain = [...ancestors, { branch, offset: 0 }];
     for (const [i, place] of chain.entries()) {
       const parent = chain[i - 1] ?? null;
@@ -157,6 +178,15 @@ export class ServerObserver implements Observer<ServerStatus> {
       this.#lineage = [...this.#lineage, { branch: place.branch, epoch, parent }];
       if (!isFirstLook && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
     }
+  }
+
+  /** A follower can show a branch before its leader has answered a probe. */
+  #nameEpoch(branch: string, disk: DiskId): void {
+    const unnamed = this.#lineage.find((one) => one.branch === branch && one.epoch.disk === noDisk);
+    if (unnamed === undefined) return;
+    const epoch = epochView({ number: unnamed.epoch.number, disk });
+    this.#lineage = this.#lineage.map((one) => (one === unnamed ? { ...one, epoch } : one));
+    this.#uncertain = this.#uncertain.map((text) => (text === unnamed.epoch.text ? epoch.text : text));
   }
 
   /** Returns whether the leader's log has grown. */

@@ -19,6 +19,7 @@ import {
 } from './servers.ts';
 import type { LogPlace } from './status.ts';
 import { majorityOf } from '../../quorum.ts';
+import { findOutdated } from '../observer/outdated.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -29,8 +30,12 @@ export interface LogSample {
 export interface SeenServers {
   readonly nodes: readonly SeenNode[];
   readonly answered: readonly AnsweredServer[];
+  /** The nodes that do not answer now, with their last answers. */
+  readonly silent: readonly AnsweredServer[];
   /** The newest first. */
   readonly leading: readonly AnsweredServer[];
+  /** The leader that the supervisor has chosen; null if the servers choose. */
+  readonly chosen: NodeId | null;
   readonly lineage: Lineage;
   readonly unit: string;
   readonly options: ModeOptions;
@@ -59,13 +64,15 @@ export function reportServers(seen: SeenServers): {
   const leaderFirst = [...new Set([...newest, ...ids])];
   const minority = Math.floor((ids.length - 1) / 2);
   const contents = judgeContents(views, nodes.length);
+  const outdated = findOutdatedServer(seen);
   const shard = {
     summary: `${leads}, ${followersText(ids.length, contents === 'behind')}`,
     findings: [
       ...judgeLeaders(seen, leaders),
+      ...outdated,
       ...(contents === 'diverged' ? [finding('bad', null, 'diverged', 'diff')] : []),
       ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
-      ...(leaders.length === 0 ? [] : [finding('good', null, leads)]),
+      ...(leaders.length === 0 || outdated.length > 0 ? [] : [finding('good', null, leads)]),
     ],
     missing: findMissing(seen, views),
     contents,
@@ -203,6 +210,34 @@ function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readon
   return [{ ...finding('bad', null, text, 'set fencing=on'), kind: 'needs-fencing' }];
 }
 
+function findOutdatedServer({
+  leading,
+  answered,
+  silent,
+  lineage,
+  nodes,
+  chosen,
+}: SeenServers): readonly HealthFinding[] {
+  const standard = leading[0] ?? sortByLog(answered, lineage)[0];
+  if (standard === undefined || standard.id === chosen) return [];
+  const toEnd = ({ id, status }: AnsweredServer) => ({
+    id,
+    epoch: positionOfServer(lineage, status, 0).epoch,
+  });
+  // An old Redis master that restarts begins an unrelated branch, which gets a later epoch and replaces no leader.
+  const others = [...answered, ...silent].filter(
+    ({ id, status }) =>
+      id === chosen || !status.leads || judgeServer(lineage, status, standard.status) !== 'unrelated',
+  );
+  const found = findOutdated({ ...toEnd(standard), leads: standard.status.leads }, others.map(toEnd), nodes);
+  const successor = nodes.find(
+    ({ id, state }) => id === chosen && (state === 'killed' || state === 'stopped'),
+  );
+  if (found.length > 0 || !standard.status.leads || successor === undefined) return found;
+  const text = `still leads, but ${successor.id} has replaced it`;
+  return [{ ...finding('bad', standard.id, text, `start ${successor.id}`), kind: 'outdated' }];
+}
+
 function describeVacancy({ nodes, answered, lineage, options }: SeenServers): HealthFinding {
   const heirs = listHeirs(answered, lineage);
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
@@ -225,7 +260,7 @@ function describeVacancy({ nodes, answered, lineage, options }: SeenServers): He
 function findTrouble(
   { id, status }: AnsweredServer,
   view: LogReplicaReport,
-  { unit, leading }: SeenServers,
+  { unit, leading, answered }: SeenServers,
 ): HealthFinding | null {
   const caution = (text: string, next: string | null = null) => finding('caution', id, text, next);
   if (status.stopped !== null && status.needsSkip === undefined)
@@ -242,9 +277,23 @@ function findTrouble(
   // An attached server may hide its source, or know the leader by another address.
   if (status.hearsSource && status.source === null)
     return view.behind === null ? caution('follows a server that replab cannot identify') : null;
-  return status.hearsSource && status.source === leading[0]!.id
-    ? null
-    : caution(`does not hear ${leading[0]!.id}`);
+  const leader = leading[0]!.id;
+  const relay = answered.find((one) => one.id === status.source && !one.status.leads);
+  if (!status.hearsSource) return caution(`does not hear ${relay?.id ?? leader}`);
+  return hearsLeader({ id, status }, leader, answered) ? null : caution(`does not hear ${leader}`);
+}
+
+/** A cascading follower hears the leader through other followers. Such a chain can also be a circle. */
+function hearsLeader(
+  { id, status }: AnsweredServer,
+  leader: NodeId,
+  servers: readonly AnsweredServer[],
+): boolean {
+  if (!status.hearsSource) return false;
+  if (status.source === null || status.source === leader) return true;
+  const others = servers.filter((one) => one.id !== id);
+  const relay = others.find((one) => one.id === status.source);
+  return relay !== undefined && hearsLeader(relay, leader, others);
 }
 
 function findMissing({ nodes, answered, leading }: SeenServers, views: Views): string | null {

@@ -35,11 +35,19 @@ const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
   config: describeConfig,
   halted: ({ at, reason }) => `at ${at}: ${reason}`,
   'failover-detected': ({ leader, ms }) => `in ${tookText(ms)}: no heartbeat from ${leader ?? 'any leader'}`,
-  'failover-chosen': ({ epoch, votes, ms }) =>
-    `in ${tookText(ms)}: it leads ${epoch} ${votes === null ? 'without a vote' : `with ${count(Number(votes), 'vote')}`}`,
+  'failover-chosen': ({ epoch, votes, by, ms }) =>
+    `in ${tookText(ms)}: it leads ${epoch} ${describeVotes(votes, by)}`,
   'failover-reconfigured': ({ followers, ms }) =>
     `in ${tookText(ms)}: ${followers || 'no node'} ${String(followers).includes(',') ? 'follow' : 'follows'} it`,
 };
+
+/** Servers that elect their leader do not say how many votes it got. */
+function describeVotes(votes: Texts[string] | undefined, by: Texts[string] | undefined): string {
+  if (typeof votes === 'number') return `with ${count(votes, 'vote')}`;
+  if (by === 'naive') return 'without a vote';
+  if (by === 'sentinel') return 'by the choice of the Sentinels';
+  return by === 'quorum' ? 'with the votes of a majority' : 'by a choice outside replab';
+}
 
 export function describeLeaderEvent({ name, fields }: SeenEvent): string | null {
   const text = eventTexts[name]?.(fields) ?? null;

@@ -5,6 +5,7 @@ import { judgePlace, type Lineage } from '../../../../src/replication/single-lea
 import { ServerObserver } from '../../../../src/replication/single-leader/engines/observer.ts';
 import type { ServerStatus } from '../../../../src/replication/single-leader/engines/status.ts';
 import { fc } from '../../../support/property.ts';
+import { describeLeaderEvent } from '../../../../src/replication/single-leader/observer/wording.ts';
 
 test('a log contains a place exactly if the records before that place are its first records', () => {
   const forks = fc.array(fc.tuple(fc.nat(), fc.nat(12)), { maxLength: 5 });
@@ -101,4 +102,38 @@ test('only a handover keeps the number of lost writes at 0', () => {
   expect(look(null, successor).cluster['lost']).toMatchObject({ acknowledged: null });
   observer.noteEvent({ tMs: 0, node: 'n2', name: 'promoted', fields: { epoch: '2@n2', handover: true } });
   expect(look(null, successor).cluster['lost']).toMatchObject({ acknowledged: 0 });
+});
+
+test('a deposed leader is outdated while its successor does not answer', () => {
+  const { look } = observe();
+  look(leader, successor);
+  expect(look(leader, null).findings).toMatchObject([{ level: 'bad', node: 'n1', kind: 'outdated' }]);
+  expect(look(null, successor).findings).toMatchObject([{ level: 'good' }]);
+});
+
+test.for([
+  ['works', {}, {}, []],
+  ['is broken at its end', {}, { hearsSource: false }, ['n3 does not hear n2']],
+  ['is broken at its start', { hearsSource: false }, {}, ['n2 does not hear n1', 'n3 does not hear n1']],
+  ['is a circle', { source: 'n3' }, {}, ['n2 does not hear n1', 'n3 does not hear n1']],
+] as const)('a cascade that %s', ([, n2, n3, alarms]) => {
+  const { findings } = observe().look(leader, { ...follower, ...n2 }, { ...follower, source: 'n2', ...n3 });
+  expect(findings.flatMap(({ node, text }) => (node === null ? [] : [`${node} ${text}`]))).toEqual(alarms);
+});
+
+test('an epoch gets the name of its leader, also if followers answer first', () => {
+  const { look } = observe();
+  const followers = [{ ...follower, source: 'n3' }, follower];
+  look(null, ...followers);
+  expect(look(leader, ...followers).summary).toContain('n1 leads epoch 1@n1');
+});
+
+test.for([
+  ['naive', 'without a vote'],
+  ['quorum', 'with the votes of a majority'],
+  ['sentinel', 'by the choice of the Sentinels'],
+  ['outside', 'by a choice outside replab'],
+] as const)('after a %s failover with uncounted votes, a node leads %s', ([by, words]) => {
+  const fields = { epoch: '2@n2', votes: null, by, ms: 5 };
+  expect(describeLeaderEvent({ tMs: 0, node: 'n2', name: 'failover-chosen', fields })).toContain(words);
 });
