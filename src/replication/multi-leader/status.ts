@@ -34,5 +34,7 @@ export interface MultiLeaderStatus extends SingleLeaderStatus {
   readonly salvaging: number;
   /** Such changes whose causes the region lacks. */
   readonly stranded: number;
+  /** Covers the cut changes that the region lacks, and their causes, which the log may have trimmed. */
+  readonly cut: VersionVector;
   readonly traffic: ChangeTraffic;
 }

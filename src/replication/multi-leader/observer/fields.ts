@@ -41,6 +41,7 @@ export const multiLeaderFields: ModeFields = {
       reaches: text,
     }),
     traffic: trafficShape,
+    lostChanges: objectShape({ atLeast: scalar('number') }),
   },
   replica: [
     {

@@ -11,6 +11,7 @@ import {
   type RegionNode,
   type RegionRound,
 } from './regions.ts';
+import { countLacking } from '../../version-vector.ts';
 
 function caution(node: NodeId | null, text: string, next: string | null = null): HealthFinding {
   return { level: 'caution', node, text, next };
@@ -61,12 +62,13 @@ export function findBrokenPaths({ regions }: Pick<RegionRound, 'regions'>): read
 function listNodeFindings(node: RegionNode, round: RegionRound): readonly HealthFinding[] {
   const { id, status } = node;
   const beyond = findBeyondLog(node, round);
+  const atRisk = countLacking(status.totals.have, status.cut) - status.salvaging;
   const unheard = status.suspects.filter((other) => round.answered.some((one) => one.id === other));
   return [
     beyond.length > 0 && `has exceeded its log: ${someOf(beyond)} must merge its whole state`,
     status.role === 'leader' && !round.leaders.includes(node) && 'still leads an old epoch',
     status.stranded > 0 &&
-      `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks: unless another node has these, all of them are lost`,
+      `has ${count(status.stranded, 'change')} from before a failover whose causes its region lacks: unless another node has these, at least ${count(atRisk, 'change')} ${atRisk === 1 ? 'is' : 'are'} lost`,
     unheard.length > 0 && `does not hear ${someOf(unheard)}`,
   ].flatMap((text) => (text === false ? [] : [caution(id, text)]));
 }

@@ -4,6 +4,7 @@ import { formatActor } from '../../actor.ts';
 import { firstLayout } from '../../layout.ts';
 import type {
   ClusterReport,
+  HealthFinding,
   ObservedCluster,
   Observer,
   ProbeAnswer,
@@ -11,12 +12,15 @@ import type {
   SeenNode,
   ShardReport,
 } from '../../observer.ts';
-import { countLacking } from '../../version-vector.ts';
+import type { DiskId } from '../../node-id.ts';
+import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
+import { countLacking, joinClocks, type VersionVector } from '../../version-vector.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { multiLeaderSettings } from '../settings.ts';
 import { noTraffic, type ChangeTraffic, type MultiLeaderStatus } from '../status.ts';
 import { countOpen, findUnlinked, listRegionFindings } from './findings.ts';
 import {
+  countLostChanges,
   findBacklog,
   findBeyondLog,
   findDivergence,
@@ -48,18 +52,36 @@ export interface RegionsReport {
   readonly regions: readonly RegionView[];
   /** The sum over the nodes that answer. */
   readonly traffic: ChangeTraffic;
+  /** Changes that nodes had, and that none can get back. Null while a node is silent, or may still return some. */
+  readonly lostChanges: { readonly atLeast: number | null };
 }
 
 /** Judges a cluster by the changes that each node has applied. No node is the reference for the others. */
 export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
   readonly #cluster: ObservedCluster;
   #contents: readonly string[] = [];
+  /** The last answer of each disk. */
+  readonly #heard = new Map<DiskId, MultiLeaderStatus>();
+  /** All changes that any answer has shown. Counters have no gaps, so this also covers trimmed changes. */
+  #seen: VersionVector = [];
+
+  readonly memory = {
+    dump: () => ({ seen: this.#seen }),
+    load: (dumped: unknown): void => {
+      this.#seen = (dumped as { readonly seen: VersionVector }).seen;
+    },
+  };
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
   }
 
   note(answers: readonly ProbeAnswer<MultiLeaderStatus>[]): void {
+    for (const { disk, replicas } of answers) {
+      const status = replicas[0]!;
+      this.#heard.set(disk, status);
+      this.#seen = [status.totals.have, status.cut].reduce(joinClocks, this.#seen);
+    }
     this.#contents = [
       describeContents(answers.map(({ id, replicas }) => ({ id, status: replicas[0]! }))),
       ...this.#contents.slice(0, 1),
@@ -72,6 +94,8 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
 
   forget(): void {
     this.#contents = [];
+    this.#seen = [];
+    this.#heard.clear();
   }
 
   report(nodes: readonly SeenNode<MultiLeaderStatus>[]): ClusterReport {
@@ -87,23 +111,43 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     for (const name of Object.keys(traffic) as (keyof ChangeTraffic)[]) {
       for (const { status } of answered) traffic[name] += status.traffic[name];
     }
-    const shard = reportRegions(nodes, round);
+    const shard = reportRegions(nodes, round, this.#findOutdated(nodes, round));
+    const lost = answered.length < nodes.length ? null : countLostChanges(round, this.#seen);
     const open = countOpen(round);
     return {
-      cluster: { regions: round.regions, traffic } satisfies RegionsReport,
+      cluster: { regions: round.regions, traffic, lostChanges: { atLeast: lost } } satisfies RegionsReport,
       options,
       summary: shard.summary,
       facts: { topology: round.settings.topology },
-      notes:
-        open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true
+      notes: [
+        ...(lost === null || lost === 0
           ? []
-          : [`${count(open, 'key')} with several values: \`replab conflicts\` lists them`],
+          : [`at least ${count(lost, 'change')} ${lost === 1 ? 'is' : 'are'} lost`]),
+        ...(open === 0 || rowOfPolicy(round.settings.policy).usesHandler === true
+          ? []
+          : [`${count(open, 'key')} with several values: \`replab conflicts\` lists them`]),
+      ],
       shards: [shard],
     };
   }
+
+  #findOutdated(all: readonly SeenNode[], round: RegionRound): readonly HealthFinding[] {
+    return round.regions.flatMap((region) => {
+      const nodes = all.filter(({ id }) => region.nodes.includes(id));
+      const silent = nodes
+        .filter(({ replicas, disk }) => replicas === null && this.#heard.has(disk))
+        .map(({ id, disk }) => ({ id, status: this.#heard.get(disk)! }));
+      const answered = round.answered.filter(({ id }) => region.nodes.includes(id));
+      return silent.length === 0 ? [] : findOutdatedLog({ nodes, answered, silent });
+    });
+  }
 }
 
-function reportRegions(nodes: readonly SeenNode<MultiLeaderStatus>[], round: RegionRound): ShardReport {
+function reportRegions(
+  nodes: readonly SeenNode<MultiLeaderStatus>[],
+  round: RegionRound,
+  outdated: readonly HealthFinding[],
+): ShardReport {
   const { answered, leaders, all } = round;
   const ids = nodes.map(({ id }) => id);
   const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
@@ -120,7 +164,9 @@ function reportRegions(nodes: readonly SeenNode<MultiLeaderStatus>[], round: Reg
   const minority = Math.floor((ids.length - 1) / 2);
   return {
     summary: `${count(leaders.length, 'leader')}; ${difference || 'all nodes have the same data'}`,
-    findings: listRegionFindings(round),
+    findings: [...outdated, ...listRegionFindings(round)].toSorted(
+      (a, b) => Number(b.level === 'bad') - Number(a.level === 'bad'),
+    ),
     missing: silent.length > 0 ? `waiting for an answer of ${silent.join(', ')}` : findUnlinked(round),
     contents: diverged !== null ? 'diverged' : isUnknown ? 'unknown' : known,
     difference,

@@ -1,7 +1,13 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
 import { currentLeader } from '../../single-leader/operator/promotion.ts';
-import { countLacking, includesClock, joinClocks, type VersionVector } from '../../version-vector.ts';
+import {
+  countLacking,
+  includesClock,
+  joinClocks,
+  meetClocks,
+  type VersionVector,
+} from '../../version-vector.ts';
 import type { MultiLeaderSettings } from '../settings.ts';
 import type { MultiLeaderStatus } from '../status.ts';
 import { findReached } from '../topology.ts';
@@ -107,4 +113,16 @@ export function findBacklog({ answered, leaders, all, settings }: RegionRound): 
       return `${id} has yet to run the handler for ${count(status.totals.postponed, 'key')}`;
   }
   return null;
+}
+
+/**
+ * Counts the changes of `seen` that no node has or can get back. All nodes must have answered. Null while a node may
+ * still return changes from before a failover.
+ */
+export function countLostChanges({ answered, all }: RegionRound, seen: VersionVector): number | null {
+  const mayReturn = answered.some(
+    ({ status }) => status.salvaging > 0 || !includesClock(status.totals.have, meetClocks(all, status.cut)),
+  );
+  // A node that is busy with a rewind may have undone changes that it does not offer yet.
+  return mayReturn || answered.some(({ status }) => status.rewinding) ? null : countLacking(all, seen);
 }

@@ -1,4 +1,4 @@
-import { covers, formatDot, sameDot, withDot, type Dot } from '../../version-vector.ts';
+import { covers, formatDot, joinClocks, sameDot, withDot, type Dot } from '../../version-vector.ts';
 import { changeBytes, changeIn, isDeliverable, type Change } from '../data/change.ts';
 import { readTotals } from '../data/rows.ts';
 import type { MultiLeaderStatus } from '../status.ts';
@@ -26,9 +26,14 @@ export class Salvage {
     this.#changes = null;
   }
 
-  count(): Pick<MultiLeaderStatus, 'salvaging' | 'stranded'> {
+  count(): Pick<MultiLeaderStatus, 'salvaging' | 'stranded' | 'cut'> {
     const salvaging = this.#listDeliverable().length;
-    return { salvaging, stranded: this.#changes!.length - salvaging };
+    // The last change of an origin has all its earlier ones among its causes.
+    const lasts = new Map(this.#changes!.map((change) => [change.version.actor, change]));
+    const cut = [...lasts.values()]
+      .map(({ causes, version }) => withDot(causes, version))
+      .reduce(joinClocks, []);
+    return { salvaging, stranded: this.#changes!.length - salvaging, cut };
   }
 
   /** `exchange` is null unless this node leads. */
