@@ -74,13 +74,19 @@ export function joinCopies(
   { snapshot, shard, unread, recorded = [] }: Evidence,
 ): readonly GivenUp[] {
   // A leader acknowledges the writes of its epoch in order.
-  const upTo = recorded.reduce(withSeen, readAcknowledged(snapshot, shard));
+  const upTo = recorded.reduce(withSeen, readPositions(snapshot.lost.upTo, shard));
+  const atMost = readPositions(snapshot.lost.atMost ?? [], shard);
   const confirmed = new Set(recorded.map(formatPosition));
   const mayHave = [...unread, ...snapshot.lost.former.map((name) => parseDisk(name)!)];
   return [...Map.groupBy(all, ({ at }) => formatPosition(at)).values()]
     .map((copies): GivenUp => {
       const { disk: _, needs: __, isInLog: ___, ...entry } = copies[0]!;
-      const judged = isUpTo(entry.at, upTo) || judgeAcknowledged(entry.at.epoch, copies, mayHave);
+      const isRuledOut = atMost.some(
+        ({ epoch, index }) => sameEpoch(epoch, entry.at.epoch) && entry.at.index > index,
+      );
+      const judged =
+        isUpTo(entry.at, upTo) ||
+        (judgeAcknowledged(entry.at.epoch, copies, mayHave) ?? (isRuledOut ? false : null));
       const isInDoubt = hasTimedOut(snapshot, shard, entry.at) && !confirmed.has(formatPosition(entry.at));
       const acknowledged = judged === true && isInDoubt ? null : judged;
       const nodes = [...new Set(copies.map(({ disk }) => nodeOfDisk(disk)))];
@@ -89,9 +95,8 @@ export function joinCopies(
     .toSorted((a, b) => comparePositions(a.entry.at, b.entry.at));
 }
 
-/** For each epoch, the last position that a node has reported as acknowledged. */
-function readAcknowledged({ lost }: SingleLeaderSnapshot, shard: number): readonly Position[] {
-  return lost.upTo.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
+function readPositions(places: readonly string[], shard: number): readonly Position[] {
+  return places.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
 }
 
 export async function askDiscarded(

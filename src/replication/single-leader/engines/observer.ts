@@ -149,7 +149,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const isRewritten = this.#lineage.some((one) => one.isRewritten === true);
     const complete = this.#uncertain.length === 0 && leading.length > 0 && !isRewritten;
     const total = complete ? 0 : null;
-    const lists = { former: [], atRisk: [], unreadable: [], timedOut: [], upTo: [] };
+    const lists = { former: [], atRisk: [], unreadable: [], timedOut: [], upTo: [], atMost: [] };
     return { acknowledged: total, perhaps: total, complete, unseen, ...lists };
   }
 

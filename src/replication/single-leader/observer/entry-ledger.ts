@@ -9,6 +9,8 @@ export interface EpochFacts {
   first: number | null;
   /** The last index that any node reported as acknowledged. */
   acknowledged: number;
+  /** The settings rule out that a write after this index was acknowledged. Absent if they rule nothing out. */
+  atMost?: number;
   /** The indexes of entries with settings or members, which are not writes. */
   readonly configs: number[];
   /** Runs of writes whose clients were told `unknown` after `write-timeout`. */

@@ -49,6 +49,7 @@ export const singleLeaderFields: ModeFields = {
       unreadable: objectShape({ disk: text, shard: number, first: text, count: number, acknowledged: flag }),
       timedOut: objectShape({ shard: number, first: text, count: number }),
       upTo: text,
+      atMost: text,
     }),
   },
   replica: [

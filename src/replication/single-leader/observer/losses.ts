@@ -1,6 +1,7 @@
 import type { DiscardedRun } from '../../discarded.ts';
 import { diskName, nodeOfDisk, type DiskId, type NodeId } from '../../node-id.ts';
 import {
+  compareEpochs,
   comparePositions,
   containsAt,
   epochAt,
@@ -15,7 +16,7 @@ import { leastCopies } from '../ack-rule.ts';
 import { fullMembersOf } from '../membership.ts';
 import { readSettings, singleLeaderOptions } from '../settings.ts';
 import type { SingleLeaderStatus } from '../status.ts';
-import { newestLeader } from '../operator/promotion.ts';
+import { currentLeader, newestLeader } from '../operator/promotion.ts';
 import type { EntryLedger, EpochFacts } from './entry-ledger.ts';
 import type { LostView } from './view.ts';
 import { survivalOf, type LogHistory } from '../../survival.ts';
@@ -51,6 +52,7 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
   const never = nodes.filter(({ id }) => !heard.some((one) => one.node === id)).map(({ disk }) => disk);
   const unseen = new Set([...never, ...replaced].map(diskName));
   const upTo: string[] = [];
+  const atMost: string[] = [];
   const atRisk: LostView['atRisk'][number][] = [];
   const unreadable: LostView['unreadable'][number][] = [];
   const timedOut: LostView['timedOut'][number][] = [];
@@ -71,10 +73,17 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
       if (isTold === true) acknowledged += count;
       else perhaps += count;
     }
-    for (const one of silent) if (mayHoldMore(of(one), logs, unread.length)) unseen.add(diskName(one.disk));
+    const leader = currentLeader(
+      heard.flatMap((one) => (one.answers ? [{ id: one.node, status: of(one) }] : [])),
+    );
+    for (const one of silent)
+      if (!isSuperseded(of(one), leader?.status, ledger) && mayHoldMore(of(one), logs, unread.length))
+        unseen.add(diskName(one.disk));
     atRisk.push(...overruled(heard, of).map((one) => ({ ...one, shard })));
     for (const { epoch, acknowledged: index } of Object.values(ledger))
       if (index > 0) upTo.push(formatPlace(shard, { epoch, index }));
+    for (const { epoch, atMost: index } of Object.values(ledger))
+      if (index !== undefined) atMost.push(formatPlace(shard, { epoch, index }));
   }
   const isAllSeen = unseen.size === 0;
   return {
@@ -89,6 +98,7 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
     unreadable,
     timedOut,
     upTo,
+    atMost,
   };
 }
 
@@ -123,6 +133,18 @@ function mayHoldMore(status: SingleLeaderStatus, logs: readonly LogHistory[], un
   if (copiesNeededBy(status) > unread && isHeld({ epoch: epochAt(status.epochs, index), index }))
     return false;
   return role === 'leader' || !isHeld(received);
+}
+
+/** Whether the settings promise that a later leader has all acknowledged writes of the epoch in which a log ends. */
+function isSuperseded(
+  { received: { epoch } }: SingleLeaderStatus,
+  leader: SingleLeaderStatus | undefined,
+  ledger: EntryLedger,
+): boolean {
+  const index = ledger[formatEpoch(epoch)]?.atMost;
+  if (index === undefined || leader?.established !== true || compareEpochs(leader.epoch, epoch) <= 0)
+    return false;
+  return index === 0 || containsAt(leader.epochs, leader.received, { epoch, index }) === 'yes';
 }
 
 /** The entries of a disk that may be lost: those that it has discarded, and its log unless the furthest one has it. */
@@ -237,7 +259,7 @@ function divideEpoch(
   runs: readonly Run[],
   { furthest, all, unread }: Sight,
 ): readonly Piece[] {
-  const { epoch, configs, timedOut } = facts;
+  const { epoch, configs, timedOut, atMost = Infinity } = facts;
   const upTo = Math.max(facts.acknowledged, ...runs.map((run) => (run.acknowledged === true ? run.to : 0)));
   const first = facts.first === null ? Math.min(...runs.map(({ from }) => from)) : facts.first + 1;
   const last = Math.max(upTo, ...runs.map(({ to }) => to));
@@ -250,6 +272,7 @@ function divideEpoch(
     ...[...runs, ...timedOut].flatMap(({ from, to }) => [from, to + 1]),
     ...configs.flatMap((index) => [index, index + 1]),
     upTo + 1,
+    atMost + 1,
   ];
   return splitRange(Math.max(first, ...keptEnds), last, cuts).flatMap(
     ({ from: index, to }): readonly Piece[] => {
@@ -258,7 +281,8 @@ function divideEpoch(
       const isSeen = having.length > 0;
       // A write that no disk has shown may be newer than the leader's last answer. Only a later epoch proves its loss.
       if (configs.includes(index) || survivalOf(at, furthest, all && isSeen) !== 'lost') return [];
-      const judged = index <= upTo || (isSeen ? judgeAcknowledged(epoch, having, unread) : null);
+      const judged =
+        index <= upTo || (index <= atMost && (isSeen ? judgeAcknowledged(epoch, having, unread) : null));
       // The client of a write that timed out got `ok` only if it repeated the write.
       const isTimedOut = timedOut.some(covers);
       const isTold = judged === true && isTimedOut ? null : judged;

@@ -21,6 +21,7 @@ import { singleLeaderOptions } from '../settings.ts';
 import { followersText, leadersOf, reportShard, settingsOf, type SeenShard } from './shard-report.ts';
 import type { SingleLeaderStatus } from '../status.ts';
 import type { FailoversView, LostView } from './view.ts';
+import { PromiseWatch } from './promise-watch.ts';
 
 interface LastReport {
   readonly node: NodeId;
@@ -43,6 +44,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
   readonly #heard = new Map<DiskId, LastReport>();
   #replaced: readonly DiskId[];
   #ledgers: readonly EntryLedger[];
+  #promises: readonly PromiseWatch[];
   /** For each shard, where its newest leader's log ended in the last round. */
   #ends: readonly (number | null)[];
   #isMoving = false;
@@ -70,6 +72,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#cluster = cluster;
     this.#replaced = cluster.replaced;
     this.#shards = shardsOf(cluster.shards);
+    this.#promises = this.#shards.map(() => new PromiseWatch());
     this.#histories = this.#shards.map(() => []);
     this.#ledgers = this.#shards.map(() => ({}));
     this.#ends = this.#shards.map(() => null);
@@ -80,6 +83,11 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
       this.#heard.set(disk, { node: id, replicas });
       for (const [shard, status] of replicas.entries()) enterStatus(this.#ledgers[shard]!, status);
     }
+    for (const [shard, watch] of this.#promises.entries())
+      watch.note(
+        answers.map(({ replicas }) => replicas[shard]!),
+        this.#ledgers[shard]!,
+      );
     const leaders = this.#shards.map((shard) => newestLeader(ofShard(answers, shard)));
     this.#histories = this.#histories.map((history, shard) => {
       const leader = leaders[shard]!;
@@ -98,6 +106,8 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
 
   noteEvent(event: SeenEvent): void {
     this.#failovers.note(event);
+    for (const [shard, watch] of this.#promises.entries())
+      if (shard === (event.fields['shard'] ?? shard)) watch.noteEvent(event);
     const ledger = this.#ledgers[Number(event.fields['shard'] ?? 0)];
     if (ledger !== undefined) enterEvent(ledger, event);
   }
@@ -111,6 +121,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     this.#goneAt.clear();
     this.#failovers.forget();
     this.#replaced = [];
+    this.#promises = this.#shards.map(() => new PromiseWatch());
     this.#histories = this.#shards.map(() => []);
     this.#ledgers = this.#shards.map(() => ({}));
     this.#ends = this.#shards.map(() => null);

@@ -25,6 +25,8 @@ export interface LostView {
   readonly timedOut: readonly Pick<UnreadableView, 'shard' | 'first' | 'count'>[];
   /** The last position of each epoch that is known to have been acknowledged: `1@n1/12`, or `1=1@n2/4` in shard 1. */
   readonly upTo: readonly string[];
+  /** For past epochs, in the same form: the settings rule out that a later write of the epoch was acknowledged. */
+  readonly atMost?: readonly string[];
 }
 
 export interface UnreadableView {

@@ -1,0 +1,113 @@
+import { diskLossBy } from '../../disk-loss.ts';
+import type { SeenEvent } from '../../observer.ts';
+import {
+  compareEpochs,
+  comparePositions,
+  parseEpoch,
+  parsePosition,
+  sameEpoch,
+  zeroPosition,
+  type Position,
+} from '../../position.ts';
+import type { ModeOptions } from '../../protocol.ts';
+import { mayLoseWrites } from '../loss-promise.ts';
+import { readSettings } from '../settings.ts';
+import type { SingleLeaderStatus } from '../status.ts';
+import type { EntryLedger } from './entry-ledger.ts';
+
+interface Promised {
+  /** The promise covers the writes after this position. */
+  readonly after: Position;
+  readonly failover: string | undefined;
+  readonly members: number;
+}
+
+/**
+ * Follows whether the settings of one shard promise that no failover loses an acknowledged write. While they do, a
+ * write that a later leader lacks was never acknowledged, however many disks had it. The ledger keeps that conclusion.
+ */
+export class PromiseWatch {
+  #promised: Promised | null = null;
+  /** All logs must reach this position before the promise can begin again. */
+  #barrier = zeroPosition;
+  /** The answers of the next round may be older than the event that has ended the promise. */
+  #skipsRound = false;
+  #newest = zeroPosition.epoch;
+
+  noteEvent(event: SeenEvent): void {
+    const { name, fields } = event;
+    const loss = diskLossBy(event);
+    const at = parsePosition(String(fields['at'])) ?? zeroPosition;
+    if (name === 'promote' && fields['force'] === true)
+      this.#end({ epoch: parseEpoch(String(fields['epoch']))!, index: 0 });
+    else if (name === 'config' && !this.#allows(fields as ModeOptions)) this.#end(at);
+    else if (name === 'members' && ['added', 'removed'].includes(String(fields['change']))) this.#end(at);
+    // Under quorum failover, an empty disk does not vote.
+    else if (loss !== null && (loss !== 'empty' || this.#promised?.failover !== 'quorum')) {
+      this.#end(zeroPosition);
+      this.#skipsRound = true;
+    }
+  }
+
+  note(statuses: readonly SingleLeaderStatus[], ledger: EntryLedger): void {
+    for (const { received, settings, membership } of statuses) {
+      const promised = this.#promised;
+      if (promised === null || comparePositions(received, promised.after) <= 0) continue;
+      if (!this.#allows(settings) || membership.members.length !== promised.members) this.#end(received);
+    }
+    if (!this.#skipsRound) this.#promised ??= this.#findPromise(statuses);
+    this.#skipsRound = false;
+    const [furthest] = statuses.toSorted((a, b) => comparePositions(b.received, a.received));
+    if (furthest === undefined || compareEpochs(furthest.received.epoch, this.#newest) < 0) return;
+    this.#newest = furthest.received.epoch;
+    this.#enterLimits(furthest, ledger);
+  }
+
+  #allows(settings: ModeOptions): boolean {
+    const promised = this.#promised;
+    return (
+      promised !== null && settings['failover'] === promised.failover && isSafe(settings, promised.members)
+    );
+  }
+
+  #end(barrier: Position): void {
+    this.#promised = null;
+    if (comparePositions(barrier, this.#barrier) > 0) this.#barrier = barrier;
+  }
+
+  /** Each node acts by the settings in its own log, so all members must have the same ones. */
+  #findPromise(statuses: readonly SingleLeaderStatus[]): Promised | null {
+    const leader = statuses.find(({ role }) => role === 'leader');
+    if (leader === undefined) return null;
+    const { members, joining } = leader.membership;
+    const agree = statuses.every(
+      ({ received, settingsAt }) =>
+        sameEpoch(received.epoch, leader.epoch) &&
+        settingsAt === leader.settingsAt &&
+        comparePositions(received, this.#barrier) >= 0,
+    );
+    return agree &&
+      statuses.length === members.length &&
+      joining.length === 0 &&
+      isSafe(leader.settings, members.length)
+      ? { after: leader.received, failover: leader.settings['failover'], members: members.length }
+      : null;
+  }
+
+  #enterLimits({ epochs, received }: SingleLeaderStatus, ledger: EntryLedger): void {
+    const after = this.#promised?.after;
+    for (const facts of Object.values(ledger)) {
+      if (compareEpochs(facts.epoch, received.epoch) >= 0) continue;
+      const i = epochs.findIndex(({ epoch }) => sameEpoch(epoch, facts.epoch));
+      const kept = i < 0 ? 0 : epochs[i + 1]!.firstIndex - 1;
+      if (after !== undefined && compareEpochs(facts.epoch, after.epoch) >= 0)
+        facts.atMost = Math.max(kept, sameEpoch(facts.epoch, after.epoch) ? after.index : 0);
+      // A forced leader can bring writes back, and acknowledge them when their clients repeat them.
+      else if (facts.atMost !== undefined) facts.atMost = Math.max(facts.atMost, kept);
+    }
+  }
+}
+
+function isSafe(settings: ModeOptions, members: number): boolean {
+  return !mayLoseWrites(readSettings(settings), members);
+}
