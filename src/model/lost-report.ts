@@ -41,7 +41,7 @@ export interface LostChange {
   readonly entry: { readonly text: string; readonly body: EntryBody | null } | null;
   /** A user (`--as`), `manual`, or a load and its process: `l1/3`. Null for a Redis client without a name. */
   readonly client: string | null;
-  /** By the clock of the node that took the write. Null if the write is `gone`. */
+  /** By the clock of the node that took the write. Null if it is not known, as for a write that is `gone`. */
   readonly time: string | null;
   /** Null: the write may have been acknowledged. */
   readonly acknowledged: true | null;
@@ -51,7 +51,7 @@ export interface LostChange {
    * `undecided`: it may have.
    */
   readonly state: 'stranded' | 'discarded' | 'kept' | 'gone' | 'missing' | 'undecided';
-  /** The fate of the key of a `kept` write. Null for other writes, and if the log is trimmed too far to show it. */
+  /** The fate of the key of a `kept` write. Null for other writes, and if the log does not show it, as after trimming. */
   readonly since: 'untouched' | 'restored' | 'overwritten' | null;
   readonly nodes: readonly NodeId[];
 }

@@ -132,6 +132,8 @@ export type TraceName =
   | 'safety-catch'
   | 'members'
   | 'kept-out'
+  /** A client has deleted a key that the leader does not have, and that a lost write may have created. */
+  | 'deleted-absent'
   | 'following'
   | 'subscribed'
   | 'suspected'

@@ -98,6 +98,29 @@ test('--restore undoes no newer deletion, and writes a key back only once', asyn
   expect((await lost()).writes.map(({ since }) => since)).toEqual(['restored', 'overwritten']);
 });
 
+test('--restore respects newer writes that changed nothing, and those of a lower epoch', async () => {
+  const { ok, say, json } = await cluster('--nodes', '2');
+  await ok('put', 'same', 'old');
+  await ok('wait', 'caught-up');
+  await ok('isolate', 'n1');
+  await ok('promote', 'n2', '--force');
+  for (const key of ['same', 'early', 'recorded', 'plain', 'free'])
+    await ok('put', key, 'lost', '--at', 'n2');
+  await ok('put', 'early', 'newer', '--at', 'n1');
+  await ok('del', 'early', '--at', 'n1');
+  await ok('promote', 'n1', '--force');
+  await ok('put', 'same', 'old');
+  await ok('del', 'recorded', 'other');
+  await ok('set', 'rejoin=keep');
+  const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
+  await redis.ask(['DEL', 'plain'], 5000);
+  redis.close();
+  await ok('heal');
+  await ok('wait', 'caught-up');
+  const conflicts = ['same', 'early', 'recorded', 'plain'].map((key) => ({ key }));
+  expect((await say(['lost', '--restore'])).document).toMatchObject({ restored: 1, conflicts });
+});
+
 test.for(['the log', 'a snapshot'])(
   'the new leader refuses a node, then lets it keep its writes and join by %s',
   async (way) => {
@@ -123,7 +146,13 @@ test.for(['the log', 'a snapshot'])(
     expect((await ok('events', '--node', 'n1')).includes('snapshot-installed')).toBe(way === 'a snapshot');
     expect(await lost()).toMatchObject(bothWrites('kept'));
     const conflicts = [{ key: 'y', value: 'plain' }];
-    expect(await say(['lost', '--restore'])).toMatchObject({ exit: 1, document: { restored: 1, conflicts } });
+    if (way === 'a snapshot') {
+      const refused = await say(['lost', '--restore']);
+      expect([refused.exit, await ok('get', 'x')]).toEqual([8, 'old\n']);
+      expect(refused.stderr).toMatch(/"x"\.[^]*--force/);
+    }
+    const restore = ['lost', '--restore', ...(way === 'a snapshot' ? ['--force'] : [])];
+    expect(await say(restore)).toMatchObject({ exit: 1, document: { restored: 1, conflicts } });
     expect([await ok('get', 'x'), await ok('get', 'y')]).toEqual(['mine\n', 'newer\n']);
     expect(await say(['lost', '--restore'])).toMatchObject({ document: { restored: 0, unchanged: 1 } });
   },

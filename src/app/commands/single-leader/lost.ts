@@ -1,5 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
@@ -19,13 +20,15 @@ export const lostCommand = defineCommand({
     '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
     'On a real engine, replab knows only the writes of `put`, `del`, `incr`, `cas` and `load`, and compares them with the log and the values of the leader. STATE `missing`: the leader has lost the write. `undecided`: the write was near the fork of the logs, and its key has changed since.',
     'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
-    '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it compares the values, and says so. It exits with 1 if it skips anything.',
+    '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it refuses with exit 8 and writes nothing; with `--force` it writes each such key that has the same value as before the lost write. It exits with 1 if it skips anything.',
+    'Stop other writers during `--restore`: it does not notice a write that leaves the same value while it runs. It also misses a deletion of an absent key by a Redis client or the library, if `rejoin` was `discard` at that time or the leader was the first one.',
     'A lost SQL transaction, and an entry of pages under `--log wal`, counts as one write, and is listed as `replab log` shows it. `--restore` writes only keys back, and says why it leaves out the rest: SQL, pages, and an `incr` under `--log statement`.',
   ],
   args: {},
   options: {
     limit: integer('N', 'show at most this many rows of the table, the last ones', 1, 1_000_000),
     restore: flag('write back the writes that nodes have kept under --rejoin keep'),
+    force: flag('with --restore: also write keys that may have a newer write which the log does not show'),
   },
   examples: [
     { run: 'replab lost', does: 'list the lost writes, or confirm that there are none' },
@@ -34,6 +37,7 @@ export const lostCommand = defineCommand({
   ],
   run: (context, { options }) =>
     withCluster(opening(context), async (cluster) => {
+      if (options.force && !options.restore) throw usageError('lost', '--force needs --restore.');
       // Help and completion load this command too, and should not have to load SQLite.
       const { findLostWrites } = await import('./lost/find-lost.ts');
       const { findServerLosses } = await import('./lost/server-losses.ts');
@@ -44,7 +48,7 @@ export const lostCommand = defineCommand({
           ? findServerLosses(cluster)
           : findLostWrites(cluster, (line) => context.progress(line));
       const report = await find();
-      if (options.restore) return await restoreKept(context, report, find);
+      if (options.restore) return await restoreKept(context, report, find, options.force);
       return {
         kind: 'document',
         json: { schema: 'replab.lost/1', cluster: cluster.name, ...report },

@@ -1,5 +1,6 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
+import type { ClusterEvent } from '../../../../model/event.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import type { SingleLeaderSnapshot } from '../../../../model/single-leader/snapshot.ts';
 import { isWriteEntry } from '../../../../replication/entry.ts';
@@ -17,6 +18,7 @@ import { markLaterWrites } from './later-writes.ts';
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';
 import { listSkippedByLeaders } from './skipped-entries.ts';
+import { listDeletions, mayDelete, type Deletion } from './unlogged-deletions.ts';
 
 type ShardLosses = Pick<LostReport, 'writes' | 'unlisted' | 'unknown'>;
 
@@ -34,19 +36,23 @@ export async function findLostWrites(
   );
   progress('reading the histories');
   const recorded = await findRecordedWrites(cluster, (shard, at) => disks[shard]?.isLost(at) === true);
+  const events = await readEventsSinceReset(cluster);
+  const hasKept = disks.some(({ copies }) => copies.some(({ kept }) => kept));
+  const deleting = hasKept ? await findRecordedWrites(cluster, () => true, mayDelete) : [];
   const shards = disks.map((found, shard) =>
     judgeShard(
       snapshot,
       shard,
       found,
       recorded.filter((one) => one.shard === shard),
+      listDeletions(shard, events, deleting),
     ),
   );
   const [writes, unlisted] = [shards.flatMap((one) => one.writes), shards.flatMap((one) => one.unlisted)];
   const { unseen, former } = snapshot.lost;
   const unknown = [
     ...new Set(shards.flatMap((one) => one.unknown)),
-    ...(await listSkippedByLeaders(cluster)),
+    ...listSkippedByLeaders(events),
     ...unseen
       .filter((disk) => former.includes(disk))
       .map(
@@ -60,11 +66,18 @@ export async function findLostWrites(
   return { count, perhaps, complete: perhaps === 0 && unknown.length === 0, writes, unlisted, unknown };
 }
 
+async function readEventsSinceReset(cluster: ClusterConnection): Promise<readonly ClusterEvent[]> {
+  const all: ClusterEvent[] = [];
+  await cluster.request('events', { after: 0, follow: false }, { onItem: (event) => all.push(event) });
+  return all.slice(all.findLastIndex(({ name }) => name === 'reset') + 1);
+}
+
 function judgeShard(
   snapshot: SingleLeaderSnapshot,
   shard: number,
   found: DiskFindings,
   recorded: readonly RecordedWrite[],
+  deletions: readonly Deletion[],
 ): ShardLosses {
   const joined = joinCopies(found.copies, {
     snapshot,
@@ -81,13 +94,14 @@ function judgeShard(
   const isListed = (at: Position): boolean => [entries, records].some((all) => all.has(formatPosition(at)));
   const unlisted = findUnlisted(snapshot, shard, (at) => found.isLost(at) && !isListed(at));
   return {
-    writes: [
-      ...gone.map(describeRecord),
-      ...markLaterWrites(
-        [...entries].flatMap(([at, one]) => describeEntry(one, records.get(at))),
-        found.readLater,
-      ),
-    ],
+    writes: markLaterWrites(
+      [
+        ...gone.map(describeRecord),
+        ...[...entries].flatMap(([at, one]) => describeEntry(one, records.get(at))),
+      ],
+      found,
+      deletions,
+    ),
     unlisted,
     unknown: found.unknown,
   };
@@ -128,7 +142,8 @@ function describeEntry(
   const place = { shard, at: formatPosition(entry.at) };
   const fate = {
     client: record?.client ?? entry.writes?.[0]?.client ?? null,
-    time: new Date(entry.wall).toISOString(),
+    // The first release did not store the time of a discarded entry.
+    time: entry.wall === 0 ? null : new Date(entry.wall).toISOString(),
     acknowledged,
     state: copies.some(({ kept }) => kept) ? 'kept' : unkept,
     since: null,

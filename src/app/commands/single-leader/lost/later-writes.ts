@@ -1,36 +1,108 @@
+import { hash48 } from '../../../../lib/hash.ts';
 import type { LostChange } from '../../../../model/lost-report.ts';
 import type { Entry } from '../../../../replication/entry.ts';
-import { compareEpochs, parsePosition, type Epoch, type Position } from '../../../../replication/position.ts';
+import {
+  compareEpochs,
+  comparePositions,
+  epochAt,
+  formatEpoch,
+  parsePosition,
+  sameEpoch,
+  type Epoch,
+  type EpochStart,
+  type Position,
+} from '../../../../replication/position.ts';
 import { readKeyWrites } from '../log/key-writes.ts';
+import type { Deletion } from './unlogged-deletions.ts';
 
 /** `lost --restore` writes as this user, so that the log shows which writes were restored. */
 export const restoringUser = 'lost-restore';
 
-/** Reads the entries that the cluster has made in epochs after this one, as far as they are not trimmed. */
-export type ReadLater = (epoch: Epoch) => { readonly base: Position; readonly tail: readonly Entry[] };
+/** The log with which the cluster has gone on. */
+export interface SurvivingLog {
+  readonly epochs: readonly EpochStart[];
+  /** The entries that it lacks. */
+  readonly copies: readonly Entry[];
+  /** Reads its entries after an index, as far as they are not trimmed. */
+  readAfter(index: number): { readonly base: Position; readonly tail: readonly Entry[] };
+}
 
 /**
  * Finds out what has happened to the keys of kept writes, which are in the order of positions. Values cannot show
  * that: a key may have been written and deleted, or incremented to the same number.
  */
-export function markLaterWrites(writes: readonly LostChange[], readLater: ReadLater): readonly LostChange[] {
-  const oldest = writes.find(({ state }) => state === 'kept');
-  if (oldest === undefined) return writes;
-  const { base, tail } = readLater(parsePosition(oldest.at)!.epoch);
+export function markLaterWrites(
+  writes: readonly LostChange[],
+  log: SurvivingLog,
+  deletions: readonly Deletion[],
+): readonly LostChange[] {
+  const epochs = new Map(
+    writes
+      .filter(({ state }) => state === 'kept')
+      .map(({ at }) => parsePosition(at)!.epoch)
+      .map((epoch) => [formatEpoch(epoch), epoch]),
+  );
+  if (epochs.size === 0) return writes;
+  const forks = new Map([...epochs].map(([name, epoch]) => [name, findFork(epoch, log)]));
+  const { base, tail } = log.readAfter(Math.min(...[...forks.values()].map(({ index }) => index)));
+  const deleted = Map.groupBy(deletions, ({ hash }) => hash);
+  const unkept = Map.groupBy(
+    writes.filter(({ state }) => state !== 'kept'),
+    ({ key }) => key,
+  );
   const changes = tail.flatMap((entry) => readKeyWrites(entry.body).map((change) => ({ entry, change })));
   const byKey = Map.groupBy(changes, ({ change }) => change.key);
   const lastWith = new Map(writes.map(({ key, value }, i) => [JSON.stringify([key, value]), i]));
   return writes.map((write, i): LostChange => {
     if (write.state !== 'kept' || write.entry !== null) return write;
-    const { epoch } = parsePosition(write.at)!;
-    const next = byKey.get(write.key!)?.find(({ entry }) => compareEpochs(entry.at.epoch, epoch) > 0);
-    if (next === undefined)
-      return { ...write, since: compareEpochs(base.epoch, epoch) > 0 ? null : 'untouched' };
+    const at = parsePosition(write.at)!;
+    const fork = forks.get(formatEpoch(at.epoch))!;
+    const next = byKey.get(write.key!)?.find(({ entry }) => entry.at.index > fork.index);
+    if (next === undefined) {
+      const wasDeleted = (hash: number | null): boolean =>
+        deleted.get(hash)?.some((one) => isBeyond(one.at, at.epoch, fork, log)) === true;
+      const hasLostSuccessor = unkept
+        .get(write.key)
+        ?.some((one) => comparePositions(parsePosition(one.at)!, at) > 0);
+      if (hasLostSuccessor === true || wasDeleted(hash48(write.key!)))
+        return { ...write, since: 'overwritten' };
+      const isKnown = fork.isExact && base.index <= fork.index && !(write.was === null && wasDeleted(null));
+      return { ...write, since: isKnown ? 'untouched' : null };
+    }
     const isRestored =
       next.entry.writes?.[0]?.client.startsWith(restoringUser) === true &&
       (lastWith.get(JSON.stringify([write.key, next.change.value])) ?? -1) >= i;
     return { ...write, since: isRestored ? 'restored' : 'overwritten' };
   });
+}
+
+/** The last index that a lost log shares with the surviving one. If it is not exact, the true one may be lower. */
+interface Fork {
+  readonly index: number;
+  readonly isExact: boolean;
+}
+
+/** Epochs do not order writes in time: the leader of a lower epoch can write later, and win in the end. */
+function findFork(epoch: Epoch, log: SurvivingLog): Fork {
+  const { epochs, copies } = log;
+  const end = (epochs.find((one) => compareEpochs(one.epoch, epoch) > 0)?.firstIndex ?? Infinity) - 1;
+  if (end < Infinity && epochs.some((one) => sameEpoch(one.epoch, epoch)))
+    return { index: end, isExact: true };
+  const first = copies
+    .filter(({ at }) => sameEpoch(at.epoch, epoch))
+    .reduce((a, b) => (b.at.index < a.at.index ? b : a));
+  const index = first.at.index - 1;
+  const before = copies.find(({ at }) => at.index === index && compareEpochs(at.epoch, epoch) < 0);
+  if (before !== undefined) return findFork(before.at.epoch, log);
+  return { index: Math.min(index, end), isExact: first.body.kind === 'epochStart' && index <= end };
+}
+
+/** Whether a position is in a later epoch than the lost one, or in the surviving log after the fork. */
+function isBeyond(at: Position, lost: Epoch, fork: Fork, { epochs }: SurvivingLog): boolean {
+  return (
+    compareEpochs(at.epoch, lost) > 0 ||
+    (at.index > fork.index && sameEpoch(epochAt(epochs, at.index), at.epoch))
+  );
 }
 
 /** Why `lost --restore` cannot write a kept write back, although its key may have no newer write; null if it can. */
@@ -44,7 +116,7 @@ export function explainUnrestorable({ entry, operation, wasKnown, since }: LostC
     return `the log has only the operation ${operation}, and not the value that it gave`;
   return wasKnown || since === 'untouched'
     ? null
-    : 'the log has no old value, and is trimmed too far to show whether the key has a newer write';
+    : 'the log has no old value, and does not show whether the key has a newer write';
 }
 
 /** Whether `lost --restore` tries to write this one back. */

@@ -6,8 +6,8 @@ import {
   compareEpochs,
   comparePositions,
   containsAt,
+  epochAt,
   zeroPosition,
-  type Epoch,
   type Position,
 } from '../../../../replication/position.ts';
 import type { ModeOptions } from '../../../../replication/protocol.ts';
@@ -15,15 +15,14 @@ import { copiesNeededBy } from '../../../../replication/single-leader/observer/l
 import { readMembership } from '../../../../replication/single-leader/membership.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
 import { askDiscarded, type EntryCopy } from '../discarded.ts';
-import type { ReadLater } from './later-writes.ts';
+import type { SurvivingLog } from './later-writes.ts';
 
 /** The lost entries on the disks of one shard. */
-export interface DiskFindings {
+export interface DiskFindings extends SurvivingLog {
   readonly copies: readonly EntryCopy[];
   /** The disks that could not be read. */
   readonly unread: readonly DiskId[];
   readonly unknown: readonly string[];
-  readonly readLater: ReadLater;
   isLost(at: Position): boolean;
 }
 
@@ -90,15 +89,14 @@ export async function readDisks(
     unread,
     unknown,
     isLost,
-    readLater: (epoch) => furthest!.reader.log(cutAfterEpoch(standard, epoch))!,
+    epochs: standard.epochs,
+    readAfter: (index) => furthest!.reader.log(cutAfter(standard, index))!,
   };
 }
 
-function cutAfterEpoch(log: LogHistory, last: Epoch): LogHistory {
-  const epochs = log.epochs.filter(({ epoch }) => compareEpochs(epoch, last) <= 0);
-  const next = log.epochs[epochs.length];
-  if (next === undefined) return log;
-  return { epochs, last: { epoch: (epochs.at(-1) ?? zeroPosition).epoch, index: next.firstIndex - 1 } };
+function cutAfter({ epochs }: LogHistory, index: number): LogHistory {
+  const last = index === 0 ? zeroPosition : { epoch: epochAt(epochs, index), index };
+  return { epochs: epochs.filter(({ firstIndex }) => firstIndex <= index), last };
 }
 
 function copyTail({ tail, config }: DiskLog, disk: DiskId): readonly EntryCopy[] {

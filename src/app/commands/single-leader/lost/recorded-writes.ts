@@ -30,18 +30,19 @@ export interface RecordedLine {
   readonly value?: unknown;
 }
 
-/** Finds the lost writes in the histories since the last `reset`. It reads line by line, because they can be large. */
+/** Finds writes in the histories since the last `reset`. It reads line by line, because they can be large. */
 export async function findRecordedWrites(
   cluster: ClusterConnection,
-  isLost: (shard: number, at: Position) => boolean,
+  isChosen: (shard: number, at: Position) => boolean,
+  isWanted = (text: string): boolean => text.includes('"at":'),
 ): Promise<readonly RecordedWrite[]> {
   const found: RecordedWrite[] = [];
   for (const history of historiesOf(cluster.dir)) {
     const file = paths.history(cluster.dir, history);
-    for await (const line of readHistoryLines(file, cluster.life(), (text) => text.includes('"at":'))) {
+    for await (const line of readHistoryLines(file, cluster.life(), isWanted)) {
       if (line.type !== 'ok') continue;
       const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
-      if (at === undefined || !isLost(Number(shard), at)) continue;
+      if (at === undefined || !isChosen(Number(shard), at)) continue;
       const { session, process, f = '', key = null, value = null } = line;
       found.push({
         shard: Number(shard),

@@ -1,7 +1,8 @@
 import { historyValue } from '../../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../../cluster/client/speech.ts';
+import { ReplabError } from '../../../../cluster/control/errors.ts';
 import { exitCodes } from '../../../../cluster/control/exit-codes.ts';
-import { count } from '../../../../lib/text.ts';
+import { count, someOf } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { formatPlace } from '../../../../replication/token.ts';
 import type { CommandResult, Context } from '../../command.ts';
@@ -44,6 +45,7 @@ export function restoreKept(
   context: Context,
   first: LostReport,
   findAgain: () => Promise<LostReport>,
+  force: boolean,
 ): Promise<CommandResult> {
   return withUser(context, restorer, async (user) => {
     // Without an old value in the log, the present one takes its place. Only a later look at the log shows that it is old.
@@ -58,6 +60,10 @@ export function restoreKept(
     });
     const changes = sumUpChanges(kept).filter((change) => explainUnrestorable(change) === null);
     const open = changes.filter(({ since }) => since !== 'restored');
+    // Another value proves a newer write. The same value proves nothing.
+    const hasOtherValue = ({ key, was }: NetChange): boolean => present.has(key) && present.get(key) !== was;
+    const unsure = open.filter((change) => change.since === null && !hasOtherValue(change));
+    if (unsure.length > 0 && !force) throw refuseUnsure(user.cluster.name, unsure);
     const conflicts: Pick<NetChange, 'key' | 'was' | 'value'>[] = [];
     let byValue = 0;
     for (const [i, change] of open.entries()) {
@@ -66,6 +72,7 @@ export function restoreKept(
       const was = change.wasKnown ? change.was : present.get(key);
       const isBack =
         isRestorable(change) &&
+        (since !== null || !hasOtherValue(change)) &&
         was !== undefined &&
         (await swapBack(user, { ...change, was }, context.timeoutMs)).swapped;
       if (!isBack) conflicts.push({ key, was: change.was, value });
@@ -89,6 +96,15 @@ export function restoreKept(
   });
 }
 
+function refuseUnsure(cluster: string, unsure: readonly NetChange[]): ReplabError {
+  const keys = someOf(unsure.map(({ key }) => quoted(key)));
+  return new ReplabError('unsupported', {
+    cluster,
+    detail: `The log does not show all writes since the failover, so a restore could undo a newer write or deletion of ${keys}. replab has written nothing`,
+    advice: `Write the values that you need with \`put\`, or accept the risk: \`replab lost -c ${cluster} --restore --force\`.`,
+  });
+}
+
 function formatRestoration({
   restored,
   unchanged,
@@ -102,7 +118,7 @@ function formatRestoration({
     ...(byValue === 0
       ? []
       : [
-          `the log is trimmed, so for ${count(byValue, 'key')} replab could only check that the value was the same as before the lost write`,
+          `the log does not show all newer writes, so for ${count(byValue, 'key')} replab could only check that the value was the same as before the lost write`,
         ]),
     ...conflicts.map(
       ({ key, value }) =>
@@ -122,7 +138,7 @@ function formatRestoration({
   ].join('\n');
 }
 
-/** The leader's values of the keys to write back whose old values the log does not have. */
+/** The leader's values of the keys to write back whose old values or newer writes the log does not have. */
 async function readPresentValues(
   { session }: User,
   { writes }: LostReport,
@@ -130,7 +146,7 @@ async function readPresentValues(
 ): Promise<ReadonlyMap<string, string | null>> {
   const values = new Map<string, string | null>();
   for (const change of sumUpChanges(writes.filter(({ state }) => state === 'kept'))) {
-    if (change.wasKnown || !isRestorable(change)) continue;
+    if ((change.wasKnown && change.since !== null) || !isRestorable(change)) continue;
     const { key } = change;
     const read = await session.read({ kind: 'get', key }, { withinMs, policy: { kind: 'leader' } });
     values.set(key, resultAs('value', read).value);
