@@ -3,6 +3,7 @@ import { placeIn, targetIn, type ClientTarget } from '../../cluster/client/clust
 import { findClientEndpoint } from '../../cluster/client/engines/drivers.ts';
 import { selectNode } from '../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../cluster/control/errors.ts';
+import { endClientFact } from '../../cluster/control/unseen-clients.ts';
 import { findRealEngine } from '../../cluster/engines/engines.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from './command.ts';
@@ -89,6 +90,7 @@ function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
   }
   const { host, port, user, password, database } = findClientEndpoint(cluster, target);
   if (engine.nameHost !== undefined) return `${engine.schemes[0]}://${host}:${port}`;
+  endClientFact(cluster.dir, 'password-is-secret');
   const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
   const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
   const path = database === null ? '' : `/${encodeURIComponent(database)}`;

@@ -36,6 +36,7 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
     expect(await read('lost')).toMatchObject({
       exit: 1,
       count: 2,
+      complete: true,
       onlyRecorded: true,
       writes: [
         {
@@ -47,6 +48,12 @@ describe.skipIf(!(await isEngineInstalled('redis')))('clients of a real engine',
         },
         { key: 'y', value: '1', state: 'missing' },
       ],
+    });
+    await ok('url');
+    expect(await read('lost')).toMatchObject({
+      count: 2,
+      complete: false,
+      unknown: [expect.stringContaining('other clients')],
     });
     expect(await read('diff')).toMatchObject({ exit: 1, nodes: [{ node: 'n1', reason: 'forked' }, {}, {}] });
     expect(await read(...own)).toMatchObject({ value: null, lost: [{ perhaps: true }] });

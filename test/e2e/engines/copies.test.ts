@@ -13,7 +13,12 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('copies of the data of a 
     await ok('disk', 'n1', 'restore', 'old');
     await ok('put', 'later', '1');
     const lost = await say(['lost', '--json']);
-    expect(JSON.parse(lost.stdout)).toMatchObject({ count: 1, writes: [{ key: 'gone' }] });
+    expect(JSON.parse(lost.stdout)).toMatchObject({
+      count: 1,
+      complete: false,
+      unknown: [expect.stringContaining('`sql`')],
+      writes: [{ key: 'gone' }],
+    });
 
     await ok('node', 'add');
     const history = 'select sum(v) + 100 from t for system_time all';

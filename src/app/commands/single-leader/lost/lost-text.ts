@@ -17,9 +17,6 @@ export function formatLost(report: LostReport, limit: number | null, style: Styl
     ),
     formatVerdict(report, style),
     ...unknown.map((why) => style.caution(`the list may be incomplete: ${why}`)),
-    ...(report.onlyRecorded
-      ? [style.dim('replab does not see the writes of `sql`, of the library and of other clients')]
-      : []),
   ].join('\n');
 }
 

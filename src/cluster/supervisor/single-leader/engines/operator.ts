@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../../replication/node-id.ts';
+import { beginClientFact } from '../../../control/unseen-clients.ts';
 import { within } from '../../../engines/real/server-prober.ts';
 import type { LeaderControl } from '../../../engines/single-leader/control.ts';
 import { keepConfiguration } from '../../configuration.ts';
@@ -32,6 +33,10 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
     async setUp(kept) {
       await configuration.setUp(kept);
       if (kept || dependencies.record.now.attached !== undefined) return [];
+      const { dir, now } = dependencies.record;
+      beginClientFact(dir, 'writes-are-recorded');
+      // A reset keeps the password.
+      if (now.phase !== 'ready') beginClientFact(dir, 'password-is-secret');
       const look = await awaitFirstLeader(dependencies);
       if (look.leader === null) return [];
       recordWriter(dependencies, look.leader.id, look.leader.control.elect !== undefined);
