@@ -7,6 +7,8 @@ import type { DiskId, NodeId } from '../../replication/node-id.ts';
 
 /** The record of the cluster, in memory and on disk. When `change` returns, the change is on disk. */
 export interface RecordFile {
+  /** The directory of the cluster. */
+  readonly dir: string;
   readonly now: ClusterRecord;
   change(fields: Partial<ClusterRecord>): void;
   /**
@@ -54,6 +56,7 @@ export function openRecordFile(dir: string, initial: ClusterRecord, lock: DirLoc
   };
   change({});
   return {
+    dir,
     get now() {
       return now;
     },

@@ -190,7 +190,7 @@ describe('while only a node that is down has the newest epoch', () => {
   );
   const alone = (n1: NodeObservation): Snapshot =>
     sample({
-      before: [[n1, node('n2', { replicas: [later] })]],
+      before: [n1, node('n2', { replicas: [later] })],
       nodes: [n1, node('n2', { ...silent, state: 'killed' })],
     });
 

@@ -40,6 +40,9 @@ export class ServerObserver implements Observer<ServerStatus> {
   #isMoving = false;
   /** The last answer of each disk. */
   readonly #heard = new Map<DiskId, ServerStatus>();
+  /** Under consensus: the highest offset so far, and the disks that have had all that came before them. */
+  #highest = 0;
+  readonly #caughtUp = new Set<DiskId>();
   readonly #failovers = new FailoverLog();
 
   readonly memory = {
@@ -64,7 +67,10 @@ export class ServerObserver implements Observer<ServerStatus> {
     const diskOfNode = (id: NodeId | null): DiskId => answers.find((one) => one.id === id)?.disk ?? noDisk;
     for (const { disk, replicas } of answers) this.#heard.set(disk, replicas[0]!);
     const last = this.#lineage.at(-1)?.epoch;
-    if (answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk))
+    if (
+      this.#hasLostMajority(answers) ||
+      answered.some(({ id, status }) => status.leads && id === last?.node && diskOfNode(id) !== last.disk)
+    )
       this.#lineage = this.#lineage.map((one) => ({ ...one, isRewritten: true }));
     for (const { id, status } of answered) if (status.leads) this.#learnBranch(status, diskOfNode(id));
     // The source of a follower may be another follower, so only the leader's own answer gives an epoch its name.
@@ -97,6 +103,8 @@ export class ServerObserver implements Observer<ServerStatus> {
     [this.#lineage, this.#uncertain, this.#samples, this.#lastWriter] = [[], [], [], null];
     this.#failovers.forget();
     this.#heard.clear();
+    this.#caughtUp.clear();
+    this.#highest = 0;
   }
 
   report(nodes: readonly SeenNode<ServerStatus>[], nowMs: number): ClusterReport {
@@ -153,6 +161,15 @@ export class ServerObserver implements Observer<ServerStatus> {
     return { acknowledged: total, perhaps: total, complete, unseen, ...lists };
   }
 
+  /** A disk that has never caught up wins a safe election only if a majority has lost its data. */
+  #hasLostMajority(answers: readonly ProbeAnswer<ServerStatus>[]): boolean {
+    if (!this.#engine.electsSafely) return false;
+    for (const { disk, replicas } of answers)
+      if (replicas[0]!.received >= this.#highest) this.#caughtUp.add(disk);
+    this.#highest = Math.max(this.#highest, ...answers.map(({ replicas }) => replicas[0]!.received));
+    return answers.some(({ disk, replicas }) => replicas[0]!.leads && !this.#caughtUp.has(disk));
+  }
+
   #knows(branch: string | null): boolean {
     return this.#lineage.some((one) => one.branch === branch);
   }
@@ -187,6 +204,9 @@ export class ServerObserver implements Observer<ServerStatus> {
     const epoch = epochView({ number: unnamed.epoch.number, disk });
     this.#lineage = this.#lineage.map((one) => (one === unnamed ? { ...one, epoch } : one));
     this.#uncertain = this.#uncertain.map((text) => (text === unnamed.epoch.text ? epoch.text : text));
+    // This leader was replaced before replab first looked, and has gone on.
+    const heirs = this.#lineage.filter(({ parent }) => parent?.branch === branch);
+    this.#uncertain = [...this.#uncertain, ...heirs.map((one) => one.epoch.text)];
   }
 
   /** Returns whether the leader's log has grown. */

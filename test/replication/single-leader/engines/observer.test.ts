@@ -51,10 +51,10 @@ const follower: ServerStatus = {
 const leader: ServerStatus = { ...follower, leads: true, source: null, hearsSource: false };
 const successor: ServerStatus = { ...leader, branch: 'b', ancestors: [{ branch: 'a', offset: 90 }] };
 
-function observe() {
+function observe(electsSafely = false) {
   const observer = new ServerObserver(
     { shards: 1, options: {}, replaced: [] },
-    { unit: 'byte', electsSafely: false },
+    { unit: 'byte', electsSafely },
   );
   const look = (...statuses: readonly (ServerStatus | null)[]) => {
     const nodes = statuses.map((status, i) => ({
@@ -136,4 +136,16 @@ test.for([
 ] as const)('after a %s failover with uncounted votes, a node leads %s', ([by, words]) => {
   const fields = { epoch: '2@n2', votes: null, by, ms: 5 };
   expect(describeLeaderEvent({ tMs: 0, node: 'n2', name: 'failover-chosen', fields })).toContain(words);
+});
+
+test('a split brain from before the first look may lose writes', () => {
+  expect(observe().look(successor, leader).cluster['lost']).toMatchObject({ complete: false });
+});
+
+test('a safe election keeps all writes, unless the winner has never had them', () => {
+  const { look } = observe(true);
+  look({ ...leader, branch: 'a#2' }, { ...follower, branch: 'a#2' });
+  expect(look(null, { ...leader, branch: 'a#3' }).cluster['lost']).toMatchObject({ complete: true });
+  const empty = { ...leader, branch: 'a#4', received: 1, applied: 1 };
+  expect(look(null, null, empty).cluster['lost']).toMatchObject({ complete: false });
 });
