@@ -62,5 +62,5 @@ export function describeOutdated({ health }: Snapshot, only: readonly NodeId[] =
   const finding = health.shards
     .flatMap(({ findings }) => findings)
     .find(({ kind, node }) => kind === 'outdated' && (only.length === 0 || only.includes(node!)));
-  return finding === undefined ? null : `${finding.node} ${finding.text}`;
+  return finding?.text ?? null;
 }

@@ -201,7 +201,10 @@ describe('while only a node that is down has the newest epoch', () => {
   });
 
   test('the status is bad, and advises to start that node', () => {
-    expect(alone(node('n1')).health.shards[0]!.findings).toMatchObject([{ level: 'bad', next: 'start n2' }]);
+    expect(alone(node('n1')).health.shards[0]!.findings).toMatchObject([
+      { level: 'bad', next: 'start n2' },
+      { text: 'n2 is killed' },
+    ]);
   });
 
   test('followers have not converged', () => {
