@@ -3,7 +3,7 @@ import { conditions, conditionIn, type ConditionName } from '../../cluster/clien
 import { adviseOnHalt } from '../../cluster/client/engines/halts.ts';
 import { clientRules } from '../../cluster/client/modes.ts';
 import { selectNodes } from '../../cluster/client/selectors.ts';
-import { findingTrouble } from '../../cluster/client/trouble.ts';
+import { findingTrouble, listRemedies } from '../../cluster/client/trouble.ts';
 import { nodeMissing, waitFor } from '../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
@@ -25,6 +25,7 @@ export const waitCommand = defineCommand({
   summary: 'wait until the cluster meets a condition; exit 5 if that takes longer than --timeout',
   notes: [
     'replab asks all nodes again and again until the condition is true. Faults do not affect these questions.',
+    '`caught-up`, `leader` and `converged` are not true while the leader that answers is a deposed one, or while only nodes that are down have the newest epoch.',
     `Conditions:\n${Object.entries(conditions)
       .map(([name, row]) => `  ${name}\n      ${row.summary}`)
       .join('\n')}`,
@@ -150,6 +151,11 @@ function wayOut(
   snapshot: Snapshot,
   missing: string,
 ): Facts {
+  const [bringBack] = listRemedies(
+    snapshot,
+    ({ kind, text }) => kind === 'outdated' && missing.includes(text),
+  );
+  if (bringBack !== undefined) return { remedy: bringBack };
   const condition = conditionIn(snapshot, name);
   if (condition.remedy !== undefined) {
     const remedy = condition.remedy(asked);

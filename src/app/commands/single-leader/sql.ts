@@ -5,6 +5,7 @@ import { resultAs } from '../../../cluster/client/speech.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
 import { usageError, ReplabError } from '../../../cluster/control/errors.ts';
+import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { inputLimits, describeSize } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
@@ -204,6 +205,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   context.progress(
     `waiting for ${at ?? 'the leader'} to ${given.background ? 'begin' : 'commit'} the transaction`,
   );
+  endClientFact(cluster.dir, 'writes-are-recorded');
   const how = { at, withinMs: context.timeoutMs };
   const done = await (given.background ? leaveOpen(user, op, how) : session.write(op, how));
   if ('event' in done) {

@@ -17,6 +17,7 @@ import { judgeLeadership, whyNotServing } from './leadership-findings.ts';
 import { replicaView, unknownLag } from './replica-view.ts';
 import type { Halt, SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
+import { findOutdatedLog } from './outdated.ts';
 
 /** The state of one shard, as the answers of its replicas show it. `leader` is the newest one that answered. */
 export interface SeenShard {
@@ -138,7 +139,8 @@ function findingsOf(
   contents: Agreement,
   lags: ReadonlyMap<NodeId, LagView>,
 ): readonly HealthFinding[] {
-  const found = [...judgeLeadership(seen)];
+  const outdated = findOutdatedLog(seen);
+  const found = [...judgeLeadership(seen), ...outdated];
   const add = (
     level: HealthFinding['level'],
     node: NodeId | null,
@@ -159,7 +161,7 @@ function findingsOf(
       add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
     else if (trouble !== null) add('caution', id, trouble, fence);
   }
-  if (leader !== null) add('good', null, leadsText(leader));
+  if (leader !== null && outdated.length === 0) add('good', null, leadsText(leader));
   return found;
 }
 

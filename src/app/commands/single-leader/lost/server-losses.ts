@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { describeOutdated } from '../../../../cluster/client/condition.ts';
 import { askDirectly } from '../../../../cluster/client/engines/drivers.ts';
 import { readServerKeys } from '../../../../cluster/client/engines/server-keys.ts';
 import { explainUnread } from '../../../../cluster/client/exchange-errors.ts';
@@ -8,6 +9,8 @@ import { awaitBranch } from '../../../../cluster/client/single-leader/engines/pl
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
 import { ReplabError } from '../../../../cluster/control/errors.ts';
 import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
+import { explainUnseenClients } from '../../../../cluster/control/unseen-clients.ts';
+import { findRealEngine } from '../../../../cluster/engines/engines.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { parsePosition } from '../../../../replication/position.ts';
 import {
@@ -45,6 +48,8 @@ type Fate = 'kept' | 'lost' | 'unknown';
 export async function findServerLosses(cluster: ClusterConnection): Promise<LostReport> {
   const snapshot = withLeaders(await cluster.freshSnapshot(), 'log that shows lost writes');
   const none = { count: 0, perhaps: 0, writes: [], unlisted: [] };
+  const outdated = describeOutdated(snapshot);
+  if (outdated !== null) return { ...none, complete: false, unknown: [outdated] };
   const view = snapshot.nodes.find(({ id }) => id === snapshot.leaders.find(({ newest }) => newest)?.id);
   let leader: Leader | null = null;
   let cause = '';
@@ -67,12 +72,19 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
     return { ...none, complete: true, unknown: [] };
   const judged = [];
   for (const history of historiesOf(cluster.dir)) judged.push(await judgeHistory(cluster, history, leader));
-  const writes = judged.flatMap((one) => one.writes);
+  const writes = judged.flat();
   const count = writes.filter(({ state }) => state === 'missing').length;
   const perhaps = writes.length - count;
-  const unknown = judged.some(({ acknowledged }) => acknowledged > 0) ? [] : ['the histories have no writes'];
+  const unseen = explainUnseenWrites(cluster);
+  const unknown = unseen === null ? [] : [`${unseen}, and replab does not see their writes`];
   const complete = perhaps === 0 && unknown.length === 0;
   return { count, perhaps, complete, writes, unlisted: [], unknown, onlyRecorded: true };
+}
+
+function explainUnseenWrites({ attached, spec, dir }: ClusterConnection): string | null {
+  if (attached !== undefined) return 'an attached cluster has other clients';
+  const { title, nameHost } = findRealEngine(spec.engine)!;
+  return nameHost === undefined ? explainUnseenClients(dir) : `other clients of ${title} need no password`;
 }
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
@@ -88,7 +100,7 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
     return values.get(key);
   };
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
-  const writes = acknowledged.flatMap((write): LostChange[] => {
+  return acknowledged.flatMap((write): LostChange[] => {
     const { session, process, f = '', key = null, value = null, at = '' } = write.line;
     let fate = judgeByPlace(write, leader);
     if (fate === 'unknown' && key !== null)
@@ -104,7 +116,6 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
     const own = { shard: 0, at, key, value: text, operation: f, client };
     return [{ ...own, ...unread, acknowledged: true, state, nodes: [leader.id] }];
   });
-  return { writes, acknowledged: acknowledged.length };
 }
 
 async function readAttempts(file: string, life: string) {
