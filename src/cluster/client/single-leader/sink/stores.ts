@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { namedFile } from '../../../control/file-names.ts';
 import { ReplabError, usageError } from '../../../control/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { type SinkStore, type StoreOpening } from './store.ts';
@@ -24,7 +24,7 @@ export const sinkStores: readonly StoreRow[] = [
     pattern: /^json:\w[\w-]*$/,
     summary: 'such a folder inside the cluster; `reset` starts an empty one, and `down` removes it',
     open: async (target, opening) =>
-      openFolderStore(join(await opening.ownFolder(), target.slice('json:'.length)), opening, target),
+      openFolderStore(namedFile(await opening.ownFolder(), target.slice('json:'.length)), opening, target),
   },
   {
     form: 'redis://HOST:PORT/DB',
