@@ -134,14 +134,14 @@ export function wordOf(key: Facts[string] | undefined): string {
 export function whereWritten(f: Facts): string {
   if (f.holders === '') return 'No node is known to have it.';
   if (typeof f.holders === 'string') return `Only these nodes are known to have it: ${f.holders}.`;
-  if (f.copies === undefined) return 'Too few replicas confirmed in time that they have it.';
-  const copies = f.copies ?? 1;
+  if (typeof f.copies !== 'number') return 'Too few replicas confirmed in time that they have it.';
+  const { copies } = f;
   return `The leader has it${f.at ? ` at ${f.at}` : ''}, on ${copies} ${copies === 1 ? 'replica' : 'replicas'}: this is not enough for the setting \`sync\`${f.because ? `. ${f.because}` : ''}.`;
 }
 
 export function riskOfLoss({ holders, copies }: Facts): string {
   if (typeof holders === 'string') return '';
-  if (copies === undefined)
+  if (typeof copies !== 'number')
     return 'In a cluster with a leader, the write is lost if a replica without it becomes the leader. ';
   return 'If a replica without it becomes the leader, the write is lost. ';
 }
