@@ -19,7 +19,11 @@ export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e', Patterns>> = {
 };
 
 /** Unit tests are quick, except those that need a browser or start many clusters. */
-const slowUnits: readonly string[] = ['test/app/page/browser.test.ts', 'test/app/library/cluster.test.ts'];
+const slowUnits: readonly string[] = [
+  'test/app/page/browser.test.ts',
+  'test/app/library/cluster.test.ts',
+  'test/releases/stored.test.ts',
+];
 
 /** Seeds and end-to-end tests are slow, except these. None of them needs more than the clone. */
 const quickOthers: readonly string[] = [

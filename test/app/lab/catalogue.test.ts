@@ -186,6 +186,17 @@ describe('progress', () => {
     }
   });
 
+  test('opens without a version, and stays untouched if a newer release has written it', () => {
+    const root = tempDir();
+    const [file, a] = [join(root, '.lab-progress.json'), { chapter: 1, answers: [true] }];
+    writeFileSync(file, JSON.stringify({ a }));
+    expect(readProgress(root)).toEqual({ a });
+    const newer = JSON.stringify({ $schema: 'replab.lab-progress/2', a });
+    writeFileSync(file, newer);
+    saveProgress(root, { name: 'b' }, a);
+    expect([readProgress(root), readFileSync(file, 'utf8')]).toEqual([{}, newer]);
+  });
+
   test('where nothing can be written, it is forgotten', () => {
     const root = join(tempDir(), 'replab');
     mkdirSync(join(root, '.lab-progress.json'), { recursive: true });

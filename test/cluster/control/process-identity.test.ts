@@ -1,6 +1,6 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   identify,
   isAlive,
@@ -26,6 +26,16 @@ describe('identity of a process', () => {
     expect(identity.pid).toBe(child.pid);
     expect(isAlive(identity)).toBe(true);
     expect(identify(child.pid)).toEqual(identity);
+  });
+
+  test('is the same in each time zone, also where `ps` gives the start time', () => {
+    const { platform } = process;
+    Object.defineProperty(process, 'platform', { value: 'darwin' });
+    onTestFinished(() => void Object.defineProperty(process, 'platform', { value: platform }));
+    vi.stubEnv('TZ', 'CET-1');
+    const { startTime } = identify(process.pid)!;
+    vi.stubEnv('TZ', 'JST-9');
+    expect(identify(process.pid)!.startTime).toBe(startTime);
   });
 
   test('ends with the process', async () => {

@@ -1,0 +1,144 @@
+import { spawnSync } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { describe, expect, test } from 'vitest';
+import packageJson from '../../package.json' with { type: 'json' };
+import { shell, type Shell } from '../e2e/replab.ts';
+import { tempDir, until } from '../support/until.ts';
+import { answersName, documentsOf, readAnswers, unpack, wordsOf } from './stored/answers.ts';
+
+const folderOf = (release: string) => join(import.meta.dirname, release);
+const releases = globSync(`*/${answersName}`, { cwd: import.meta.dirname }).map(dirname);
+
+async function open(release: string, recipe = 'keys') {
+  const dir = await unpack(folderOf(release), recipe, tempDir());
+  return { dir, cluster: join(dir, 'replab', recipe), own: shell(dir) };
+}
+
+async function expectWhole({ own, dir }: { own: Shell; dir: string }, release: string, recipe = 'keys') {
+  for (const answer of readAnswers(folderOf(release))[recipe]!) {
+    const { line } = answer;
+    const output = await own.ok(...wordsOf(`${line} --json`, recipe, dir));
+    expect({ line, documents: documentsOf(output) }).toMatchObject(answer);
+  }
+}
+
+test('both first releases have stored data', () => {
+  expect(releases).toEqual(expect.arrayContaining(['f0f1354', '56eacdda']));
+});
+
+describe.for(releases)('the data of %s give the answers that this release gave', (release) => {
+  test.for(Object.keys(readAnswers(folderOf(release))))('%s', async (recipe) => {
+    await expectWhole(await open(release, recipe), release, recipe);
+  });
+});
+
+describe('a migration', () => {
+  const rounds = Number(process.env['REPLAB_MIGRATION_KILLS'] ?? 1);
+  const hasPrlimit = spawnSync('prlimit', ['--version']).status === 0;
+
+  test.runIf(hasPrlimit).for(Array.from({ length: rounds }, (_, round) => round))(
+    'loses nothing by writes that fail, and then by SIGKILL (round %i)',
+    async (round) => {
+      const data = await open('f0f1354');
+      const { own, cluster } = data;
+      const failed = await own.run(['up', '-c', 'keys'], { under: ['prlimit', '--fsize=40000'] });
+      expect(failed).toMatchObject({
+        exit: 8,
+        stderr: expect.stringContaining('data-1.db cannot be written'),
+      });
+
+      const files = globSync(join(cluster, 'nodes/*/disk-*/data*.db')).toSorted();
+      const file = files[(round + 2) % files.length]!;
+      const { mtimeMs } = statSync(file);
+      const { child, ended } = own.start(['up', '-c', 'keys']);
+      const children = `/proc/${child.pid}/task/${child.pid}/children`;
+      const supervisor = await until('the supervisor', () => Number(readFileSync(children, 'utf8')));
+      // Each round hits the files after this one at another moment. `until` is too coarse for that.
+      spinUntil(() => statSync(file).mtimeMs !== mtimeMs, 20_000);
+      spinUntil(() => false, round / 5);
+      process.kill(supervisor, 'SIGKILL');
+      await ended;
+      await expectWhole(data, 'f0f1354');
+    },
+  );
+
+  test('leaves out a damaged saved disk; old tokens count until the first reset', async () => {
+    const { own, cluster, dir } = await open('f0f1354');
+    change(join(cluster, 'nodes/n3/saved/Before/node.db'), 'drop table promise');
+    await own.ok('up', '-c', 'keys');
+    const { exit, stderr } = await own.say(['disk', 'n3', 'restore', 'Before']);
+    expect([exit, stderr]).toEqual([8, expect.stringContaining('node.db is damaged')]);
+    expect(await own.ok('load', 'stop', 'l1')).toContain('20 ok');
+
+    await own.ok('get', 'a', '--token', join(dir, 'alice.token'));
+    const history = readFileSync(join(cluster, 'history/manual.ndjson'), 'utf8');
+    const times = history.match(/(?<="time":)\d+/g)!.map(Number);
+    expect(times).toEqual(times.toSorted((a, b) => a - b));
+    const newer = '{"schema":"replab.session/2"}';
+    writeFileSync(join(cluster, 'sessions/bob.json'), newer);
+    expect((await own.say(['get', 'a', '--as', 'bob'])).stderr).toContain('newer replab');
+    expect((await own.say(['get', 'a', '--token', '{"schema":"replab.token/2"}'])).stderr).toContain(
+      'newer replab',
+    );
+    expect(readFileSync(join(cluster, 'sessions/bob.json'), 'utf8')).toBe(newer);
+
+    await own.ok('reset');
+    expect((await own.say(['token', 'import', 'bob', join(dir, 'alice.token')])).stderr).toContain(
+      'earlier data',
+    );
+  });
+});
+
+test('a copy of kept data can be removed while the original runs', async () => {
+  const [original, copy] = [await open('56eacdda', 'wal'), await open('56eacdda', 'wal')];
+  await original.own.ok('up', '-c', 'wal');
+  await copy.own.ok('down', '-c', 'wal');
+  expect(await original.own.json('diff')).toMatchObject({ state: 'equal' });
+});
+
+test.for<[string, (cluster: string) => void]>([
+  [
+    'the last saved disk',
+    (dir) => change(join(dir, 'nodes/n3/saved/Before/node.db'), 'pragma user_version = 999'),
+  ],
+  ['the observer', (dir) => writeFileSync(join(dir, 'observed.json'), '{"schema":"replab.observed/2"}')],
+  [
+    'the events',
+    (dir) => {
+      const record = JSON.parse(readFileSync(join(dir, 'cluster.json'), 'utf8')) as object;
+      writeFileSync(join(dir, 'cluster.json'), JSON.stringify({ ...record, formats: ['replab.events/2'] }));
+    },
+  ],
+])('a newer format of %s: up refuses, and changes no file', async ([, makeNewer]) => {
+  const { own, cluster } = await open('f0f1354');
+  const record = readFileSync(join(cluster, 'cluster.json'));
+  makeNewer(cluster);
+  const before = contentsOf(cluster);
+  const { exit, stderr } = await own.say(['up', '-c', 'keys']);
+  const after = contentsOf(cluster);
+  // The shell could not remove a newer cluster.
+  writeFileSync(join(cluster, 'cluster.json'), record);
+  expect(exit).toBe(8);
+  expect(stderr).toContain('written by a newer replab');
+  expect(stderr).toContain(`This is replab ${packageJson.version}`);
+  expect(after).toEqual(before);
+});
+
+function spinUntil(condition: () => boolean, mostMs: number) {
+  const end = performance.now() + mostMs;
+  while (!condition() && performance.now() < end);
+}
+
+function change(file: string, statement: string) {
+  const sql = new DatabaseSync(file);
+  sql.exec(statement);
+  sql.close();
+}
+
+function contentsOf(dir: string) {
+  const files = globSync(join(dir, '**')).filter((file) => statSync(file).isFile());
+  return Object.fromEntries(files.map((file) => [file, hash('sha1', readFileSync(file))]));
+}
