@@ -1,3 +1,6 @@
+import { countCells } from './cells.ts';
+import { escapeInLines } from './controls.ts';
+
 /** Longer lines are hard to read. */
 const maxTextWidth = 96;
 
@@ -7,7 +10,7 @@ export function textWidth(columns: number | undefined): number {
 }
 
 /**
- * Breaks text between words into lines of at most `width` characters, including `indent` blanks in front. A word that
+ * Breaks text between words into lines of at most `width` cells, including `indent` blanks in front. A word that
  * is too long has its own line. A command in backquotes counts as one word, so that people can copy it.
  */
 export function fold(text: string, width: number, indent = 0): readonly string[] {
@@ -16,7 +19,7 @@ export function fold(text: string, width: number, indent = 0): readonly string[]
 
 /** Like `fold`, for words that may contain blanks. */
 export function foldWords(words: readonly string[], width: number, indent: number): readonly string[] {
-  const lines = fillLines(words, width - indent, (word) => word.length);
+  const lines = fillLines(words, width - indent, (word) => countCells(escapeInLines(word)));
   return lines.map((line) => ' '.repeat(indent) + line.join(' '));
 }
 

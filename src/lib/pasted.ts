@@ -1,4 +1,4 @@
-/** What slides and word processors put in place of plain characters: the characters, their name, and the plain one. */
+/** Slides put these in place of plain characters. A row has the characters, their name, and the plain one. */
 const lookAlikes: readonly (readonly [RegExp, string, string])[] = [
   [/\u2013/g, 'an en dash', '-'],
   [/[\u2014\u2015]/g, 'an em dash', '-'],

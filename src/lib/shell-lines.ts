@@ -1,5 +1,7 @@
+import { countCells, takeCells } from './cells.ts';
+
 /**
- * Breaks a command line into lines of at most `width` characters, where that is possible. They can be copied into a
+ * Breaks a command line into lines of at most `width` cells, where that is possible. They can be copied into a
  * shell as they are: a line ends between two words, with a backslash, or inside a quoted expression or quoted SQL,
  * where a new line means the same as a blank.
  */
@@ -8,8 +10,8 @@ export function shellLines(command: string, width: number): readonly string[] {
   const breakable = findBreakableQuote(command);
   for (const typed of command.split('\n')) {
     let rest = typed;
-    while (rest.length > width) {
-      const end = findBreak(rest, width, findOpenQuote(lines), breakable);
+    while (countCells(rest) > width) {
+      const end = findBreak(rest, takeCells(rest, width).length, findOpenQuote(lines), breakable);
       if (end === null) break;
       lines.push(end.line);
       rest = `  ${rest.slice(end.at).trimStart()}`;

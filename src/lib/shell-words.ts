@@ -1,3 +1,5 @@
+import { controls, hasControls } from './controls.ts';
+
 /** A word of a command line, and its place in it. */
 export interface Word {
   readonly text: string;
@@ -29,7 +31,7 @@ export function splitWords(line: string): Split {
       continue;
     }
     if (char === '#') break;
-    const read = readWord(line, at);
+    const read = readEscaped(line, at) ?? readWord(line, at);
     if (read.type === 'operator') return read;
     words.push({ text: read.text, from: at, to: read.to });
     if (read.type === 'open') return { type: 'open', words, waitsFor: read.waitsFor };
@@ -71,7 +73,46 @@ export function trimContinuation(line: string): string {
   return /[ \t]\\$/.test(line.trimEnd()) ? line.trimEnd() : line;
 }
 
-/** Quotes a word for a shell, but only if it needs quotes. */
+/** Reads only the `$'…'` that `quoteWord` writes for control characters. Any other `$` is an ordinary character. */
+function readEscaped(line: string, from: number): Read | null {
+  if (line[from] !== '$') return null;
+  const [whole, body] = /^\$'([^']*)'(?=\s|$)/.exec(line.slice(from)) ?? [];
+  if (whole === undefined || body === undefined) return null;
+  try {
+    const text = body.replaceAll(/(?:\\[0-3][0-7]{2})+/g, (bytes) =>
+      decodeURIComponent(
+        bytes.replaceAll(
+          /\\\d+/g,
+          (byte) => `%${Number.parseInt(byte.slice(1), 8).toString(16).padStart(2, '0')}`,
+        ),
+      ),
+    );
+    return quoteWord(text) === whole ? { type: 'word', text, to: from + whole.length } : null;
+  } catch {
+    // The bytes are no UTF-8.
+    return null;
+  }
+}
+
+/** The UTF-8 bytes of a character, as `printf` and `$'…'` read them: `\033`. */
+export function toOctalBytes(char: string): string {
+  const bytes =
+    char < '\u0080'
+      ? [char.charCodeAt(0)]
+      : encodeURIComponent(char)
+          .split('%')
+          .slice(1)
+          .map((hex) => Number.parseInt(hex, 16));
+  return bytes.map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
+}
+
+/** Quotes a word for a shell, but only if it needs quotes. A word with control characters becomes `$'a\033'`. */
 export function quoteWord(text: string): string {
+  if (!hasControls(text)) return quoteLiterally(text);
+  return `$'${text.replaceAll(/['\\`]/g, toOctalBytes).replace(controls, toOctalBytes)}'`;
+}
+
+/** Like `quoteWord`, but control characters stay as they are, so the result is not fit for a terminal. */
+export function quoteLiterally(text: string): string {
   return /^[A-Za-z0-9_@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

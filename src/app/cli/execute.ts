@@ -31,9 +31,15 @@ import { logEndedLine, type RunningLine } from './log-line.ts';
 import { hiddenOutput, refuseEndless, refuseStdin } from './unattended.ts';
 import { respellOption } from '../commands/line-names.ts';
 import { notePasted } from './pasted-words.ts';
+import { guardHost, trustStyle } from './guard.ts';
 
 /** Finds the command, parses its words, runs it and prints the result. Returns the exit code and never rejects. */
-export async function execute(argv: readonly string[], host: Host): Promise<number> {
+export function execute(argv: readonly string[], host: Host): Promise<number> {
+  return executeUnguarded(argv, guardHost(host));
+}
+
+/** The output of an inner command line passes the guard later, as a part of the outer result. */
+async function executeUnguarded(argv: readonly string[], host: Host): Promise<number> {
   const line = new Line(host, argv);
   try {
     const asked = route(argv);
@@ -105,7 +111,11 @@ class Line {
 
   private async helpLayout(): Promise<HelpLayout> {
     const { colour, columns } = this.host;
-    return { style: await loadStyle(colour), width: textWidth(columns?.()), called: this.called() };
+    return {
+      style: trustStyle(await loadStyle(colour)),
+      width: textWidth(columns?.()),
+      called: this.called(),
+    };
   }
 
   /** The start of suggested command lines: see `called-as.ts`. */
@@ -123,7 +133,7 @@ class Line {
       ...this.output,
       json: this.globals.json !== undefined,
       quiet: this.globals.quiet !== undefined,
-      style: await loadStyle(this.host.colour),
+      style: trustStyle(await loadStyle(this.host.colour)),
     };
     refuseEndless(command, input, this.host);
     const timeoutMs = timeoutOf(name, this.globals.timeout);
@@ -167,7 +177,11 @@ class Line {
         signal,
         progress: progress.say,
         announce: progress.announce,
-        stdin: this.host.stdin,
+        stdin: async (limit) => {
+          const bytes = await this.host.stdin(limit);
+          this.running &&= { ...this.running, input: bytes };
+          return bytes;
+        },
         invoke: (line, how) => this.invoke(line, signal, how),
       }),
       finish: async (result, signal) => {
@@ -276,7 +290,7 @@ class Line {
     const ending = other === undefined ? signal : AbortSignal.any([signal, other]);
     const onAbort = (): void => interrupts.onFirst(toReplabError(ending.reason));
     ending.addEventListener('abort', onAbort, { once: true });
-    const exit = await execute(words, {
+    const exit = await executeUnguarded(words, {
       ...this.host,
       ...(elsewhere === undefined ? {} : { ...elsewhere, ...hiddenOutput }),
       ...(unattended ? { unattended, stdin: refuseStdin, colour: false } : {}),

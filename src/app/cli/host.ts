@@ -9,7 +9,8 @@ export type Globals = ParsedCommand['globals'];
 
 /** The environment of a command line: the process, a line of the shell, or another command. */
 export interface Host {
-  out(text: string): void;
+  /** `exact`: a pipe or a file gets the text with its control characters. */
+  out(text: string, form?: 'exact'): void;
   err(text: string): void;
   /** Resolves when standard output can take more text. */
   drained?(): Promise<void>;

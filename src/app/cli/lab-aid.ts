@@ -24,10 +24,7 @@ export function labAid(
       prompt !== undefined && process.stdin.isTTY
         ? readPromptedLines(process.stdin, process.stdout, prompt, signal)
         : readTypedLines(process.stdin, signal),
-    progress() {
-      const { isTTY, columns: room } = process.stderr;
-      return createProgress({ isTTY, columns: room, write: err }, !quiet);
-    },
+    progress: () => createProgress(process.stderr, !quiet),
     self: [process.execPath, process.argv[1]!],
     // In `replab shell` the word `replab` is optional, but the user may type these hints after the shell has ended.
     called: calledAs?.() || 'replab',

@@ -1,8 +1,9 @@
+import { isUtf8 } from 'node:buffer';
 import { onlyCluster } from '../../cluster/control/attach.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { appendToCommandLog } from '../../cluster/control/command-log.ts';
-import { quoteWord } from '../../lib/shell-words.ts';
+import { quoteLiterally } from '../../lib/shell-words.ts';
 import type { Chance } from '../../lib/chance.ts';
 import type { Command } from '../commands/command.ts';
 import { hidePassword } from '../../lib/url-password.ts';
@@ -13,6 +14,13 @@ export interface RunningLine {
   readonly chance: Chance;
   readonly isSeedGiven: boolean;
   readonly beganMs: number;
+  /** The bytes that the command has read from standard input. */
+  readonly input?: Buffer;
+}
+
+/** A script shows only short texts. */
+function isWorthKeeping(input: Buffer): boolean {
+  return input.length <= 4096 && isUtf8(input) && !input.includes(0);
 }
 
 /** These change nothing, but a run without them would be another run. */
@@ -23,7 +31,7 @@ const readers = ['get', 'wait'];
  * `attach` is left out, because its servers are elsewhere.
  */
 export function logEndedLine(
-  { command, words, chance, isSeedGiven, beganMs }: RunningLine,
+  { command, words, chance, isSeedGiven, beganMs, input }: RunningLine,
   root: string,
   nameCluster: () => string | null,
 ): void {
@@ -36,10 +44,11 @@ export function logEndedLine(
     chance.drawn.length > 0 || (name === 'load' && !words.includes('stop') && !words.includes('ls'));
   const seed = isRandom && !isSeedGiven ? ['--seed', String(chance.seed)] : [];
   // People pass a page on, and `sink` takes the URL of their real database.
-  const line = [name, ...seed, ...words.map(hidePassword)].map(quoteWord).join(' ');
+  const line = [name, ...seed, ...words.map(hidePassword)].map(quoteLiterally).join(' ');
   try {
     appendToCommandLog(clusterDir(root, nameCluster() ?? onlyCluster(root)), {
       line,
+      ...(input && { input: isWorthKeeping(input) ? input.toString() : null }),
       beganMs,
       endedMs: Date.now(),
     });

@@ -10,6 +10,7 @@ import { show } from './show.ts';
 import { showLab } from './show-lab.ts';
 import { catchInterrupts } from './run.ts';
 import { fstatSync, writeSync } from 'node:fs';
+import { escapeInLines } from '../../lib/controls.ts';
 
 /**
  * The `replab` command: one command line in a process of its own. A command's own code and the parser are
@@ -108,8 +109,15 @@ function currentFolder(): string | null {
 function fail(thrown: unknown): void {
   closeScreen();
   const error = toReplabError(thrown);
-  printError(error, { json: argv.includes('--json'), quiet: false, style: plain, chance: null, out, err });
-  if (process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error) err(`${thrown.stack}\n`);
+  printError(error, {
+    json: argv.includes('--json'),
+    quiet: false,
+    style: plain,
+    chance: null,
+    out: (text) => out(escapeInLines(text)),
+    err,
+  });
+  if (process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error) err(escapeInLines(`${thrown.stack}\n`));
   exit(exitCodeOf(error));
 }
 

@@ -6,6 +6,7 @@ import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';
 import type { Chance } from '../../lib/chance.ts';
 import { fold } from '../../lib/fold.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** Results go to standard output, everything else to standard error. */
 export interface Output {
@@ -24,7 +25,8 @@ export interface Output {
   errorColumns?(): number | undefined;
   /** As in `Host`. */
   drained?(): Promise<void>;
-  out(text: string): void;
+  /** As in `Host`. */
+  out(text: string, form?: 'exact'): void;
   err(text: string): void;
 }
 
@@ -35,7 +37,7 @@ export function printDocument(result: DocumentResult, output: Output): void {
   }
   const own = result.text(output.style, output.columns?.() || undefined);
   const text = result.suggests === true ? adaptCommands(own, output) : own;
-  if (text !== '') output.out(`${text}\n`);
+  if (text !== '') output.out(`${text}\n`, result.exact && 'exact');
   if (output.quiet) return;
   printChoices(output);
   const note = result.note?.(output.style) ?? '';
@@ -111,12 +113,12 @@ export function printError(error: ReplabError, output: Output): void {
   const { style } = output;
   const { log } = error.facts;
   const folded = (text: string, indent: number): string =>
-    foldError(output, adaptCommands(text, output), indent);
+    foldError(output, escapeControls(adaptCommands(text, output)), indent);
   const lines = [
     `${style.bad('replab:')} ${folded(what, 'replab: '.length)}`,
     `  why: ${folded(why, '  why: '.length)}`,
     `  fix: ${folded(fix, '  fix: '.length)}`,
-    ...(typeof log === 'string' ? [`  log: ${log}`] : []),
+    ...(typeof log === 'string' ? [`  log: ${escapeControls(log)}`] : []),
   ];
   output.err(`${lines.join('\n')}\n`);
 }

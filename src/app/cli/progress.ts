@@ -1,3 +1,6 @@
+import { escapeControls, escapeInLines } from '../../lib/controls.ts';
+import { takeCells } from '../../lib/cells.ts';
+
 /** Progress appears only after this time, so quick commands print none. */
 const quietMs = 1000;
 
@@ -23,7 +26,7 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
   const show = (): void => {
     if (!open || latest === null || latest === shown) return;
     shown = latest;
-    if (stream.isTTY === true) stream.write(`\r\u001B[K${latest.slice(0, (stream.columns ?? 80) - 1)}`);
+    if (stream.isTTY === true) stream.write(`\r\u001B[K${takeCells(latest, (stream.columns || 80) - 1)}`);
     else stream.write(`${latest}\n`);
   };
   const timer = setTimeout(() => {
@@ -33,11 +36,14 @@ export function createProgress(stream: Stream, enabled: boolean): ProgressLine {
   timer.unref();
   return {
     say(line) {
-      latest = line;
+      latest = escapeControls(line);
       show();
     },
     announce(text) {
-      if (enabled) stream.write(`${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${text}\n\n`);
+      if (enabled)
+        stream.write(
+          `${shown !== null && stream.isTTY === true ? '\r\u001B[K' : ''}${escapeInLines(text)}\n\n`,
+        );
     },
     end() {
       clearTimeout(timer);

@@ -1,6 +1,7 @@
 import type { ReplayResult, ScreenResult } from '../commands/command.ts';
 import { withCommand } from './called-as.ts';
 import { wantsColour, type Output } from './output.ts';
+import { trustColours } from './guard.ts';
 
 export interface ShowOptions {
   readonly output: Output;
@@ -27,7 +28,7 @@ export async function show(
     };
     const io = { colour, called };
     output.out(
-      `${result.kind === 'replay' ? replayOnce(result, size, io) : await frameOnce(result, size, io)}\n`,
+      `${trustColours(result.kind === 'replay' ? replayOnce(result, size, io) : await frameOnce(result, size, io))}\n`,
     );
     return true;
   }

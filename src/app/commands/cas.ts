@@ -7,6 +7,7 @@ import { count } from '../../lib/text.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-value.ts';
 import { checkWord } from './values.ts';
 import { flag, mayBeEmpty, required, several } from './params.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 export const casCommand = defineCommand({
   name: 'cas',
@@ -44,7 +45,7 @@ export const casCommand = defineCommand({
       text: (style) =>
         swapped
           ? writtenText(place, style)
-          : `${style.caution('not changed')}: ${args.key} ${now === null ? 'does not exist' : `is ${JSON.stringify(now)}`}`,
+          : `${style.caution('not changed')}: ${escapeControls(args.key)} ${now === null ? 'does not exist' : `is ${JSON.stringify(now)}`}`,
     };
   },
 });

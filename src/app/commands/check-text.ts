@@ -11,6 +11,8 @@ import { count } from '../../lib/text.ts';
 import type { Style } from './style.ts';
 import { table } from './table.ts';
 import { listVisibility } from './visibility-text.ts';
+import { countCells, padCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 const paints = {
   valid: 'good',
@@ -26,8 +28,8 @@ export function checkText(report: CheckReport, style: Style): string {
   const on = report.model === null ? 'keys of several kinds' : `${report.model}s`;
   const what = `${report.transactions ? 'transactions' : 'operations'} on ${on}`;
   const keys = `${count(report.keys, 'key')}${report.keyed ? ', from tuples' : ''}`;
-  const head = `${style.bold(report.file)}: ${what}, ${keys}; ${how.join(', ')}`;
-  const width = Math.max(0, ...report.claims.map((claim) => nameOf(claim).length));
+  const head = `${style.bold(escapeControls(report.file))}: ${what}, ${keys}; ${how.join(', ')}`;
+  const width = Math.max(0, ...report.claims.map((claim) => countCells(nameOf(claim))));
   const claims = shortenReasons(report.claims).flatMap((claim) => claimLines(claim, width, style));
   const none = ['', 'There is no claim that fits these operations.'];
   const torn = report.torn
@@ -62,7 +64,9 @@ export function checkText(report: CheckReport, style: Style): string {
         `${style.dim('allowed: the claim is violated, but the cluster did not promise it.')} --as CLAIM shows the operations.`,
       ]
     : [];
-  const unjudged = report.unjudged.map(({ key, why }) => style.caution(`not checked: ${key}: ${why}`));
+  const unjudged = report.unjudged.map(({ key, why }) =>
+    style.caution(escapeControls(`not checked: ${key}: ${why}`)),
+  );
   return [
     head,
     ...torn,
@@ -129,7 +133,7 @@ export function byHandText({ claims }: CheckReport): string {
 function nameOf({ name, keys }: CheckedClaim): string {
   if (keys === null) return name;
   const more = keys.length > 3 ? `, … ${keys.length} keys` : '';
-  return `${name} (${keys.slice(0, 3).join(', ')}${more})`;
+  return `${name} (${escapeControls(keys.slice(0, 3).join(', '))}${more})`;
 }
 
 function claimLines(claim: CheckedClaim, width: number, style: Style): readonly string[] {
@@ -141,7 +145,7 @@ function claimLines(claim: CheckedClaim, width: number, style: Style): readonly 
       : (witness?.anomaly ?? reason ?? (seen === null ? '' : `${seen} ${of}`));
   const time = ms >= 100 ? style.dim(` (${formatDuration(ms)})`) : '';
   const first =
-    `${style[paints[standing]](standing.padEnd(8))}  ${nameOf(claim).padEnd(width)}  ${short}`.trimEnd();
+    `${style[paints[standing]](standing.padEnd(8))}  ${padCells(nameOf(claim), width)}  ${escapeControls(short)}`.trimEnd();
   const lines = [`${first}${time}`];
   if (figures !== null) lines.push(style.dim(`          ${figuresText(figures, verdict)}`));
   lines.push(...listLostWrites(claim, style).map((line) => `          ${line}`));
@@ -151,7 +155,9 @@ function claimLines(claim: CheckedClaim, width: number, style: Style): readonly 
     ...lines,
     `          ${style.dim(claim.claim)}`,
     ...(standing === 'violated' && promise !== null ? [`          This was promised: ${promise.why}.`] : []),
-    ...witness.why.map((sentence) => `          ${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`),
+    ...witness.why
+      .map(escapeControls)
+      .map((sentence) => `          ${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`),
     '',
     ...witness.lanes.map((lane) => `            ${lane}`),
     ...(witness.drawn < all ? ['', `            (the last ${witness.drawn} of ${all})`] : []),

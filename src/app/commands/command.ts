@@ -161,6 +161,8 @@ export interface DocumentResult {
    * this user can type them.
    */
   readonly suggests?: true;
+  /** The text is a user's value. Its control characters are escaped only on a terminal. */
+  readonly exact?: true;
   readonly exit?: ExitCode;
   /** Facts that scripts do not want in the text. They are printed on standard error. */
   note?(style: Style): string;

@@ -6,6 +6,7 @@ import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from './key-va
 import { checkWord } from './values.ts';
 import { several } from './params.ts';
 import { writeLevel } from './replica-options.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 export const delCommand = defineCommand({
   name: 'del',
@@ -31,9 +32,9 @@ export const delCommand = defineCommand({
     );
     const deleted = isOverruled ? 0 : resultAs('count', answered).count;
     const left = isOverruled
-      ? `; ${keys[0]} keeps a newer value`
+      ? `; ${escapeControls(keys[0]!)} keeps a newer value`
       : hasOthers === true
-        ? `; ${keys[0]} still has values that this user has not read`
+        ? `; ${escapeControls(keys[0]!)} still has values that this user has not read`
         : '';
     return {
       kind: 'document',

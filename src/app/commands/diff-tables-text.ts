@@ -4,8 +4,9 @@ import { escapeControls } from './quoted.ts';
 import { formatLiteral } from './sql-text.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
+import { shortenToCells } from '../../lib/cells.ts';
 
-const shownChars = 60;
+const shownCells = 60;
 
 /** The differences in tables, with at most `limit` for each node. Empty if there are none. */
 export function tabulateTableDiffs(
@@ -27,7 +28,7 @@ export function tabulateTableDiffs(
 function describeDiff({ table: name, kind, key, columns, reference, node }: TableDiff): readonly string[][] {
   const line = (column: string, ...sides: readonly string[]): string[] =>
     [name, key === null ? '-' : describeRow(key), column, ...sides].map((cell) =>
-      shorten(escapeControls(cell)),
+      shortenToCells(escapeControls(cell), shownCells),
     );
   if (kind === 'values')
     return columns.map((column) =>
@@ -52,8 +53,4 @@ function describeRow(row: Row): string {
   return Object.entries(row)
     .map(([column, value]) => `${column}=${formatLiteral(value)}`)
     .join(' ');
-}
-
-function shorten(text: string): string {
-  return text.length <= shownChars ? text : `${text.slice(0, shownChars).toWellFormed()}…`;
 }

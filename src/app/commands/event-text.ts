@@ -2,6 +2,8 @@ import type { ClusterEvent } from '../../model/event.ts';
 import { foldWords } from '../../lib/fold.ts';
 import { eventInWords } from '../../model/event-words.ts';
 import type { Style } from './style.ts';
+import { countCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** `#12  +5.4s  n1  promoted  epoch=1@n1`. */
 export function eventLine(event: ClusterEvent, style: Style, columns = Infinity): string {
@@ -18,7 +20,9 @@ export function eventsLine(events: readonly ClusterEvent[], style: Style, column
     ...new Set(events.flatMap(({ fields }) => Object.keys(fields).filter((name) => fields[name] !== null))),
   ];
   const words = first === last ? eventInWords(first) : null;
-  const fields = words?.split(' ') ?? names.map((name) => `${name}=${valuesText(events, name)}`);
+  const fields = (words?.split(' ') ?? names.map((name) => `${name}=${valuesText(events, name)}`)).map(
+    escapeControls,
+  );
   const numbers = first === last ? `#${first.seq}` : `#${first.seq}-${last.seq}`;
   const since = `+${(first.tMs / 1000).toFixed(2)}s`;
   // A range of numbers uses the blanks before the time, so that the columns stay in place.
@@ -27,9 +31,9 @@ export function eventsLine(events: readonly ClusterEvent[], style: Style, column
   const times = first === last ? [] : [`${events.length} times`];
   const said = [first.name, ...fields, ...times];
   const indent = when.length + node.length;
-  const line = words === null ? said.join('  ') : `${first.name}  ${words}`;
+  const line = words === null ? said.join('  ') : `${first.name}  ${fields.join(' ')}`;
   const text =
-    indent + line.length <= columns ? line : foldWords(said, columns, indent).join('\n').trimStart();
+    indent + countCells(line) <= columns ? line : foldWords(said, columns, indent).join('\n').trimStart();
   return `${style.dim(when)}${node}${text.replace(first.name, style.bold(first.name))}`;
 }
 

@@ -21,6 +21,7 @@ import { completing, required, text } from './params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from './replica-options.ts';
 import { guaranteeNotes, sessionOptions } from './session-options.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 export const getCommand = defineCommand({
   name: 'get',
@@ -147,8 +148,13 @@ function oneValue(
     kind: 'document',
     json: jsonOf(key, read, { session, cluster }, { found: value !== null, value }),
     text: () => value ?? '',
+    exact: true,
     note: () =>
-      [...(value === null ? [`${key} does not exist`] : []), ...where, ...listReadNotes(read)].join('; '),
+      [
+        ...(value === null ? [`${escapeControls(key)} does not exist`] : []),
+        ...where,
+        ...listReadNotes(read),
+      ].join('; '),
   };
 }
 
@@ -175,7 +181,7 @@ function allValues(
       ? `${node} answered`
       : `${node} read from ${from}`;
   // Other replicas may have a value, and one of these may have a value that was deleted on another.
-  const missing = `${key} does not exist${replicas === null ? '' : ` according to ${nodeList(replicas)}`}`;
+  const missing = `${escapeControls(key)} does not exist${replicas === null ? '' : ` according to ${nodeList(replicas)}`}`;
   const several = `${siblings.length} values, written without knowledge of each other`;
   const howMany = siblings.length === 0 ? [missing] : siblings.length === 1 ? [] : [several];
   return {
@@ -194,6 +200,7 @@ function allValues(
       },
     ),
     text: () => siblings.join('\n'),
+    exact: true,
     note: () =>
       [
         ...howMany,

@@ -13,6 +13,7 @@ import { quoted } from './quoted.ts';
 import { writeLevel } from './replica-options.ts';
 import { readInput } from './input.ts';
 import { completing, mayBeEmpty, optional, required, text } from './params.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 export const putCommand = defineCommand({
   name: 'put',
@@ -56,8 +57,11 @@ export const putCommand = defineCommand({
       options,
     );
     const values = siblingsIn(answered);
-    const kept = isOverruled ? `\n${args.key} keeps a newer value: ${values!.map(quoted).join(', ')}` : '';
-    const others = (values ?? []).length < 2 ? kept : `\n${args.key} has ${severalValues(values!)}`;
+    const kept = isOverruled
+      ? `\n${escapeControls(args.key)} keeps a newer value: ${values!.map(quoted).join(', ')}`
+      : '';
+    const others =
+      (values ?? []).length < 2 ? kept : `\n${escapeControls(args.key)} has ${severalValues(values!)}`;
     return {
       kind: 'document',
       json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },

@@ -16,6 +16,7 @@ import type { Context } from './command.ts';
 import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
 import { describeBytes } from '../../lib/size.ts';
 import { replaceUserFile } from './user-file.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'>;
 
@@ -115,5 +116,5 @@ export async function writePageFile(
 }
 
 export function describePageFile(file: string, bytes: number): string {
-  return `wrote ${file} (${describeBytes(bytes)}): open it in a browser`;
+  return `wrote ${escapeControls(file)} (${describeBytes(bytes)}): open it in a browser`;
 }

@@ -6,7 +6,6 @@ import {
 } from '../../cluster/client/session/guarantees.ts';
 import { badToken, parseToken, type SessionToken } from '../../cluster/client/session/token.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
-import { identityPattern } from '../../cluster/control/state-dir.ts';
 import { checkJsonDepth } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { parseShards } from '../../replication/token.ts';
@@ -53,8 +52,12 @@ export const guaranteeNotes: readonly string[] = [
 ];
 
 export function parseIdentity(word: string): string {
-  if (!identityPattern.test(word))
-    throw new UsageError('a name of letters, digits and . _ - @, such as alice');
+  if (!/^[\p{L}\p{N}][\p{L}\p{M}\p{N}_.@-]*$/u.test(word))
+    throw new UsageError(
+      'a name of letters, digits and . _ - @, such as alice, with a letter or digit first',
+    );
+  // It becomes the name of a file.
+  if (Buffer.byteLength(word) > 64) throw new UsageError('a name of at most 64 bytes in UTF-8');
   return word;
 }
 

@@ -10,6 +10,8 @@ import { opening } from './opening.ts';
 import { completing, several } from './params.ts';
 import { expandPreset, modePresetNotes, presetOption } from './presets.ts';
 import { table } from './table.ts';
+import { quoteWord } from '../../lib/shell-words.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 const presetPrefix = 'preset=';
 
@@ -60,8 +62,8 @@ export const setCommand = defineCommand({
           [
             ...Object.entries(settings).map(([name, value]) =>
               before[name] === value
-                ? `${name}: ${value} (unchanged)`
-                : `${name}: ${before[name]} -> ${style.bold(value)}`,
+                ? `${name}: ${escapeControls(value)} (unchanged)`
+                : `${name}: ${before[name]} -> ${style.bold(escapeControls(value))}`,
             ),
             ...(mode.listWarnings?.(settings, cluster.spec.nodes.length) ?? []).map((line) =>
               style.caution(line),
@@ -85,7 +87,9 @@ async function listSettings(cluster: ClusterConnection): Promise<DocumentResult>
 /** Refuses `set sync 1` and `set x 1`, and suggests `sync=1` and `put x 1`. */
 function refusePair([name = '', value, ...more]: readonly string[], known: readonly OptionSpec[]): void {
   if (value === undefined || more.length > 0 || name.includes('=') || value.includes('=')) return;
-  const meant = known.some((option) => option.name === name) ? `${name}=${value}` : `put ${name} ${value}`;
+  const meant = known.some((option) => option.name === name)
+    ? `${name}=${value}`
+    : `put ${quoteWord(name)} ${quoteWord(value)}`;
   const message = `${JSON.stringify(name)} does not have the form NAME=VALUE. Did you mean ${meant}?`;
   throw new ReplabError('usage', { command: 'set', message });
 }

@@ -11,10 +11,11 @@ import { isReplaced, leads } from './replica-state.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
 import { verdictLine } from './verdict.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
 export function statusText(snapshot: Snapshot, style: Style, columns = Infinity): string {
-  const folded = (line: string): string => fold(line, columns).join('\n');
+  const folded = (line: string): string => fold(escapeControls(line), columns).join('\n');
   const about = [aboutLine(snapshot), ...distanceLine(snapshot), ...addressLine(snapshot)];
   const parts = [
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),

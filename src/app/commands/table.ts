@@ -1,11 +1,13 @@
 import type { Style } from './style.ts';
+import { countCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** A cell of a table: its text, and the colour that it gets after it has been padded. */
 export type TableCell = string | { readonly text: string; readonly paint: keyof Style };
 
 /**
  * Formats a table. Each column is as wide as its widest cell. There are two spaces between columns, and no spaces at
- * the end of a line. `right`: the columns that are aligned to the right. The head is dim.
+ * the end of a line. `right`: the columns that are aligned to the right. The head is dim. Control characters are escaped.
  */
 export function table(
   head: readonly string[],
@@ -13,10 +15,8 @@ export function table(
   style: Style,
   right: readonly number[] = [],
 ): string {
-  const texts = [head, ...rows.map((row) => row.map(textOf))];
-  const widths = head.map((_, i) =>
-    texts.reduce((most, row) => Math.max(most, [...(row[i] ?? '')].length), 0),
-  );
+  const texts = [head, ...rows].map((row) => row.map(textOf));
+  const widths = head.map((_, i) => texts.reduce((most, row) => Math.max(most, countCells(row[i] ?? '')), 0));
   const line = (cells: readonly TableCell[], paint?: keyof Style): string =>
     cells
       .map((cell, i) => {
@@ -31,11 +31,11 @@ export function table(
 }
 
 function textOf(cell: TableCell): string {
-  return typeof cell === 'string' ? cell : cell.text;
+  return escapeControls(typeof cell === 'string' ? cell : cell.text);
 }
 
 function pad(text: string, width: number, right: boolean, last: boolean): string {
-  const blanks = ' '.repeat(Math.max(0, width - [...text].length));
+  const blanks = ' '.repeat(Math.max(0, width - countCells(text)));
   if (right) return blanks + text;
   return last ? text : text + blanks;
 }

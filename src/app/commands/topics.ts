@@ -37,6 +37,7 @@ const summaries: Readonly<Record<string, string>> = {
   library: 'clusters in tests of JavaScript and TypeScript',
   exercises: 'solve, write and grade tasks',
   labs: 'write a lab of your own',
+  spelling: 'letter case, units, pasted text and control characters',
   commands: 'all commands, with one line for each',
   limits: 'the encodings of files, and the limits of all inputs',
   figures: 'measured times, rates and sizes',

@@ -9,6 +9,7 @@ import { findLabOn, openAll, openNamed, wordFor, type FaultyLab } from './catalo
 import { coverageOf, readNotes } from './coverage.ts';
 import { chaptersOf, labelOfLab, type Lab } from './lab.ts';
 import { readProgress, type LabProgress } from './progress.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /**
  * Lists the labs of a folder, or all that can be run by their names, with this user's progress. Titles are folded to the
@@ -79,8 +80,8 @@ function labTable(
 /** Returns one paragraph, or none. */
 function faultyText(faulty: readonly FaultyLab[], style: Style): readonly string[] {
   if (faulty.length === 0) return [];
-  const said = faulty.map(
-    ({ error }) => `  ${error.facts['file']}:${error.facts['line']}  ${error.facts['detail']}`,
+  const said = faulty.map(({ error }) =>
+    escapeControls(`  ${error.facts['file']}:${error.facts['line']}  ${error.facts['detail']}`),
   );
   return [[style.bad(`${count(faulty.length, 'file')} cannot run as a lab:`), ...said].join('\n')];
 }

@@ -6,6 +6,7 @@ import type { LabStep } from './lab-run.ts';
 import type { LabResult } from './run-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import type { LabVerdict } from './verdict.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 const words = {
   passed: 'ok',
@@ -18,7 +19,7 @@ const words = {
 
 export function beginText(lab: LabHead, seed: number, nth: number, style: Style): string {
   const again = nth === 0 ? '' : `, run ${nth + 1}`;
-  return `${style.bold(labelOfLab(lab))}  ${lab.front.title}${style.dim(`  seed ${seed}${again}`)}`;
+  return `${style.bold(labelOfLab(lab))}  ${escapeControls(lab.front.title)}${style.dim(`  seed ${seed}${again}`)}`;
 }
 
 export function stepText(lab: LabHead, step: LabStep, style: Style): string {
@@ -37,14 +38,14 @@ export function stepText(lab: LabHead, step: LabStep, style: Style): string {
     ...saidWithBusy(step)
       .split('\n')
       .map((one) => `           ${one}`),
-    `           ${style.dim(`${lab.file}:${line}`)}`,
+    `           ${style.dim(`${escapeControls(lab.file)}:${line}`)}`,
   ].join('\n');
 }
 
 export function endText({ lab, verdict, steps, ms, dir, again }: LabResult, style: Style): string {
   const word = painted(verdict, verdictWord(verdict), style);
   // Only a file that is not a valid lab takes no time.
-  if (ms === 0) return `${word}  ${lab.name}  did not run`;
+  if (ms === 0) return `${word}  ${escapeControls(lab.name)}  did not run`;
   const ran = steps.filter(({ kind }) => kind === 'command').length;
   const proofs = steps.filter(({ kind }) => kind === 'task').length;
   const figures = [

@@ -2,6 +2,7 @@ import { labelOfLab } from './lab.ts';
 import type { LabResult } from './run-lab.ts';
 import type { LabStep } from './lab-run.ts';
 import { saidWithBusy } from './step-output.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** Reports follow the Test Anything Protocol, version 14: a test for each run of a lab, its steps as a subtest. */
 export function tapVersion(): string {
@@ -52,5 +53,7 @@ function indented(text: string): readonly string[] {
 }
 
 function escaped(text: string): string {
-  return text.replaceAll('\\', '\\\\').replaceAll('#', String.raw`\#`);
+  return escapeControls(text)
+    .replaceAll('\\', '\\\\')
+    .replaceAll('#', String.raw`\#`);
 }

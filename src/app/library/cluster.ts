@@ -98,7 +98,9 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
     region,
   }: { readonly shard?: number; readonly region?: string } = {}): Promise<string> {
     const { addresses } = await this.#connection.recentSnapshot();
-    const found = addresses.find((one) => one.shard === shard && one.region === (region ?? null));
+    const found = addresses.find(
+      (one) => one.shard === shard && one.region === (region?.toLowerCase() ?? null),
+    );
     if (found !== undefined) return found.address;
     const where = region === undefined ? '' : ` in the region ${region}`;
     throw new ReplabError('usage', { message: `${this.name} has no address for shard ${shard}${where}.` });

@@ -1,7 +1,7 @@
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
 import { openSession } from '../../cluster/client/session.ts';
 import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
-import { keptGuarantees, parseGuarantees } from '../../cluster/client/session/guarantees.ts';
+import { keptGuarantees, parseGuarantees, guaranteeWords } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { showCounts } from '../../cluster/client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
@@ -18,6 +18,9 @@ import { onlyReads } from '../../replication/sql/statements.ts';
 import { refuseReplicaOptions } from '../commands/replica-options.ts';
 import { checkWord } from '../commands/values.ts';
 import type { Client, ClientOptions, Done, PutOptions, SqlDone, SqlOptions, WriteDone } from './client.ts';
+import { lowerAscii, respellWords } from '../../lib/spelling.ts';
+import { respellAs } from '../commands/spellings.ts';
+import { levelWords } from '../../replication/levels.ts';
 
 export function createClient(connection: Connection, options: ClientOptions): Client {
   const withinMs = waitable(options.timeoutMs ?? 10_000);
@@ -32,8 +35,8 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
   };
   const write = (op: WriteOp, { at, w }: PutOptions = {}): Promise<SessionWrite> => {
     refuseReplicaOptions({ w }, connection);
-    const parts = w === undefined ? {} : { level: String(w) };
-    return inTurn(() => session.write(op, { at: at ?? null, withinMs, parts }));
+    const parts = w === undefined ? {} : { level: respellAs(String(w), levelWords) };
+    return inTurn(() => session.write(op, { at: respellPlace(at), withinMs, parts }));
   };
   return {
     async get(key, { read: elsewhere, r, replicas } = {}) {
@@ -41,8 +44,8 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       const op = { kind: 'get', key: checkWord(key, 'key') } as const;
       const policy = elsewhere === undefined ? {} : { policy: policyFor(elsewhere, connection) };
       const parts = {
-        ...(r === undefined ? {} : { level: String(r) }),
-        ...(replicas === undefined ? {} : { replicas }),
+        ...(r === undefined ? {} : { level: respellAs(String(r), levelWords) }),
+        ...(replicas === undefined ? {} : { replicas: replicas.map(lowerAscii) }),
       };
       const answered = await inTurn(() => session.read(op, { withinMs, parts, ...policy }));
       const values = siblingsIn(answered) ?? [valueIn(answered)].filter((value) => value !== null);
@@ -61,8 +64,9 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       const answered = await write({ kind: 'incr', key: checkWord(key, 'key'), by: String(by) });
       return { ...writeDoneOf(answered), value: resultAs('integer', answered).value };
     },
-    async edit(key, edit, how) {
-      if (!Object.hasOwn(editVerbs, edit?.verb))
+    async edit(key, typed, how) {
+      const edit = { ...typed, verb: lowerAscii(String(typed?.verb)) } as typeof typed;
+      if (!Object.hasOwn(editVerbs, edit.verb))
         throw new ReplabError('usage', {
           message: "An edit is an object such as { verb: 'add', name: 'milk' }.",
         });
@@ -104,13 +108,17 @@ async function runSql(
   const op = { kind: 'sql', ...text, ...(holdMs > 0 && { holdMs }) } as const;
   const answered = reads
     ? await session.read({ kind: 'query', ...text }, { withinMs, ...policy })
-    : await session.write(op, { at: at ?? null, withinMs: withinMs + holdMs });
+    : await session.write(op, { at: respellPlace(at), withinMs: withinMs + holdMs });
   const copies = reads ? null : answered.copies;
   return { ...doneOf(answered), ...summarizeSql(resultAs('sql', answered)), copies };
 }
 
+function respellPlace(typed: string | null = null): string | null {
+  return typed === null ? null : respellWords(typed);
+}
+
 function policyFor(text: string, connection: Connection): ReadPolicy {
-  const policy = parseReadPolicy(text);
+  const policy = parseReadPolicy(respellWords(text));
   refusePolicy(policy, connection);
   return policy;
 }
@@ -134,9 +142,14 @@ function openClientSession(connection: Connection, options: ClientOptions): Sess
   return openSession(connection, {
     as,
     guarantees:
-      guarantees.length === 0 ? [] : keptGuarantees(parseGuarantees(guarantees.join(',')), connection),
+      guarantees.length === 0
+        ? []
+        : keptGuarantees(
+            parseGuarantees(guarantees.map((word) => respellAs(word, guaranteeWords)).join(',')),
+            connection,
+          ),
     ...(read === undefined ? {} : { read: policyFor(read, connection) }),
-    region,
+    region: respellPlace(region),
     showEpoch,
     chance: createChance(seed),
     ...(waitMs === undefined ? {} : { waitMs: waitable(waitMs) }),

@@ -1,8 +1,17 @@
 import type { LoggedCommand } from '../../cluster/control/command-log.ts';
+import { escapeControls, escapeInLines } from '../../lib/controls.ts';
+import { quoteLiterally, toOctalBytes } from '../../lib/shell-words.ts';
 
 /** Shorter pauses are only the time that a shell needs to start the next command. */
 const shortestPauseMs = 500;
 const mostLines = 200;
+
+/** Control characters stand only within single quotes. `printf` makes them in every sh, which `$'…'` does not. */
+function writeCommand(line: string, input: LoggedCommand['input']): string {
+  if (input === null) return `# The input of this command was not kept: replab ${escapeControls(line)}`;
+  const pipe = typeof input === 'string' ? `printf %s ${quoteLiterally(input)} | ` : '';
+  return escapeInLines(`${pipe}replab ${line}`, (char) => `'"$(printf '${toOctalBytes(char)}')"'`);
+}
 
 /**
  * The lines of a shell script that runs the commands again, with the pauses between them. A command that still ran when
@@ -13,12 +22,12 @@ export function writeRepeatScript(
   isComplete: boolean,
 ): readonly string[] {
   if (commands.length === 0) return [];
-  const lines = commands.slice(0, mostLines).flatMap(({ line, beganMs, endedMs }, i) => {
+  const lines = commands.slice(0, mostLines).flatMap(({ line, input, beganMs, endedMs }, i) => {
     const nextMs = commands[i + 1]?.beganMs ?? endedMs;
     const overlaps = nextMs < endedMs;
     const pauseMs = nextMs - (overlaps ? beganMs : endedMs);
     const pause = pauseMs < shortestPauseMs ? [] : [`sleep ${(pauseMs / 1000).toFixed(1)}`];
-    return [`replab ${line}${overlaps ? ' &' : ''}`, ...pause];
+    return [`${writeCommand(line, input)}${overlaps ? ' &' : ''}`, ...pause];
   });
   return isComplete && commands.length <= mostLines
     ? lines

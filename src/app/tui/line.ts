@@ -1,4 +1,5 @@
 import stringWidth from 'string-width';
+import { hasControls } from '../../lib/controls.ts';
 
 /** The style of a piece of a line. The painter chooses the colours. */
 export type Paint = 'good' | 'caution' | 'bad' | 'dim' | 'bold' | 'alarm';
@@ -191,9 +192,16 @@ export function beside(
   ]);
 }
 
+/** Every line of every screen passes here, also one whose view did not call `safe`. */
+function guardSpan(span: Span): Span {
+  const text = typeof span === 'string' ? span : span[1];
+  if (!hasControls(text)) return span;
+  return typeof span === 'string' ? safe(text, false) : [span[0], safe(text, false)];
+}
+
 /** Formats a line for the terminal, without trailing blanks, unless they are painted. */
 export function paintLine(line: Line, width: number, mark: string, painter: Painter): string {
-  return clipLine(line, width, mark)
+  return clipLine(line.map(guardSpan), width, mark)
     .map((span) => (typeof span === 'string' ? span : painter[span[0]](span[1])))
     .join('')
     .trimEnd();

@@ -6,6 +6,8 @@ import { readRecord } from './cluster-record.ts';
 export interface LoggedCommand {
   /** The line as it would be typed, without the word replab. */
   readonly line: string;
+  /** The standard input, if the command read it. Null: it was not kept. */
+  readonly input?: string | null;
   readonly beganMs: number;
   readonly endedMs: number;
 }

@@ -37,9 +37,6 @@ export function clusterDir(root: string, name: string): string {
 /** Valid names for copies of disks. They become names of files. */
 export const copyNamePattern = /^[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
 
-/** Valid names for users. They become names of files. */
-export const identityPattern = /^[A-Za-z0-9][A-Za-z0-9_.@-]{0,63}$/;
-
 /** The files in a cluster's directory. */
 export const paths = {
   socket: (dir: string): string => join(dir, 'control.sock'),

@@ -1,5 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import { labelOf } from './words.ts';
+import { countCells, padCells, shortenToCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** The end of an operation's bar: it happened, it did not happen, or it is unknown and may still happen. */
 const ends = { ok: '|', fail: 'x', info: '?' } as const;
@@ -14,11 +16,11 @@ const ends = { ok: '|', fail: 'x', info: '?' } as const;
  */
 export function drawLanes(operations: readonly Operation[]): readonly string[] {
   const names = [...new Set(operations.map(laneOf))];
-  const width = Math.max(0, ...names.map((lane) => lane.length)) + 2;
+  const width = Math.max(0, ...names.map(countCells)) + 2;
   const bars = placeBars(operations);
   return names.flatMap((lane) =>
     rowsOf(bars.filter(({ operation }) => laneOf(operation) === lane)).map((row) =>
-      row.reduce((line, bar) => `${line.padEnd(width + bar.left)}${barText(bar)}`, `${lane}:`),
+      row.reduce((line, bar) => `${padCells(line, width + bar.left)}${barText(bar)}`, `${lane}:`),
     ),
   );
 }
@@ -38,22 +40,22 @@ function rowsOf(bars: readonly Bar[]): readonly (readonly Bar[])[] {
 
 function barText({ operation, left, right }: Bar): string {
   const label = ` ${cutLabel(operation)} `;
-  const dashes = right - left - 1 - [...label].length;
+  const dashes = right - left - 1 - countCells(label);
   const before = Math.max(1, Math.floor(dashes / 2));
   const after = Math.max(1, dashes - before);
   return `|${'-'.repeat(before)}${label}${'-'.repeat(after)}${ends[operation.outcome]}`;
 }
 
 function laneOf({ process, session }: Operation): string {
-  return session === String(process) ? session : `${session}/${process}`;
+  return escapeControls(session === String(process) ? session : `${session}/${process}`);
 }
 
 /** A long transaction would push all others out of sight. */
 const labelMax = 70;
 
 function cutLabel(operation: Operation): string {
-  const label = [...labelOf(operation)];
-  return label.length > labelMax ? `${label.slice(0, labelMax - 1).join('')}…` : label.join('');
+  const label = escapeControls(labelOf(operation));
+  return countCells(label) > labelMax ? shortenToCells(label, labelMax - 1) : label;
 }
 
 interface Bar {
@@ -86,7 +88,7 @@ function placeBars(operations: readonly Operation[]): readonly Bar[] {
       continue;
     }
     const from = left.get(operation)!;
-    column = Math.max(column, from + [...cutLabel(operation)].length + 5);
+    column = Math.max(column, from + countCells(cutLabel(operation)) + 5);
     bars.push({ operation, left: from, right: column });
   }
   return bars.toSorted((a, b) => a.left - b.left);

@@ -10,6 +10,8 @@ import {
 } from '../../commands/completes.ts';
 import { readTopics } from '../../commands/topics.ts';
 import { globalsOfCommand, wordsTaken } from '../global-options.ts';
+import { respellCommand } from '../../commands/line-names.ts';
+import { hasControls } from '../../../lib/controls.ts';
 
 /** The possible completions of the last word of a line. `files`: the caller completes paths itself. */
 export type Completion =
@@ -26,12 +28,13 @@ export async function complete(words: readonly string[], known: Known): Promise<
   const last = words.at(-1) ?? '';
   const before = words.slice(0, -1);
   const at = commandAt(before);
-  const name = before[at];
-  if (name === undefined) {
+  const typed = before[at];
+  if (typed === undefined) {
     const option = before.at(-1);
     if (option !== undefined && awaitsValue(option, null)) return completeValue(option, null, last, known);
     return last.startsWith('-') ? completeOptionName(null, [], last) : matchWords(last, commandWords());
   }
+  const name = respellCommand(typed);
   if (name === 'help') return matchWords(last, at === before.length - 1 ? helpWords() : []);
   if (!isCommandName(name)) return nothing;
   return await completeArguments(await commands[name].load(), before.slice(at + 1), last, known);
@@ -158,7 +161,7 @@ function matchWords(typed: string, candidates: readonly Candidate[]): Completion
   return {
     kind: 'words',
     candidates: candidates.filter(
-      ({ word }) => word.startsWith(typed) && !(word === typed && /[=:]$/.test(word)),
+      ({ word }) => word.startsWith(typed) && !hasControls(word) && !(word === typed && /[=:]$/.test(word)),
     ),
   };
 }

@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline/promises';
 import { splitWords } from '../../../lib/shell-words.ts';
 import { complete } from '../complete/complete.ts';
 import { knownOf } from '../complete/known.ts';
+import { escapeControls, hasControls } from '../../../lib/controls.ts';
 
 export interface PromptOptions {
   /** The newest first. */
@@ -30,7 +31,7 @@ export function createPrompt({ history, before, onOpen }: PromptOptions) {
     async ask(prompt: string): Promise<PromptedLine> {
       const pasted = waiting.shift();
       if (pasted !== undefined) {
-        process.stdout.write(`${prompt}${pasted}\n`);
+        process.stdout.write(`${prompt}${escapeControls(pasted)}\n`);
         return { type: 'line', text: pasted };
       }
       // A screen calls `unref` when it closes.
@@ -102,5 +103,5 @@ function listPaths(typed: string): string[] {
   const dir = typed.slice(0, typed.lastIndexOf('/') + 1);
   return readdirSync(dir === '' ? '.' : dir, { withFileTypes: true })
     .map((entry) => `${dir}${entry.name}${entry.isDirectory() ? '/' : ''}`)
-    .filter((path) => path.startsWith(typed));
+    .filter((path) => path.startsWith(typed) && !hasControls(path));
 }

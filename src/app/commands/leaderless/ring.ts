@@ -6,6 +6,7 @@ import { defineCommand } from '../command.ts';
 import { checkWord } from '../values.ts';
 import { opening } from '../opening.ts';
 import { required } from '../params.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 export const ringCommand = defineCommand({
   name: 'ring',
@@ -34,7 +35,7 @@ export const ringCommand = defineCommand({
         json: { schema: 'replab.ring/1', cluster, key, partition, homes, others },
         text: (style) => {
           const rest = others.length === 0 ? '' : style.dim(`  not on ${list(others)}`);
-          return `${key} is on ${style.bold(list(homes))}${rest}${style.dim(`  (${why})`)}`;
+          return `${escapeControls(key)} is on ${style.bold(list(homes))}${rest}${style.dim(`  (${why})`)}`;
         },
       };
     }),

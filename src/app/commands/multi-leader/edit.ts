@@ -6,6 +6,7 @@ import { fixed } from '../completes.ts';
 import { lookAt, writeKeys, writeOptions } from '../key-value.ts';
 import { completing, mayBeEmpty, parseWordOf, required, several } from '../params.ts';
 import { checkWord } from '../values.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 export const editCommand = defineCommand({
   name: 'edit',
@@ -53,7 +54,7 @@ export const editCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.edit/1', key, type: editVerbs[verb].type, value, ...json },
-      text: (style) => `${value ?? '(empty)'}  ${style.dim(`at ${place}`)}`,
+      text: (style) => `${escapeControls(value ?? '(empty)')}  ${style.dim(`at ${place}`)}`,
     };
   },
 });

@@ -3,6 +3,7 @@ import { conflictPaints, describeWriter, describeWritten } from '../../commands/
 import { quoted } from '../../commands/quoted.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
 import type { Scene } from '../scene.ts';
+import { padCells } from '../../../lib/cells.ts';
 
 /** Two lines for each conflict: how it ended, and its versions side by side. */
 export function conflictLines(
@@ -18,11 +19,14 @@ export function conflictLines(
     const quote = (value: string): string =>
       shared === 0 ? quoted(value) : glyphs.more + quoted(value.slice(shared));
     const cells = versions.map((one): Span => {
-      const text = clip(
-        safe(`${one.lost ? 'lost, ' : ''}${describeWriter(one)}: ${describeWritten(one, quote)}`, ascii),
-        width - 2,
-        glyphs.more,
-      ).padEnd(width);
+      const text = padCells(
+        clip(
+          safe(`${one.lost ? 'lost, ' : ''}${describeWriter(one)}: ${describeWritten(one, quote)}`, ascii),
+          width - 2,
+          glyphs.more,
+        ),
+        width,
+      );
       return one.lost ? ['bad', text] : text;
     });
     const outcome =

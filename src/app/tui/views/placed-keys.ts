@@ -1,7 +1,7 @@
 import type { PlacedKey } from '../../../cluster/client/diff-cluster.ts';
 import { someOf } from '../../../lib/text.ts';
 import { formatPosition } from '../../../replication/position.ts';
-import { safe, type Line, type Span } from '../line.ts';
+import { safe, type Line, type Span, widthOf } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { tableLines, type Column } from '../table.ts';
 
@@ -32,7 +32,7 @@ export function placedLines(keys: readonly PlacedKey[], { ascii, glyphs }: Scene
       }));
     }),
   );
-  const widest = Math.max(...rows.map(({ key }) => key.length));
+  const widest = Math.max(...rows.map(({ key }) => widthOf(key)));
   const columns: readonly Column<Row>[] = [
     { title: 'key', width: Math.min(mostKeyCells, Math.max(3, widest)), cell: ({ key }) => ['bold', key] },
     { title: 'on', cell: ({ nodes }) => nodes },

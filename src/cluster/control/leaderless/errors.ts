@@ -39,7 +39,7 @@ export const versionErrors = {
     'Each write without knowledge of the others adds a version.',
     (f) => {
       const by = typeof f.as === 'string' ? ` --as ${f.as}` : '';
-      return `Read the key first: \`replab get${c(f)} ${wordOf(f.key)}${by}\`. The next write${by && ` of ${f.as}`} then replaces all versions that the answer shows.`;
+      return `Read the key first: \`replab get${c(f)}${by} ${wordOf(f.key)}\`. The next write${by && ` of ${f.as}`} then replaces all versions that the answer shows.`;
     },
   ),
   'versions-missing': row(

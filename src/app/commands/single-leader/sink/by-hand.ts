@@ -14,6 +14,7 @@ import { compareText } from '../../../../lib/text.ts';
 import type { Context, DocumentResult } from '../../command.ts';
 import { opening } from '../../opening.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
 
 /** Only a store inside the cluster needs the cluster. */
 export function openTarget(context: Context, target: string, { creates = false } = {}): Promise<SinkStore> {
@@ -101,5 +102,5 @@ function describeDocument(target: string, placed: PlacedDocument): DocumentResul
 }
 
 function documentLine({ collection, id, document }: PlacedDocument): string {
-  return `${collection}/${id}  ${JSON.stringify(document)}`;
+  return escapeControls(`${collection}/${id}  ${JSON.stringify(document)}`);
 }

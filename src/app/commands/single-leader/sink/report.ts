@@ -7,6 +7,7 @@ import { formatEpoch, formatPosition } from '../../../../replication/position.ts
 import type { DocumentResult, StreamItem } from '../../command.ts';
 import type { Style } from '../../style.ts';
 import { table } from '../../table.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
 
 const listedConflicts = 10;
 
@@ -101,7 +102,7 @@ function describeRemarks(
   style: Style,
 ): readonly string[] {
   const lines = firstConflicts.flatMap(({ collection, id, stored, incoming, resolved }) => [
-    style.caution(`conflict in ${collection}/${id}`),
+    style.caution(escapeControls(`conflict in ${collection}/${id}`)),
     ...Object.entries({ stored, incoming, resolved }).map(
       ([name, document]) =>
         `  ${name.padEnd(8)}  ${document === null ? 'no document' : JSON.stringify(document)}`,
