@@ -3,6 +3,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { attach, helloMs, onlyCluster } from '../control/attach.ts';
 import { readRecord } from '../control/cluster-record.ts';
 import type { RequestOptions } from '../control/client.ts';
+import { ReplabError } from '../control/errors.ts';
 import type { Method, Methods } from '../control/message.ts';
 import { stateRoot } from '../control/state-dir.ts';
 import { explained } from './explain.ts';
@@ -62,11 +63,15 @@ export async function openCluster({
   root = stateRoot(),
   withinMs,
 }: OpenOptions): Promise<ClusterConnection> {
-  const { client, spec, life, unnamedLife, dir, attached } = await attach(
+  const { client, spec, life, unnamedLife, dir, attached, isOutdated } = await attach(
     root,
     name ?? onlyCluster(root),
     Math.min(helloMs, withinMs ?? helloMs),
   );
+  if (isOutdated) {
+    client.close();
+    throw new ReplabError('runs-older', { cluster: spec.name });
+  }
   const own = signal === undefined ? {} : { signal };
   return {
     name: spec.name,

@@ -26,6 +26,8 @@ export interface Attached {
   readonly life: string;
   readonly unnamedLife: ClusterRecord['unnamedLife'];
   readonly dir: string;
+  /** The supervisor is one of the release f0f1354, whose snapshots have another form. */
+  readonly isOutdated: boolean;
 }
 
 /** A supervisor that needs longer than this to listen, or to answer `hello`, does not work. */
@@ -48,7 +50,8 @@ export async function attach(root: string, name: string, deadlineMs = helloMs): 
     }
     const client = await connect(name, record, Math.max(1, end - performance.now()));
     const { spec, life, unnamedLife, attached } = record;
-    if (client !== null) return { client, dir, spec, life, unnamedLife, attached };
+    const isOutdated = unnamedLife !== undefined && record.recording === undefined;
+    if (client !== null) return { client, dir, spec, life, unnamedLife, attached, isOutdated };
     if (performance.now() > end) throw unresponsiveError(name, record, deadlineMs);
     // The supervisor does not listen yet, or no longer. Look again.
     await wait(20);

@@ -49,6 +49,12 @@ export const fileErrors = {
     (f) => detail(f, 'This one cannot read them.'),
     (f) => `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build.`,
   ),
+  'runs-older': row(
+    refused,
+    (f) => `An earlier release of replab runs ${f.cluster}.`,
+    'This one can end the cluster, but cannot work with its processes.',
+    (f) => `Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`,
+  ),
   'not-written': row(
     internal,
     (f) => `${f.what} could not be written.`,
