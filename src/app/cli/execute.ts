@@ -234,7 +234,9 @@ class Line {
   private keepResult(document: ResultDocument, facts: Readonly<Record<string, unknown>> = {}): void {
     const { save } = this.globals;
     const named = [document['cluster'], facts['cluster']].find((one) => typeof one === 'string');
-    if (this.running !== null)
+    // The directory of a newer release must stay as it is.
+    const isNewer = (document['error'] as { readonly code?: string } | undefined)?.code === 'state-newer';
+    if (this.running !== null && !isNewer)
       logEndedLine(this.running, this.root(), () => named ?? clusterOf(this.globals));
     this.running = null;
     if (save !== undefined) saveResult(this.root(), named ?? clusterOf(this.globals), save, document);
