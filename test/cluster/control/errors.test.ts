@@ -94,6 +94,8 @@ describe('errors from elsewhere', () => {
     const unknown = { type: 'unknown', code: 'not-replicated', at, copies: 1 } as const;
     const error = errorOfOutcome(unknown);
     expect(error && describeError(error).why).toContain('The leader has it at 1@n1/12, on 1 replica:');
+    const forwarded = errorOfOutcome({ type: 'unknown', code: 'not-replicated' });
+    expect(forwarded && describeError(forwarded).why).not.toContain('The leader has it');
     const named = errorOfOutcome({ ...unknown, holders: ['n1', 'n3'] });
     expect(named && describeError(named).why).toBe('Only these nodes are known to have it: n1, n3.');
     expect(named && describeError(named).fix).not.toContain('leader');
