@@ -1,8 +1,14 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
+import { keepAdminConnection } from '../../../src/cluster/engines/mariadb/connection.ts';
+import { mariadbEngine } from '../../../src/cluster/engines/mariadb/mariadb.ts';
+import { buildEndpoint } from '../../../src/cluster/engines/real/login.ts';
 import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
-import { until } from '../../support/until.ts';
+import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
+import { locateOnlyCluster } from './postgres-access.ts';
 
 const slow = { timeout: 180_000 };
 
@@ -12,6 +18,30 @@ function awaitStatus({ ok }: Shell, text: RegExp): Promise<unknown> {
 
 async function select({ json }: Shell, sql: string, node: string): Promise<unknown> {
   return (await json('sql', sql, '--read', node))['value'];
+}
+
+/** Snapshot isolation is the default from MariaDB 11.6 on. */
+async function expectConcurrentWritesToPass(shell: Shell): Promise<void> {
+  const record = JSON.parse(readFileSync(locateOnlyCluster(shell, 'cluster.json'), 'utf8')) as ClusterRecord;
+  const { nodes } = await shell.json<SingleLeaderSnapshot>('status');
+  const admin = keepAdminConnection(buildEndpoint(mariadbEngine, record, nodes[0]!.address.client!));
+  atEnd(admin.close);
+  await admin().ask('SET GLOBAL innodb_snapshot_isolation = ON');
+  for (const workload of ['counter', 'append']) {
+    const report = await shell.json(
+      'load',
+      workload,
+      ...'--ops 30 --rate max --keys 1 --reads 0% --within 1m'.split(' '),
+    );
+    expect(JSON.stringify(report['errors'])).not.toContain('sql-error');
+    expect(report['ok']).toBeGreaterThan(0);
+  }
+}
+
+async function expectRunawayToEnd(shell: Shell): Promise<void> {
+  expect((await shell.say(['sql', 'select benchmark(1e12, md5(1))', '--timeout', '300ms'])).exit).toBe(5);
+  const running = `select count(*) from information_schema.processlist where info like 'select benchmark%'`;
+  await until('the statement has ended', async () => (await select(shell, running, 'n1')) === 0);
 }
 
 describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
@@ -86,6 +116,8 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
       'n2 goes on',
       async () => (await select(shell, 'select count(*) from replab_kv', 'n2')) === 1,
     );
+    await expectConcurrentWritesToPass(shell);
+    await expectRunawayToEnd(shell);
   });
 
   test('in a ring, ids do not collide, updates diverge in silence, and inserts halt', slow, async () => {

@@ -4,7 +4,7 @@ import type { Driver, DriverOutcome } from '../../../src/cluster/engines/real/dr
 import type { ColumnValue } from '../../../src/replication/entry.ts';
 import type { KeyWriteOp, Op } from '../../../src/replication/request.ts';
 import { planWrite } from '../../../src/replication/write-plan.ts';
-import { atEnd } from '../../support/until.ts';
+import { atEnd, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
 import { findPgEndpoint } from './postgres-access.ts';
@@ -114,6 +114,21 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
       const log = await follower.readLog({ after: place!.offset, limit: 100 });
       if (typeof log === 'string') expect(log).toContain('PostgreSQL 15 and newer');
       else expect(log.find(({ kind }) => kind.endsWith('UPDATE'))?.text).toMatch(/^t: tx \d+/);
+    });
+
+    test('a statement ends at the time of its client, and when its client has gone', async () => {
+      const [first, second] = [await open('n1'), await open('n1')];
+      const op = { kind: 'query', sql: 'select pg_sleep(600)' } as const;
+      const context = { options: {}, members: [], isLocal: false, sqlEndMs: performance.now() + 100 };
+      expect(await first.run(op, context)).toMatchObject({
+        detail: expect.stringContaining('statement timeout'),
+      });
+      const sql = `select 'asleep' from pg_stat_activity where wait_event = 'PgSleep'`;
+      const sleeps = async () => JSON.stringify(await ask(second, { kind: 'query', sql })).includes('asleep');
+      run(first, op).catch(() => {});
+      await until('it runs', sleeps);
+      first.close();
+      await until('it has ended', async () => !(await sleeps()));
     });
 
     test('a write without its standby is unknown after write-timeout, and the connection still works', async () => {

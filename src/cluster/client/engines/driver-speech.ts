@@ -16,6 +16,8 @@ import type { LogPlace } from '../../../replication/log-place.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
 
 const pauseMs = 10;
+/** A server ends a statement this long after its client gave up, so that the client reports its own timeout. */
+const sqlGraceMs = 200;
 
 /** Talks to one server of a real engine. */
 export function openDriverSpeech(cluster: ClusterConnection, target: ClientTarget): Speech {
@@ -74,7 +76,12 @@ class DriverSpeech implements Speech {
       isSent = true;
       const members = snapshot.nodes.map(({ id }) => id);
       const options = findOptionsInForce(snapshot, this.#cluster.spec.options);
-      outcome = await driver.run(op, { options, members, isLocal: parts.local === true });
+      outcome = await driver.run(op, {
+        options,
+        members,
+        isLocal: parts.local === true,
+        sqlEndMs: end + sqlGraceMs,
+      });
     } catch (error) {
       if (error instanceof ReplabError && !isSent) throw error;
       // A login or a question about the log that gets no answer has changed nothing.

@@ -4,10 +4,21 @@ import type { MariaAnswer, MariaConnection } from './connection.ts';
 import { controlsMariaTransaction, splitMariaStatements } from './sql-text.ts';
 import { convertMariaRows } from './tables.ts';
 
+const liftLimit = 'SET max_statement_time = DEFAULT';
+/** The highest value that the variable takes. */
+const yearSeconds = 31_536_000;
+
+/** A lower limit of the user stays. */
+function limitUntil(endMs: number): string {
+  const seconds = Math.min(Math.max(1, endMs - performance.now()) / 1000, yearSeconds).toFixed(3);
+  return `SET max_statement_time = LEAST(${seconds}, IF(@@max_statement_time > 0, @@max_statement_time, ${seconds}))`;
+}
+
 /** Runs the statements of a request in the open transaction, and collects the warnings of each. */
 export async function runMariaSql(
   connection: MariaConnection,
   { sql, params = [] }: SqlText,
+  endMs: number,
 ): Promise<OrRefused<{ readonly result: SqlResult }>> {
   const parts = splitMariaStatements(sql, params);
   if (typeof parts === 'string') return { ok: false, code: 'sql-error', detail: parts };
@@ -17,11 +28,18 @@ export async function runMariaSql(
   }
   const statements: StatementResult[] = [];
   const warnings = new Set<string>();
-  for (const { text, outline } of parts) {
-    const answers = await connection.ask(text);
+  for (const [i, { text, outline }] of parts.entries()) {
+    const [, ...answers] = await connection
+      .ask(`${limitUntil(endMs)};${text}`)
+      .catch(async (error: unknown) => {
+        await connection.ask(liftLimit);
+        throw error;
+      });
     statements.push(...answers.map((answer) => toStatementResult(answer, outline)));
     // A statement without a table keeps the warnings of the one before it, so the second query clears them.
-    const [shown] = await connection.ask('SHOW WARNINGS; SELECT 1 FROM (SELECT 1) AS cleared');
+    const [shown] = await connection.ask(
+      `SHOW WARNINGS; SELECT 1 FROM (SELECT 1) AS cleared${i === parts.length - 1 ? `;${liftLimit}` : ''}`,
+    );
     for (const [, , message] of shown!.rows) warnings.add(String(message).trim().replace(/\.?$/, '.'));
   }
   return { ok: true, result: { kind: 'sql', statements, warnings: [...warnings] } };

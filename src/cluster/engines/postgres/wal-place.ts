@@ -9,6 +9,10 @@ export interface PgFacts {
   readonly segmentBytes: number;
   readonly mayListWal: boolean;
   readonly mayReadFiles: boolean;
+  /** The `statement_timeout` of the role or the server; Infinity without one. */
+  readonly statementLimitMs: number;
+  /** It has `client_connection_check_interval` on every platform. */
+  readonly checksClients: boolean;
   /** The server follows by logical replication, so its places are in the WAL of the publisher. */
   readonly isSubscriber: boolean;
 }
@@ -34,12 +38,16 @@ export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
   const [row] = await connection.query(`${withoutRoleLimits}
     select system_identifier as system, current_setting('replab.role', true) as role,
     pg_size_bytes(current_setting('wal_segment_size')) as segment,
+    extract(epoch from current_setting('statement_timeout')::interval) as timeout,
+    current_setting('server_version_num') as version,
     has_function_privilege('pg_ls_waldir()', 'execute') as lists,
     has_function_privilege('pg_read_file(text)', 'execute') as reads from pg_control_system()`);
   const facts = {
     system: row!['role'] === null ? row!['system']! : logicalSystem,
     isSubscriber: row!['role'] === 'subscriber',
     segmentBytes: Number(row!['segment']),
+    statementLimitMs: 1000 * Number(row!['timeout']) || Infinity,
+    checksClients: Number(row!['version']) >= 150_000,
     mayListWal: row!['lists'] === 't',
     mayReadFiles: row!['reads'] === 't',
   };

@@ -40,6 +40,8 @@ export interface DriverContext {
   readonly members: readonly NodeId[];
   /** The read may show the server's own state, whatever `read-level` is. */
   readonly isLocal: boolean;
+  /** When the server must end a statement of SQL, as `performance.now()`. A closed connection alone does not end it. */
+  readonly sqlEndMs?: number;
 }
 
 export type DriverOutcome =

@@ -44,8 +44,10 @@ export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
   const abort = (): void => connection.close();
   signal.addEventListener('abort', abort);
   try {
-    await connection.ask(liftMariaRowLimit);
-    return new MariaDriver(connection);
+    const found = await connection.readRows(
+      `${liftMariaRowLimit}; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`,
+    );
+    return new MariaDriver(connection, found.length > 0);
   } finally {
     signal.removeEventListener('abort', abort);
   }
@@ -72,13 +74,18 @@ function toRefusal(error: unknown): Refused {
 
 class MariaDriver implements Driver {
   readonly #connection: MariaConnection;
+  readonly #hasSnapshotIsolation: boolean;
+  /** Of the operation that runs. */
+  #sqlEndMs = Infinity;
 
-  constructor(connection: MariaConnection) {
+  constructor(connection: MariaConnection, hasSnapshotIsolation: boolean) {
+    this.#hasSnapshotIsolation = hasSnapshotIsolation;
     this.#connection = connection;
   }
 
   run(op: Op, context: DriverContext): Promise<DriverOutcome> {
     if (op.kind === 'copies') return Promise.resolve({ type: 'refused', code: 'unsupported' });
+    this.#sqlEndMs = context.sqlEndMs ?? Infinity;
     return isWrite(op) ? this.#write(op, context) : this.#read(op);
   }
 
@@ -123,7 +130,7 @@ class MariaDriver implements Driver {
     if (op.kind === 'tables') return { ok: true, result: await listMariaTables(this.#connection) };
     if (op.kind !== 'query') return { ok: false, code: 'unsupported' };
     await this.#connection.ask('START TRANSACTION READ ONLY');
-    return runMariaSql(this.#connection, op);
+    return runMariaSql(this.#connection, op, this.#sqlEndMs);
   }
 
   /** The server has no limit for the wait of one commit, so the driver ends the wait. */
@@ -147,12 +154,16 @@ class MariaDriver implements Driver {
   }
 
   async #transact(op: WriteOp, isSemiSync: boolean): Promise<DriverOutcome> {
+    // Snapshot isolation refuses a write of a key that has waited for the lock of another one. READ COMMITTED would
+    // avoid that too, but does not work with a statement log. The SQL of users keeps the server's setting.
+    const isolate = (value: string): string =>
+      this.#hasSnapshotIsolation && op.kind !== 'sql' ? `, innodb_snapshot_isolation = ${value}` : '';
     // Without autocommit, a new transaction begins after each statement that commits by itself, as CREATE TABLE does.
-    const before = await this.#observe('SET autocommit = 0', isSemiSync);
+    const before = await this.#observe(`SET autocommit = 0${isolate('OFF')}`, isSemiSync);
     const effect = before.isReadOnly
       ? ({ ok: false, code: 'not-leader' } as const)
       : await this.#commit(op).catch(toRefusal);
-    const after = await this.#observe('ROLLBACK; SET autocommit = 1', isSemiSync);
+    const after = await this.#observe(`ROLLBACK; SET autocommit = 1${isolate('DEFAULT')}`, isSemiSync);
     const hasLogged = after.own !== before.own;
     if (!effect.ok && !hasLogged) return refuse(effect);
     if (!effect.ok)
@@ -171,7 +182,7 @@ class MariaDriver implements Driver {
     for (let attempt = 1; ; attempt += 1) {
       try {
         const effect = await (op.kind === 'sql'
-          ? runMariaSql(this.#connection, op)
+          ? runMariaSql(this.#connection, op, this.#sqlEndMs)
           : writeMariaKeys(this.#connection, op));
         if (!effect.ok) return effect;
         if (op.kind === 'sql' && op.holdMs !== undefined)

@@ -78,10 +78,10 @@ class PostgresDriver implements Driver {
     this.#facts = facts;
   }
 
-  async run(op: Op, { options }: DriverContext): Promise<DriverOutcome> {
+  async run(op: Op, { options, sqlEndMs = Infinity }: DriverContext): Promise<DriverOutcome> {
     const timeoutMs = isWrite(op) ? parseDuration(options['write-timeout'] ?? '') : null;
     if (hasNul(op)) return refuse('unsupported', 'PostgreSQL cannot store the character NUL in a text');
-    if (op.kind === 'sql' || op.kind === 'query') return await this.#runSql(op, timeoutMs);
+    if (op.kind === 'sql' || op.kind === 'query') return await this.#runSql(op, timeoutMs, sqlEndMs);
     if (op.kind === 'tables') return await this.#listTables();
     if (op.kind === 'copies' || op.kind === 'edit' || !(isWrite(op) || readsState(op)))
       return refuse('unsupported', `PostgreSQL has no operation ${op.kind}`);
@@ -137,10 +137,15 @@ class PostgresDriver implements Driver {
   async #runSql(
     op: SqlWriteOp | (SqlText & { readonly kind: 'query' }),
     timeoutMs: number | null,
+    endMs: number,
   ): Promise<DriverOutcome> {
     const text = parsePgTransaction(op);
     if ('ok' in text) return refuse(text.code, text.detail);
-    const opening = [text.begin, ...(op.kind === 'query' ? ['set transaction read only'] : [])];
+    const opening = [
+      text.begin,
+      ...this.#listLimits('local', endMs),
+      ...(op.kind === 'query' ? ['set transaction read only'] : []),
+    ];
     let answer = await this.#connection.send([...opening, ...text.statements].join(';'), true);
     let results = answer.results.slice(opening.length);
     if (answer.error !== null) await this.#connection.send('rollback');
@@ -148,8 +153,10 @@ class PostgresDriver implements Driver {
     const isAlone =
       answer.error?.code === needsOwnTransaction && text.statements.length === 1 && op.kind === 'sql';
     if (isAlone) {
+      await this.#connection.send(this.#listLimits('session', endMs).join(';'));
       answer = await this.#connection.send(text.statements[0]!, true);
       results = [...answer.results];
+      await this.#connection.send('reset all');
     }
     if (answer.error !== null)
       return op.kind === 'sql' && answer.error.code === readOnlyState
@@ -162,6 +169,16 @@ class PostgresDriver implements Driver {
       severity === 'WARNING' ? String(message) : `${severity}: ${message}`,
     );
     return succeed(end, { kind: 'sql', statements: results.map(toStatementResult), warnings });
+  }
+
+  /** The timeout counts for each statement, and works across a cut link. The check notices at once that the client has gone. */
+  #listLimits(scope: 'local' | 'session', endMs: number): readonly string[] {
+    const { statementLimitMs, checksClients } = this.#facts;
+    const ms = Math.min(Math.max(1, endMs - performance.now()), statementLimitMs, 2 ** 31 - 1);
+    return [
+      `set ${scope} statement_timeout = ${Math.ceil(ms)}`,
+      ...(checksClients ? [`set ${scope} client_connection_check_interval = 200`] : []),
+    ];
   }
 
   async #hold(ms: number): Promise<void> {
