@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { isSiblings, valuesIn, type Value } from '../history/value.ts';
 import { byKey, isBlindWrite, type Subject, type TakenStep } from './subject.ts';
 import { entry } from './sweep.ts';
-import type { ValueVersions } from './versions.ts';
+import type { ValueVersion, ValueVersions } from './versions.ts';
 
 /**
  * Says which writes a value of a register may have replaced. The writes of a key are divided into *chains*. A value has a
@@ -12,11 +12,9 @@ import type { ValueVersions } from './versions.ts';
  * write replaces only what its session has seen. So each session is a chain, and the horizons are a version vector.
  */
 export class Ancestry {
-  readonly #versions: ValueVersions;
   readonly #bySession = new Map<string, SessionChains>();
 
   constructor(subject: Subject, versions: ValueVersions) {
-    this.#versions = versions;
     if (subject.kind !== 'multi-value-register' || subject.blindWrites === 'all') return;
     for (const [key, taken] of byKey(subject)) {
       this.#bySession.set(key, new SessionChains(subject, key, taken, versions));
@@ -29,14 +27,14 @@ export class Ancestry {
   }
 
   /** The horizons of a value, or of siblings together, by chain. */
-  horizonsOf(key: string, value: Value, readEnd = Infinity): ArrayLike<number> {
-    return this.#bySession.get(key)?.horizonsOf(value) ?? [this.#versions.findUntil(key, value, readEnd)];
+  horizonsOf({ key, value, until }: ValueVersion, read: Operation): ArrayLike<number> {
+    return this.#bySession.get(key)?.horizonsOf(value, read) ?? [until];
   }
 
   /** Returns a function that says whether this value certainly lacks a write. It does not consider deletions. */
-  lackedBy(key: string, value: Value): (write: Operation) => boolean {
-    const horizons = this.horizonsOf(key, value);
-    return (write) => write.start > horizons[this.chainOf(key, write)]!;
+  lackedBy(version: ValueVersion, read: Operation): (write: Operation) => boolean {
+    const horizons = this.horizonsOf(version, read);
+    return (write) => write.start > horizons[this.chainOf(version.key, write)]!;
   }
 }
 
@@ -73,7 +71,9 @@ class SessionChains {
       if (operation.outcome !== 'ok') continue;
       // An answer counts from the start of its operation: with a pipeline, the history records its end a little late.
       const value = step.kind !== 'read' && isSiblings(operation.output) ? operation.output : step.value;
-      const writers = this.#writersOf(value);
+      // The session knows its own write, whoever else wrote the same value.
+      const isOwn = step.kind !== 'read' && value === step.value && value !== null;
+      const writers = isOwn ? [operation] : this.#writersOf(value, operation);
       if (writers === null) known.horizons.fill(Infinity);
       else known.shown.push(...writers);
     }
@@ -83,8 +83,8 @@ class SessionChains {
     return this.#chains.get(write) ?? 0;
   }
 
-  horizonsOf(value: Value): Float64Array {
-    const writers = this.#writersOf(value);
+  horizonsOf(value: Value, read: Operation): Float64Array {
+    const writers = this.#writersOf(value, read);
     const horizons = this.#filled(writers === null ? Infinity : -1);
     for (const writer of writers ?? []) this.#raise(horizons, writer);
     return horizons;
@@ -105,9 +105,9 @@ class SessionChains {
   }
 
   /** Null: a client outside the history wrote one of the values, so it may have replaced anything. */
-  #writersOf(value: Value): readonly Operation[] | null {
-    const each = valuesIn(value).map((one) => this.#versions.of(this.#key, one));
-    const isForeign = each.some(({ writers, until }) => writers.length === 0 && until === Infinity);
+  #writersOf(value: Value, read: Operation): readonly Operation[] | null {
+    const each = valuesIn(value).map((one) => this.#versions.of(this.#key, one, read));
+    const isForeign = each.some(({ count }) => count === 0);
     return isForeign ? null : each.flatMap(({ writers }) => writers);
   }
 

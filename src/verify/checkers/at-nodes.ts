@@ -1,106 +1,116 @@
 import type { Operation } from '../history/operation.ts';
-import { violated, type Finding, type OutOfTime, timeIsUp, unknown } from './checker.ts';
+import { alike, Timeline, type RegisterRead, type SourceRule, type Trail } from './source-search.ts';
 import type { Subject } from './subject.ts';
-import { entry, sweep } from './sweep.ts';
-import { shownBy, ValueVersions, type ValueVersion } from './versions.ts';
+import { entry, lastBegunByEnd } from './sweep.ts';
 import { keyIs, describeOperation } from './words.ts';
 
-/** The writes that a node has shown: for each session the one that began last, over all keys and for each key. */
-export interface Shown {
-  readonly bySession: ReadonlyMap<string, Operation>;
-  readonly byKey: ReadonlyMap<string, ReadonlyMap<string, Operation>>;
-}
-
-/** The data that a node must have: it has shown `seen`, and `required` comes before that. */
-export interface Requirement {
-  readonly seen: Operation;
-  readonly required: Operation;
-  /** The version that was read is older than `required`. */
-  readonly broken: boolean;
-  /** A clause that says why `required` comes before `seen`. */
-  readonly because: string;
-}
+/** Null: the claim does not tell sessions apart. */
+type GroupOf = (write: Operation) => string | null;
 
 /**
- * Returns the data that a node must have when it shows `version`, if it has shown `shown` before. Null: there is no
- * requirement.
+ * The reads in which nodes have shown writes of registers. A node that has shown a write has applied it, and so it has
+ * applied all writes that the guarantee puts before this one. The reads of one operation are in order, and come from one
+ * node even if the history does not name it.
  */
-export type Require = (shown: Shown, version: ValueVersion) => Requirement | null;
+export class ShownAtNodes {
+  readonly #groupOf: GroupOf;
+  /** By node, key (null: all keys) and group. */
+  readonly #newest = new Map<string, Map<string | null, Map<string | null, Timeline>>>();
+  readonly #reads: RegisterRead[] = [];
 
-/**
- * Checks registers node by node. A node that has shown a write has applied it, and so it has applied all writes that
- * the guarantee puts before this one. The reads of one operation are in order, and come from one node even if the
- * history does not name it.
- */
-export function checkAtNodes(subject: Subject, require: Require, outOfTime: OutOfTime): Finding {
-  const versions = new ValueVersions(subject);
-  const { steps } = subject;
-  const reads = subject.operations.filter(
-    ({ id, outcome, node }) => outcome === 'ok' && (node !== null || steps[id]!.length > 1),
-  );
-  const shownIn = (operation: Operation): readonly ValueVersion[] =>
-    steps[operation.id]!.flatMap((step) => {
-      const shown = shownBy(step);
-      return shown === undefined ? [] : [versions.of(step.key, shown)];
-    });
-  let seen = 0;
-  for (const atOne of Map.groupBy(reads, ({ id, node }) => node ?? id).values()) {
-    const known = new NodeKnowledge();
-    const found = sweep(
-      atOne,
-      (operation) => {
-        for (const version of shownIn(operation)) known.learn(version);
-      },
-      (operation) => {
-        if (outOfTime()) return unknown(timeIsUp);
-        const all = shownIn(operation);
-        const local = all.length > 1 ? known.copy() : known;
-        for (const version of all) {
-          const requirement = require(local, version);
-          if (requirement !== null) {
-            seen += 1;
-            if (requirement.broken) return describeOldRead(operation, version, requirement);
-          }
-          if (all.length > 1) local.learn(version);
-        }
-        return null;
-      },
-    );
-    if (found !== null) return found;
+  constructor(groupOf: GroupOf) {
+    this.#groupOf = groupOf;
   }
-  return { verdict: 'valid', seen };
-}
 
-class NodeKnowledge implements Shown {
-  readonly bySession = new Map<string, Operation>();
-  readonly byKey = new Map<string, Map<string, Operation>>();
-
-  /** A value that several operations wrote does not show which of the writes was applied. */
-  learn({ key, writers, from }: ValueVersion): void {
-    const [writer] = writers;
-    if (writer === undefined || writers.length > 1 || from < 0) return;
-    for (const map of [this.bySession, entry(this.byKey, key, () => new Map<string, Operation>())]) {
-      const before = map.get(writer.session);
-      if (before === undefined || before.start < writer.start) map.set(writer.session, writer);
+  learn(read: RegisterRead, trail: Trail): void {
+    this.#reads[read.index] = read;
+    const { node } = read.operation;
+    if (node === null || read.version.from < 0) return;
+    const byKey = entry(this.#newest, node, () => new Map<string | null, Map<string | null, Timeline>>());
+    for (const key of [null, read.version.key]) {
+      const groups = entry(byKey, key, () => new Map<string | null, Timeline>());
+      entry(groups, this.#groupOf(writerOf(read)), () => new Timeline()).addIfNewer(read, trail);
     }
   }
 
-  copy(): NodeKnowledge {
-    const copy = new NodeKnowledge();
-    for (const [session, write] of this.bySession) copy.bySession.set(session, write);
-    for (const [key, sessions] of this.byKey) copy.byKey.set(key, new Map(sessions));
-    return copy;
+  /** Earlier reads at the node of a read, among them the one with the newest write of each group. Key null: any key. */
+  before({ index, operation }: RegisterRead, key: string | null): readonly RegisterRead[] {
+    const found: RegisterRead[] = [];
+    const groups = operation.node === null ? undefined : this.#newest.get(operation.node)?.get(key);
+    for (const timeline of groups?.values() ?? []) {
+      const newest = timeline.before(operation.start);
+      if (newest !== undefined) found.push(newest);
+    }
+    for (let i = index - 1; this.#reads[i]?.operation === operation; i -= 1) {
+      const { version } = this.#reads[i]!;
+      if (version.from >= 0 && (key === null || version.key === key)) found.push(this.#reads[i]!);
+    }
+    return found;
   }
 }
 
-function describeOldRead(read: Operation, version: ValueVersion, requirement: Requirement): Finding {
-  const { seen, required, because } = requirement;
-  return violated(
-    null,
-    [
-      `${read.node === null ? 'the same operation' : `node ${read.node}`} had shown ${describeOperation(seen)}; ${because}`,
-      `yet ${describeOperation(read)} saw ${keyIs(version.key, version.value)}, which is older`,
-    ],
-    [seen, required, read, ...version.writers],
+export function writerOf({ version }: RegisterRead): Operation {
+  return version.writers[0]!;
+}
+
+/**
+ * The rule that a node has each write that it has shown, and the writes of the same group that were acknowledged before
+ * that one began. `because`: a clause that says why such an earlier write is due.
+ */
+export function writesInOrder(
+  { operations, steps }: Subject,
+  groupOf: GroupOf,
+  because: (earlier: Operation) => string,
+): SourceRule {
+  const acknowledged = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    if (operation.outcome !== 'ok') continue;
+    for (const { kind, key } of steps[operation.id]!) {
+      if (kind !== 'read') entry(acknowledged, key, () => []).push(operation);
+    }
+  }
+  const lasts = new Map(
+    [...acknowledged].map(([key, writes]) => [
+      key,
+      new Map([...Map.groupBy(writes, groupOf)].map(([group, own]) => [group, lastBegunByEnd(own)])),
+    ]),
   );
+  const shown = new ShownAtNodes(groupOf);
+  return {
+    learn: (read, trail) => shown.learn(read, trail),
+    limitsOf(read) {
+      const { key } = read.version;
+      let strictest: readonly [seen: RegisterRead, due: Operation] | undefined;
+      for (const seen of shown.before(read, key)) {
+        if (seen.version.from > (strictest?.[1].start ?? -1)) strictest = [seen, writerOf(seen)];
+      }
+      for (const seen of shown.before(read, null)) {
+        if (seen.version.from <= (strictest?.[1].start ?? -1)) continue;
+        const due = lasts.get(key)?.get(groupOf(writerOf(seen)))?.(seen.version.from) ?? null;
+        if (due !== null && due.start > (strictest?.[1].start ?? -1)) strictest = [seen, due];
+      }
+      if (strictest === undefined) return null;
+      const [seen, due] = strictest;
+      const isShown = due === writerOf(seen);
+      return {
+        floor: due.start,
+        tooOld: () => ({
+          reads: [[seen, isShown || groupOf(due) === null ? alike.later : alike.laterOfSession]],
+          writes: [due],
+          why: () => describeOldRead(read, seen, isShown ? 'it had applied it' : because(due)),
+        }),
+      };
+    },
+  };
+}
+
+export function describeOldRead(
+  { operation, version }: RegisterRead,
+  seen: RegisterRead,
+  because: string,
+): readonly string[] {
+  return [
+    `${operation.node === null ? 'the same operation' : `node ${operation.node}`} had shown ${describeOperation(writerOf(seen))}; ${because}`,
+    `yet ${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which is older`,
+  ];
 }

@@ -3,7 +3,6 @@ import { firstRepeated } from './appended.ts';
 import { chainsOf, uniqueWriters, type ChainNode } from './chains.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { HappensBefore, readFromAll } from './happens-before.ts';
-import { findUnwrittenRead } from './provenance.ts';
 import { elementsOf, type Subject } from './subject.ts';
 import { entry } from './sweep.ts';
 import { describeOperation, ofKey } from './words.ts';
@@ -21,8 +20,6 @@ interface View {
  * the orders of all lists together must not make a cycle.
  */
 export function checkCollectionCausality(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
-  const stray = findUnwrittenRead(subject);
-  if (stray !== null) return stray;
   const chains = chainsOf(subject);
   const writers = uniqueWriters(chains, subject.initial);
   if (writers === null) return unknown('values are written more than once: reads do not say whose they saw');

@@ -1,4 +1,4 @@
-import { checkCausality } from './causality.ts';
+import { checkCausality, findBadPattern } from './causality.ts';
 import type { Checker } from './checker.ts';
 
 export const causalConvergence: Checker = {
@@ -9,5 +9,6 @@ export const causalConvergence: Checker = {
   takes: ['register', 'cas-register', 'list'],
   transactions: false,
   minimum: { count: 1, of: 'read of a key that was written' },
-  check: (subject, outOfTime) => checkCausality(subject, true, outOfTime),
+  check: (subject, outOfTime) =>
+    checkCausality(subject, (unique) => findBadPattern(unique, true, outOfTime), outOfTime),
 };

@@ -1,7 +1,8 @@
-import { addConflicts, checkCausality } from './causality.ts';
+import { addConflicts, checkCausality, findBadPattern } from './causality.ts';
 import { chainsOf } from './chains.ts';
 import { unknown, timeIsUp, violated, type Checker, type Finding, type OutOfTime } from './checker.ts';
 import { HappensBefore } from './happens-before.ts';
+import type { Subject } from './subject.ts';
 import { describeOperation } from './words.ts';
 
 export const causalMemory: Checker = {
@@ -12,21 +13,24 @@ export const causalMemory: Checker = {
   takes: ['register'],
   transactions: false,
   minimum: { count: 1, of: 'read of a key that was written' },
-  check(subject, outOfTime) {
-    const found = checkCausality(subject, false, outOfTime);
-    if (found.verdict !== 'valid') return found;
-    const chains = chainsOf(subject);
-    const readers = new Set(
-      chains.nodes.filter(({ step }) => step.kind === 'read').map(({ operation }) => operation.session),
-    );
-    for (const session of readers) {
-      const order = HappensBefore.of(chains, subject);
-      const broken = 'verdict' in order ? order : checkSession(order, session, outOfTime);
-      if (broken !== null) return broken;
-    }
-    return found;
-  },
+  check: (subject, outOfTime) =>
+    checkCausality(subject, (unique) => checkUnique(unique, outOfTime), outOfTime),
 };
+
+function checkUnique(subject: Subject, outOfTime: OutOfTime): Finding {
+  const found = findBadPattern(subject, false, outOfTime);
+  if (found.verdict !== 'valid') return found;
+  const chains = chainsOf(subject);
+  const readers = new Set(
+    chains.nodes.filter(({ step }) => step.kind === 'read').map(({ operation }) => operation.session),
+  );
+  for (const session of readers) {
+    const order = HappensBefore.of(chains, subject);
+    const broken = 'verdict' in order ? order : checkSession(order, session, outOfTime);
+    if (broken !== null) return broken;
+  }
+  return found;
+}
 
 /** Adds the order that the reads of one session imply until nothing is new. Looks for CyclicHB and WriteHBInitRead. */
 function checkSession(order: HappensBefore, session: string, outOfTime: OutOfTime): Finding | null {

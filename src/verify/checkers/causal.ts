@@ -1,4 +1,4 @@
-import { checkCausality } from './causality.ts';
+import { checkCausality, findBadPattern } from './causality.ts';
 import type { Checker } from './checker.ts';
 
 export const causal: Checker = {
@@ -9,5 +9,6 @@ export const causal: Checker = {
   takes: ['register', 'cas-register', 'set', 'list'],
   transactions: false,
   minimum: { count: 1, of: 'read of a key that was written' },
-  check: (subject, outOfTime) => checkCausality(subject, false, outOfTime),
+  check: (subject, outOfTime) =>
+    checkCausality(subject, (unique) => findBadPattern(unique, false, outOfTime), outOfTime),
 };

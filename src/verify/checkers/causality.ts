@@ -3,8 +3,18 @@ import { chainsOf } from './chains.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { HappensBefore, type ReadFrom } from './happens-before.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
+import { checkRenamed } from './renaming.ts';
 import type { Subject } from './subject.ts';
 import { keyIs, describeOperation } from './words.ts';
+
+/** Checks a causal claim, given its checker for unique values that were all written. */
+export function checkCausality(
+  subject: Subject,
+  check: (unique: Subject) => Finding,
+  outOfTime: OutOfTime,
+): Finding {
+  return findUnwrittenRead(subject) ?? checkRenamed(subject, check, outOfTime);
+}
 
 /**
  * Looks for the bad patterns of registers whose values are unique. A history has one if and only if it is not
@@ -12,10 +22,8 @@ import { keyIs, describeOperation } from './words.ts';
  * order, reads of the initial value after a write, and reads of a value that was overwritten before. `converge`: also
  * looks for CyclicCF.
  */
-export function checkCausality(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
+export function findBadPattern(subject: Subject, converge: boolean, outOfTime: OutOfTime): Finding {
   if (isCollection(subject.kind)) return checkCollectionCausality(subject, converge, outOfTime);
-  const stray = findUnwrittenRead(subject);
-  if (stray !== null) return stray;
   const order = HappensBefore.of(chainsOf(subject), subject);
   if ('verdict' in order) return order;
   const cyclic = order.settle('CyclicCO');

@@ -62,6 +62,14 @@ export function violated(
   return { verdict: 'violated', witness: { anomaly, why, operations: unique } };
 }
 
+/** A witness names at most so many writes that play the same part in it. */
+export const alikeMax = 8;
+
+/** The writes to name if an argument needs that all of them had ended. Of many, the last one stands for all. */
+export function nameAlike(writes: readonly Operation[]): readonly Operation[] {
+  return writes.length <= alikeMax ? writes : [writes.reduce((a, b) => (b.end > a.end ? b : a))];
+}
+
 export function unknown(reason: string): Finding {
   return { verdict: 'unknown', reason };
 }

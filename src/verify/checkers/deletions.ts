@@ -37,7 +37,7 @@ export class Deletions {
     const own = this.#byKey.get(key);
     if (own?.has(write) === true) {
       if (!own.removesAny(write, finds)) return null;
-      return valuesIn(value).some((one) => own.removes(write, formatValue(one), finds));
+      return valuesIn(value).some((one) => own.removes(write, formatValue(one), read, finds));
     }
     return this.mayHide(key, write.start, read.end) ? null : until < write.start;
   }
@@ -60,7 +60,9 @@ function removable(since: ReadonlyMap<string, number>): Removable {
 class DeletionsOfKey {
   readonly all: WritesByEnd;
   readonly #deletions: ReadonlySet<Operation>;
-  /** Acknowledged values. */
+  /** By value: its writes. */
+  readonly #puts: ReadonlyMap<string, readonly TakenStep[]>;
+  /** Values whose first write was acknowledged. */
   readonly #there: Removable;
   /** By session: the acknowledged values that it has seen. */
   readonly #seen: ReadonlyMap<string, Removable>;
@@ -72,14 +74,8 @@ class DeletionsOfKey {
     this.all = new WritesByEnd(deletions);
     this.#deletions = new Set(deletions);
     const puts = taken.filter(({ step }) => step.kind === 'write' && step.value !== null);
-    // Reads do not show which of several writes of one value they saw.
-    this.#there = removable(
-      new Map(
-        [...Map.groupBy(puts, ({ step }) => formatValue(step.value))].flatMap(([text, [put, ...more]]) =>
-          more.length === 0 ? [[text, put!.operation.end] as const] : [],
-        ),
-      ),
-    );
+    this.#puts = Map.groupBy(puts, ({ step }) => formatValue(step.value));
+    this.#there = removable(new Map([...this.#puts].map(([text, [put]]) => [text, put!.operation.end])));
     const sessions = Map.groupBy(taken, ({ operation }) => operation.session);
     this.#first = new Set([...sessions.values()].map(([first]) => first!.operation));
     this.#seen = new Map([...sessions].map(([session, own]) => [session, this.#seenBy(own)]));
@@ -89,10 +85,19 @@ class DeletionsOfKey {
     return this.#deletions.has(operation);
   }
 
-  /** Whether it is certain that a deletion has removed a value. */
-  removes(deletion: Operation, text: string, finds: boolean): boolean {
-    const since = this.#removable(deletion, finds).since.get(text) ?? Infinity;
-    return since < deletion.start && this.#isAlone(deletion);
+  /** Whether it is certain that a deletion has removed each write of a value that a read may show. */
+  removes(deletion: Operation, text: string, read: Operation, finds: boolean): boolean {
+    const known = this.#removable(deletion, finds);
+    if ((known.since.get(text) ?? Infinity) > deletion.start || !this.#isAlone(deletion)) return false;
+    const puts = this.#puts.get(text)!.filter(({ operation }) => operation.start < read.end);
+    // Of several writes of one value, a session is only known to have seen its own.
+    return (
+      puts.length === 1 ||
+      puts.every(
+        ({ operation: { end, session } }) =>
+          end < deletion.start && (known === this.#there || session === deletion.session),
+      )
+    );
   }
 
   removesAny(deletion: Operation, finds: boolean): boolean {

@@ -1,15 +1,13 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
+import { checkRenamed } from './renaming.ts';
 import { elementsOf, type Subject } from './subject.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import { entry, sweep } from './sweep.ts';
 import { describeOperation } from './words.ts';
 
-/**
- * An element that one operation added or appended. Elements that several operations wrote are left out, because they
- * do not identify their write.
- */
+/** An element, and the operation that added or appended it. */
 export interface Element {
   readonly text: string;
   readonly write: Operation;
@@ -52,6 +50,14 @@ export interface KeyElements {
  * that the guarantee puts before this one, on every key. The reads of one operation come from one node.
  */
 export function checkInCollections(
+  subject: Subject,
+  demandsOf: (key: KeyElements) => readonly Demand[],
+  outOfTime: OutOfTime,
+): Finding {
+  return checkRenamed(subject, (unique) => checkUnique(unique, demandsOf, outOfTime), outOfTime, true);
+}
+
+function checkUnique(
   subject: Subject,
   demandsOf: (key: KeyElements) => readonly Demand[],
   outOfTime: OutOfTime,
@@ -205,7 +211,7 @@ function describeGap(
 }
 
 function keysOf({ operations, steps }: Subject): readonly KeyElements[] {
-  const writes = new Map<string, Map<string, Element | null>>();
+  const writes = new Map<string, Element[]>();
   const reads = new Map<string, (Pick<View, 'read' | 'place'> & { readonly texts: readonly string[] })[]>();
   for (const operation of operations) {
     if (operation.outcome === 'fail') continue;
@@ -218,13 +224,11 @@ function keysOf({ operations, steps }: Subject): readonly KeyElements[] {
         });
         continue;
       }
-      const text = formatValue(value);
-      const elements = entry(writes, key, () => new Map<string, Element | null>());
-      elements.set(text, elements.has(text) ? null : { text, write: operation });
+      entry(writes, key, () => []).push({ text: formatValue(value), write: operation });
     }
   }
   return [...reads].map(([key, views]): KeyElements => {
-    const known = [...(writes.get(key)?.values() ?? [])].filter((element) => element !== null);
+    const known = writes.get(key) ?? [];
     const byText = new Map(known.map((element) => [element.text, element]));
     return {
       key,

@@ -1,6 +1,7 @@
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
 import { hasCycle, nameCycle, type Forbidden } from './cycles.ts';
 import { findUnwrittenRead } from './provenance.ts';
+import { checkRenamed } from './renaming.ts';
 import type { Subject } from './subject.ts';
 import { realTime, rw, transactionGraph, wr, ww, type TransactionGraph } from './txn-graph.ts';
 import { linkedRuns, unlinkedRuns, type KeyRuns, type Transactions } from './txn-keys.ts';
@@ -33,6 +34,12 @@ export const levels = {
  */
 export function checkIsolation(subject: Subject, level: Level, outOfTime: OutOfTime): Finding {
   const known = transactionsOf(subject);
+  return 'verdict' in known && known.verdict === 'unknown'
+    ? checkRenamed(subject, (unique) => checkUnique(transactionsOf(unique), level, outOfTime), outOfTime)
+    : checkUnique(known, level, outOfTime);
+}
+
+function checkUnique(known: Transactions | Finding, level: Level, outOfTime: OutOfTime): Finding {
   if ('verdict' in known) return known;
   if (outOfTime()) return unknown(timeIsUp);
   const { committed, unrepeatable } = known;

@@ -1,12 +1,14 @@
 import type { Operation } from '../history/operation.ts';
-import { formatValue } from '../history/value.ts';
-import { violated, type Checker, type Finding } from './checker.ts';
+import type { KeyStep } from '../history/steps.ts';
+import { formatValue, type Value } from '../history/value.ts';
+import { countBefore } from '../../lib/sorted.ts';
+import { nameAlike, violated, type Checker, type Finding } from './checker.ts';
 import { findUnwrittenRead } from './provenance.ts';
 import { sumContradiction } from './sums.ts';
 import { byKey, elementsOf, type Subject } from './subject.ts';
 import { entry } from './sweep.ts';
-import { ValueVersions } from './versions.ts';
-import { keyIs, describeOperation, ofKey } from './words.ts';
+import { shownBy, ValueVersions } from './versions.ts';
+import { keyIs, describeOperation, listed, ofKey } from './words.ts';
 
 export const lostUpdates: Checker = {
   name: 'lost-updates',
@@ -24,66 +26,52 @@ export const lostUpdates: Checker = {
   },
 };
 
-/** The version that an operation read before it changed the key. */
-interface Update {
-  readonly key: string;
-  readonly version: string;
-  readonly words: string;
-}
-
+/** Each source of a value allows one update of it. A list only grows, so equal lists are the same version. */
 function checkUpdates(subject: Subject): Finding {
   const versions = new ValueVersions(subject);
-  const first = new Map<string, Map<string, Operation>>();
+  const isList = subject.kind === 'list';
+  const updaters = new Map<string, Map<string, Operation[]>>();
   let seen = 0;
-  for (const operation of subject.operations) {
-    if (operation.outcome !== 'ok') continue;
-    for (const { key, version, words } of updatesOf(subject, operation, versions)) {
+  const done = subject.operations.filter(({ outcome }) => outcome === 'ok');
+  for (const operation of done.toSorted((a, b) => a.end - b.end)) {
+    for (const step of findUpdated(subject.steps[operation.id]!)) {
       seen += 1;
-      const before = entry(
-        entry(first, key, () => new Map<string, Operation>()),
-        version,
-        () => operation,
+      const { key } = step;
+      const value: Value = isList ? elementsOf(step.value) : shownBy(step)!;
+      const updates = entry(
+        entry(updaters, key, () => new Map<string, Operation[]>()),
+        formatValue(value),
+        () => [],
       );
-      if (before === operation) continue;
-      return violated(
-        'lost update',
-        [
-          `${describeOperation(before)} and ${describeOperation(operation)} both found ${words}, and both changed it`,
-        ],
-        [before, operation],
-      );
+      if (updates.push(operation) === 1) continue;
+      if (isList)
+        return describeLoss(updates, `the list${ofKey(key)} with ${elementsOf(value).length} elements`, []);
+      // An update that writes the same value again is a source only for others, and not for those that had ended.
+      const ended = countBefore(updates.length, (i) => updates[i]!.end > operation.start);
+      const ofOthers = versions.of(key, value, operation, step);
+      if (ended >= ofOthers.count)
+        return describeLoss([...updates.slice(0, ended), operation], keyIs(key, value), ofOthers.writers);
+      const all = versions.of(key, value, operation);
+      if (updates.length > all.count) return describeLoss(updates, keyIs(key, value), all.writers);
     }
   }
   return { verdict: 'valid', seen };
 }
 
-/**
- * The updates of an operation: one for each key that it read and then changed. For registers, only values that were
- * written once count.
- */
-function updatesOf(
-  { steps, kind }: Subject,
-  operation: Operation,
-  versions: ValueVersions,
-): readonly Update[] {
-  const read = new Map<string, Update>();
-  const changed = new Map<string, Update>();
-  for (const step of steps[operation.id]!) {
-    const { key } = step;
-    const shown = step.kind === 'read' ? step.value : step.kind === 'cas' ? step.from : undefined;
-    if (shown !== undefined && !read.has(key) && !changed.has(key)) {
-      const elements = kind === 'list' ? elementsOf(shown).map(formatValue) : [];
-      const { writers, from } = versions.of(key, shown);
-      const isOne = kind === 'list' || writers.length === (from === -1 ? 0 : 1);
-      const words =
-        kind === 'list' ? `the list${ofKey(key)} with ${elements.length} elements` : keyIs(key, shown);
-      const version = kind === 'list' ? elements.join(' ') : formatValue(shown);
-      if (isOne) read.set(key, { key, version, words });
-    }
-    const before = read.get(key);
-    if (step.kind !== 'read' && before !== undefined) changed.set(key, before);
-  }
-  return [...changed.values()];
+/** For each key that an operation first read and then changed, the step that read it. */
+function findUpdated(steps: readonly KeyStep[]): readonly KeyStep[] {
+  return [...Map.groupBy(steps, ({ key }) => key).values()].flatMap((own) =>
+    shownBy(own[0]!) !== undefined && own.some(({ kind }) => kind !== 'read') ? [own[0]!] : [],
+  );
+}
+
+function describeLoss(updates: readonly Operation[], found: string, writers: readonly Operation[]): Finding {
+  const inOrder = updates.toSorted((a, b) => a.start - b.start);
+  const why =
+    updates.length === 2
+      ? `${inOrder.map(describeOperation).join(' and ')} both found ${found}, and both changed it`
+      : `${updates.length} operations found ${found} and changed it, and fewer versions had this value by then: ${listed(inOrder)}`;
+  return violated('lost update', [why], [...updates, ...nameAlike(writers)]);
 }
 
 function checkCounters(subject: Subject): Finding {

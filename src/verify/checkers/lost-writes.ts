@@ -1,7 +1,8 @@
 import type { Survival } from '../../replication/survival.ts';
 import type { Operation } from '../history/operation.ts';
 import { formatValue } from '../history/value.ts';
-import { unknown, violated, type Checker, type Finding } from './checker.ts';
+import { nameAlike, unknown, violated, type Checker, type Finding } from './checker.ts';
+import { copyName } from './copies.ts';
 import { Fates, type ElementFate, type ElementReads } from './element-fates.ts';
 import { logPlacesOf, type LogPlaces } from './log-places.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
@@ -138,7 +139,8 @@ function tallyOf(
   });
   const fates = new Fates(reads);
   for (const [element, attempts] of writes) {
-    for (const { copy, write } of copiesOf(element, attempts, kind, places)) {
+    const copies = copiesOf(element, attempts, kind, places);
+    for (const [i, { copy, write }] of copies.entries()) {
       const shown = fates.seen.get(copy);
       figures.total += 1;
       if (write === null) {
@@ -162,7 +164,13 @@ function tallyOf(
       finding ??=
         survival === 'lost'
           ? describeLostPosition(write, places!)
-          : describeLostElement(key, copy, write, shown, bound ?? fates.lastRead!);
+          : describeLostElement(
+              key,
+              copy,
+              copies.slice(0, i + 1).map((one) => one.write!),
+              shown,
+              bound ?? fates.lastRead!,
+            );
     }
   }
   return { figures, lost, judged: figures.acknowledged, finding };
@@ -204,17 +212,15 @@ function copiesOf(
   }));
 }
 
-function copyName(element: string, number: number): string {
-  return number === 1 ? element : `${element} (copy ${number})`;
-}
-
 function describeLostElement(
   key: string,
   element: string,
-  write: Operation,
+  /** The writes of this copy and of those before it. */
+  writes: readonly Operation[],
   shown: ElementReads | undefined,
   lastRead: Operation,
 ): Finding {
+  const write = writes.at(-1)!;
   const was =
     shown === undefined ? 'and no read shows it' : `${describeOperation(shown.last)} still showed it`;
   return violated(
@@ -222,6 +228,6 @@ function describeLostElement(
     [
       `${element}${ofKey(key)} was acknowledged (${describeOperation(write)}), ${was}; ${describeOperation(lastRead)}, which began after that, does not`,
     ],
-    [write, ...(shown === undefined ? [] : [shown.last]), lastRead],
+    [write, ...nameAlike(writes), ...(shown === undefined ? [] : [shown.last]), lastRead],
   );
 }

@@ -2,11 +2,14 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
+import { copiesIn } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
-import { elementsOf, type Subject } from './subject.ts';
+import { SessionReads } from './session-reads.ts';
+import { alike, searchSources, Timeline, type RegisterRead, type SourceRule } from './source-search.ts';
+import type { Subject } from './subject.ts';
 import { entry, sessionsOf, sweep } from './sweep.ts';
-import { isOlder, shownBy, ValueVersions, type ValueVersion } from './versions.ts';
+import { isOlder, ValueVersions, type ValueVersion } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 export const monotonicReads: Checker = {
@@ -17,12 +20,12 @@ export const monotonicReads: Checker = {
   takes: ['register', 'cas-register', 'multi-value-register', 'set', 'list'],
   transactions: true,
   minimum: { count: 1, of: 'read of a key after another read of it by the same session' },
-  check(subject) {
+  check(subject, outOfTime) {
     const versions = new ValueVersions(subject);
     const deletions = new Deletions(subject);
     const ancestry = new Ancestry(subject, versions);
     let seen = 0;
-    const found: Finding[] = [];
+    const found: (() => Finding)[] = [];
     for (const session of sessionsOf(subject.operations)) {
       const rule = ruleFor(subject, versions, deletions, ancestry);
       sweep(session, rule.read, (operation) => {
@@ -32,10 +35,13 @@ export const monotonicReads: Checker = {
         return null;
       });
     }
-    return {
-      ...(found[0] ?? { verdict: 'valid', seen }),
-      figures: { rereads: seen, backwards: found.length },
-    };
+    // So far each read had the benefit of all its sources, but one choice of them has to fit all reads.
+    const hasChoice = versions.repeats && (subject.kind === 'register' || subject.kind === 'cas-register');
+    const finding: Finding =
+      found[0]?.() ??
+      (hasChoice ? searchSources(subject, versions, sourceRule(), outOfTime) : { verdict: 'valid', seen });
+    const backwards = { valid: 0, violated: Math.max(1, found.length), unknown: null }[finding.verdict];
+    return { ...finding, figures: { rereads: seen, backwards } };
   },
 };
 
@@ -43,14 +49,15 @@ interface Rule {
   read(operation: Operation): void;
   /** The number of its reads of keys that the session had read before. */
   expected(operation: Operation): number;
-  wentBack(operation: Operation): Finding | null;
+  /** Only the first violation needs its description. */
+  wentBack(operation: Operation): (() => Finding) | null;
 }
 
 function ruleFor(subject: Subject, versions: ValueVersions, deletions: Deletions, ancestry: Ancestry): Rule {
   if (isCollection(subject.kind)) return collectionRule(subject);
   return subject.kind === 'multi-value-register'
     ? siblingsRule(subject, versions, deletions, ancestry)
-    : registerRule(subject, versions);
+    : registerRule(versions);
 }
 
 interface Read {
@@ -69,13 +76,10 @@ interface Known {
   other: Read | null;
 }
 
-function registerRule({ steps }: Subject, versions: ValueVersions): Rule {
+function registerRule(versions: ValueVersions): Rule {
   const known = new Map<string, Known>();
   const reads = (operation: Operation): readonly Read[] =>
-    steps[operation.id]!.flatMap((step) => {
-      const shown = shownBy(step);
-      return shown === undefined ? [] : [{ operation, version: versions.of(step.key, shown) }];
-    });
+    versions.shownIn(operation).map((version) => ({ operation, version }));
   return {
     read(operation) {
       for (const read of reads(operation)) recordRead(known, read);
@@ -85,24 +89,62 @@ function registerRule({ steps }: Subject, versions: ValueVersions): Rule {
       for (const read of reads(operation)) {
         const before = known.get(read.version.key);
         if (before === undefined) continue;
-        if (isOlder(read.version, before.newest.version)) return describeOlderRead(before.newest, read);
+        const { newest } = before;
+        if (isOlder(read.version, newest.version)) return () => describeOlderRead(newest, read);
         const first = before.first.get(formatValue(read.version.value));
         const replaced = isSame(before.last, read) ? before.other : before.last;
-        if (first === undefined || replaced === null || !hasOnePlace(read.version)) continue;
+        if (first === undefined || replaced === null || read.version.count !== 1) continue;
         // A return to a newer version is no violation: the step back before it was reported.
         if (isOlder(replaced.version, read.version)) continue;
-        if (first.operation.end < replaced.operation.start) return describeReturn(first, replaced, read);
+        if (first.operation.end < replaced.operation.start)
+          return () => describeReturn(first, replaced, read);
       }
       return null;
     },
   };
 }
 
-/**
- * True if the value has only one place in the order of versions: it was written once, or is only the initial value.
- */
-function hasOnePlace({ writers, from, until }: ValueVersion): boolean {
-  return writers.length === 1 ? from >= 0 : until === -1;
+/** The same rule for reads whose sources are chosen. */
+function sourceRule(): SourceRule {
+  const known = new SessionReads();
+  /** By session and key. `last`: the read that began last, and the last one of another source. */
+  const recent = new Map<string, Timeline<RegisterRead & { readonly last: readonly RegisterRead[] }>>();
+  const recentOf = ({ operation, version }: Read) =>
+    entry(recent, JSON.stringify([operation.session, version.key]), () => new Timeline());
+  return {
+    learn(read, trail) {
+      known.learn(read, trail);
+      const timeline = recentOf(read);
+      const all = [read, ...(timeline.before(Infinity)?.last ?? [])].toSorted(
+        (a, b) => b.operation.start - a.operation.start,
+      );
+      const last = all.filter(({ version }, i) => i === 0 || version !== all[0]!.version).slice(0, 2);
+      timeline.add({ ...read, last }, trail);
+    },
+    limitsOf(read) {
+      const { session, start } = read.operation;
+      const newest = known.newest(session, read.version.key, start);
+      if (newest === undefined) return null;
+      const { last } = recentOf(read).before(start)!;
+      return {
+        floor: newest.version.from,
+        tooOld: () => ({ reads: [[newest, alike.later]], why: () => [explainOlderRead(newest, read)] }),
+        replaced(source) {
+          const other = last.find(({ version }) => version !== source);
+          if (other === undefined || source.count === 0) return null;
+          const first = known.first(session, source, other.operation.start);
+          if (first === undefined) return null;
+          return {
+            reads: [
+              [first, alike.none],
+              [other, isSame(other, read) ? alike.none : alike.later],
+            ],
+            why: () => [`${explainReturn(first, other, read)}, from the same write`],
+          };
+        },
+      };
+    },
+  };
 }
 
 function isSame(a: Read, b: Read): boolean {
@@ -123,13 +165,15 @@ function recordRead(known: Map<string, Known>, read: Read): void {
   if (isLast) one.last = read;
 }
 
-function describeOlderRead(before: Read, read: Read): Finding {
+function explainOlderRead(before: Read, read: Read): string {
   const { key, value } = read.version;
+  return `${describeOperation(read.operation)} saw ${keyIs(key, value)}, which is older than what ${describeOperation(before.operation)} of the same session had seen before`;
+}
+
+function describeOlderRead(before: Read, read: Read): Finding {
   return violated(
     null,
-    [
-      `${describeOperation(read.operation)} saw ${keyIs(key, value)}, which is older than what ${describeOperation(before.operation)} of the same session had seen before`,
-    ],
+    [explainOlderRead(before, read)],
     [before.operation, read.operation, ...before.version.writers, ...read.version.writers],
   );
 }
@@ -145,14 +189,22 @@ function describeMissingSibling(before: Read, read: Read): Finding {
   );
 }
 
+function explainReturn(first: Read, replaced: Read, read: Read): string {
+  const { key, value } = read.version;
+  return `the session saw ${keyIs(key, value)} (${describeOperation(first.operation)}), then another value (${describeOperation(replaced.operation)}), then ${keyIs(key, value)} again (${describeOperation(read.operation)})`;
+}
+
 function describeReturn(first: Read, replaced: Read, read: Read): Finding {
-  const { key, value, writers } = read.version;
   return violated(
     null,
+    [`${explainReturn(first, replaced, read)}, and it was written once`],
     [
-      `the session saw ${keyIs(key, value)} (${describeOperation(first.operation)}), then another value (${describeOperation(replaced.operation)}), then ${keyIs(key, value)} again (${describeOperation(read.operation)}), and it was written once`,
+      first.operation,
+      replaced.operation,
+      read.operation,
+      ...read.version.writers,
+      ...replaced.version.writers,
     ],
-    [first.operation, replaced.operation, read.operation, ...writers, ...replaced.version.writers],
   );
 }
 
@@ -176,7 +228,7 @@ function siblingsRule(
   const known = new Map<string, KnownSiblings>();
   const reads = (operation: Operation): readonly Read[] =>
     steps[operation.id]!.flatMap(({ kind, key, value }) =>
-      kind === 'read' ? [{ operation, version: versions.of(key, value) }] : [],
+      kind === 'read' ? [{ operation, version: versions.of(key, value, operation) }] : [],
     );
   const mayBeDeleted = ({ operation }: Read, { key, from }: ValueVersion): boolean =>
     deletions.mayHide(key, from, operation.end);
@@ -184,13 +236,13 @@ function siblingsRule(
     isOlder(read.version, version) && !mayBeDeleted(read, version);
   /** The values that the session was shown, and that this read neither shows nor can have seen replaced. */
   const findMissing = (read: Read, { shown }: KnownSiblings): readonly Read[] => {
-    const lacks = ancestry.lackedBy(read.version.key, read.version.value);
+    const lacks = ancestry.lackedBy(read.version, read.operation);
     return [...shown.values()].filter(
       ({ version }) => version.from >= 0 && version.writers.every(lacks) && !mayBeDeleted(read, version),
     );
   };
   const eachIn = ({ operation, version: { key, value } }: Read): readonly Read[] =>
-    valuesIn(value).map((one) => ({ operation, version: versions.of(key, one) }));
+    valuesIn(value).map((one) => ({ operation, version: versions.of(key, one, operation) }));
   return {
     read(operation) {
       for (const read of reads(operation)) {
@@ -222,13 +274,14 @@ function siblingsRule(
       for (const read of reads(operation)) {
         const before = known.get(read.version.key);
         if (before === undefined) continue;
-        if (isBehind(read, before.newest.version)) return describeOlderRead(before.newest, read);
+        const { newest } = before;
+        if (isBehind(read, newest.version)) return () => describeOlderRead(newest, read);
         const [missing] = findMissing(read, before);
-        if (missing !== undefined) return describeMissingSibling(missing, read);
+        if (missing !== undefined) return () => describeMissingSibling(missing, read);
         for (const one of eachIn(read)) {
           const gone = before.replaced.get(formatValue(one.version.value));
-          if (gone !== undefined && hasOnePlace(one.version))
-            return describeReturn(gone.first, gone.missing, one);
+          if (gone !== undefined && one.version.count === 1)
+            return () => describeReturn(gone.first, gone.missing, one);
         }
       }
       return null;
@@ -236,14 +289,14 @@ function siblingsRule(
   };
 }
 
-function collectionRule({ steps }: Subject): Rule {
+function collectionRule({ steps, kind: model }: Subject): Rule {
   const known = new Map<string, Map<string, Operation>>();
   return {
     read(operation) {
       for (const { kind, key, value } of steps[operation.id]!) {
         if (kind !== 'read') continue;
         const seen = entry(known, key, () => new Map<string, Operation>());
-        for (const element of elementsOf(value)) entry(seen, formatValue(element), () => operation);
+        for (const element of copiesIn(value, model)) entry(seen, element, () => operation);
       }
     },
     expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && known.has(key)).length,
@@ -251,16 +304,17 @@ function collectionRule({ steps }: Subject): Rule {
       for (const { kind, key, value } of steps[operation.id]!) {
         const before = known.get(key);
         if (kind !== 'read' || before === undefined) continue;
-        const shown = new Set(elementsOf(value).map(formatValue));
+        const shown = copiesIn(value, model);
         for (const [element, read] of before) {
           if (shown.has(element)) continue;
-          return violated(
-            null,
-            [
-              `${describeOperation(operation)} does not show ${element}, which ${describeOperation(read)} of the same session had shown before`,
-            ],
-            [read, operation],
-          );
+          return () =>
+            violated(
+              null,
+              [
+                `${describeOperation(operation)} does not show ${element}, which ${describeOperation(read)} of the same session had shown before`,
+              ],
+              [read, operation],
+            );
         }
       }
       return null;

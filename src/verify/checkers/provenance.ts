@@ -76,7 +76,7 @@ export function isCollection(kind: SubjectKind): boolean {
   return kind === 'set' || kind === 'list';
 }
 
-function valuesSeen(step: KeyStep, kind: SubjectKind): readonly Value[] {
+export function valuesSeen(step: KeyStep, kind: SubjectKind): readonly Value[] {
   if (step.kind === 'cas') return [step.from];
   if (step.kind !== 'read') return [];
   return isCollection(kind) ? elementsOf(step.value) : valuesIn(step.value);

@@ -1,12 +1,13 @@
 import type { Operation } from '../history/operation.ts';
-import { formatValue } from '../history/value.ts';
+import type { Value } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
+import { copiesIn, countCopies } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
-import { elementsOf, type Subject } from './subject.ts';
+import type { Subject } from './subject.ts';
 import { entry, sessionsOf, sweep } from './sweep.ts';
-import { shownBy, ValueVersions } from './versions.ts';
+import { ValueVersions } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 export const readYourWrites: Checker = {
@@ -22,7 +23,7 @@ export const readYourWrites: Checker = {
     const deletions = new Deletions(subject);
     const ancestry = new Ancestry(subject, versions);
     let seen = 0;
-    const found: Finding[] = [];
+    const found: (() => Finding)[] = [];
     for (const session of sessionsOf(subject.operations)) {
       const rule = isCollection(subject.kind)
         ? collectionRule(subject)
@@ -35,7 +36,7 @@ export const readYourWrites: Checker = {
       });
     }
     return {
-      ...(found[0] ?? { verdict: 'valid', seen }),
+      ...(found[0]?.() ?? { verdict: 'valid', seen }),
       figures: { readsOfOwn: seen, missing: found.length },
     };
   },
@@ -45,7 +46,8 @@ interface Rule {
   wrote(operation: Operation): void;
   /** The number of its reads that could miss what the session had written before. */
   expected(operation: Operation): number;
-  missed(operation: Operation): Finding | null;
+  /** Only the first violation needs its description. */
+  missed(operation: Operation): (() => Finding) | null;
 }
 
 function registerRule(
@@ -58,16 +60,14 @@ function registerRule(
   const latest = new Map<string, Operation>();
   /** Its reads of keys that the session had written before. `isBehind`: null if such a read cannot tell. */
   const readsOfOwn = (operation: Operation) =>
-    steps[operation.id]!.flatMap((step) => {
-      const shown = shownBy(step);
-      const own = latest.get(step.key);
-      if (shown === undefined || own === undefined) return [];
-      const version = versions.of(step.key, shown);
+    versions.shownIn(operation).flatMap((version) => {
+      const own = latest.get(version.key);
+      if (own === undefined) return [];
       const isOld = deletions.isBehind(version, operation, own);
       const isBeside =
         isOld === false &&
-        !deletions.mayHide(step.key, own.start, operation.end) &&
-        ancestry.lackedBy(step.key, shown)(own);
+        !deletions.mayHide(version.key, own.start, operation.end) &&
+        ancestry.lackedBy(version, operation)(own);
       return [{ version, own, isBeside, isBehind: isBeside || isOld }];
     });
   return {
@@ -83,24 +83,27 @@ function registerRule(
       const found = readsOfOwn(operation).find(({ isBehind }) => isBehind === true);
       if (found === undefined) return null;
       const { version, own, isBeside } = found;
-      return violated(
-        null,
-        [
-          `${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which ${isBeside ? 'did not replace' : 'is older than'} ${describeOperation(own)}, the session's own write before it`,
-        ],
-        [own, operation, ...version.writers],
-      );
+      return () =>
+        violated(
+          null,
+          [
+            `${describeOperation(operation)} saw ${keyIs(version.key, version.value)}, which ${isBeside ? 'did not replace' : 'is older than'} ${describeOperation(own)}, the session's own write before it`,
+          ],
+          [own, operation, ...version.writers],
+        );
     },
   };
 }
 
-function collectionRule({ steps }: Subject): Rule {
+function collectionRule({ steps, kind: model }: Subject): Rule {
+  const copies = new Map<string, (element: Value) => string>();
   const own = new Map<string, Map<string, Operation>>();
   return {
     wrote(operation) {
       for (const { kind, key, value } of steps[operation.id]!) {
-        if (kind !== 'read')
-          entry(own, key, () => new Map<string, Operation>()).set(formatValue(value), operation);
+        if (kind === 'read') continue;
+        const copy = entry(copies, key, () => countCopies(model))(value);
+        entry(own, key, () => new Map<string, Operation>()).set(copy, operation);
       }
     },
     expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && own.has(key)).length,
@@ -108,16 +111,17 @@ function collectionRule({ steps }: Subject): Rule {
       for (const { kind, key, value } of steps[operation.id]!) {
         const added = own.get(key);
         if (kind !== 'read' || added === undefined) continue;
-        const shown = new Set(elementsOf(value).map(formatValue));
+        const shown = copiesIn(value, model);
         for (const [element, write] of added) {
           if (shown.has(element)) continue;
-          return violated(
-            null,
-            [
-              `${describeOperation(operation)} does not show ${element}, which ${describeOperation(write)} of the same session had added before`,
-            ],
-            [write, operation],
-          );
+          return () =>
+            violated(
+              null,
+              [
+                `${describeOperation(operation)} does not show ${element}, which ${describeOperation(write)} of the same session had added before`,
+              ],
+              [write, operation],
+            );
         }
       }
       return null;

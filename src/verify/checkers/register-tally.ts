@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
-import { violated, type Finding } from './checker.ts';
+import { nameAlike, violated, type Finding } from './checker.ts';
 import { Deletions } from './deletions.ts';
 import type { LogPlaces } from './log-places.ts';
 import { Replacements } from './replacements.ts';
@@ -94,7 +94,7 @@ function findMissingWrites(
 ): Missing | null {
   if (acknowledged.length === 0) return { lost: [], judged: 0, finding: null };
   const reads = ends
-    .map(({ operation, step }) => ({ operation, version: versions.of(key, step.value) }))
+    .map(({ operation, step }) => ({ operation, version: versions.of(key, step.value, operation, step) }))
     .toSorted((a, b) => b.version.until - a.version.until);
   const [last] = reads;
   if (last === undefined) return null;
@@ -131,11 +131,10 @@ function describeMissing(
       write.input === null
         ? `${end}, and ${describeOperation(write)}, which was acknowledged, had removed one of these values`
         : `${end}, without the value of ${describeOperation(write)}, which was acknowledged and which no session replaced`;
-    return violated('lost write', [gone], [write, operation]);
+    return violated('lost write', [gone], [...nameAlike(version.writers), write, operation]);
   }
   const why = `${end}, which is older than ${describeOperation(write)}, and that was acknowledged`;
-  // Several operations may have written this value. The last of them is the most likely to have survived.
-  return violated('lost write', [why], [...version.writers.slice(-1), write, operation]);
+  return violated('lost write', [why], [...nameAlike(version.writers), write, operation]);
 }
 
 export function describeLostPosition(write: Operation, { silent }: LogPlaces): Finding {

@@ -36,12 +36,13 @@ export class Replacements {
       for (const text of session.seen.keys()) entry(seenBy, text, () => []).push(session);
     }
     const byValue = Map.groupBy(taken.filter(isWrite), ({ step }) => formatValue(step.value));
-    for (const [text, [only, ...more]] of byValue) {
-      const { operation: write, step } = only!;
-      // Reads do not show which of several writes of one value they saw. A deletion leaves nothing to see.
-      if (more.length > 0 || step.value === null || write.f === 'txn') continue;
-      const starts = (seenBy.get(text) ?? []).map((session) => session.findReplacement(text, write));
-      this.#from.set(write, Math.min(blind.firstStart(write.start, write), ...starts));
+    for (const [text, equal] of byValue) {
+      for (const { operation: write, step } of equal) {
+        // A deletion leaves nothing to see.
+        if (step.value === null || write.f === 'txn') continue;
+        const starts = (seenBy.get(text) ?? []).map((session) => session.findReplacement(text, write));
+        this.#from.set(write, Math.min(blind.firstStart(write.start, write), ...starts));
+      }
     }
   }
 }
@@ -70,7 +71,9 @@ class SessionWrites {
     const open = this.#open;
     const place = countBefore(open.length, (i) => open[i]!.start > this.#asked.get(text)!);
     const first = open[open[place] === writer ? place + 1 : place];
-    return Math.min(this.#ended.firstStart(this.seen.get(text)!, writer), first?.start ?? Infinity);
+    // What the session saw before this write began came from another write of the same value.
+    const seen = Math.max(this.seen.get(text)!, writer.start);
+    return Math.min(this.#ended.firstStart(seen, writer), first?.start ?? Infinity);
   }
 }
 

@@ -1,11 +1,12 @@
 import type { Operation } from '../history/operation.ts';
 import type { KeyStep } from '../history/steps.ts';
-import { formatValue, valuesIn } from '../history/value.ts';
-import type { Checker, OutOfTime, Witness } from './checker.ts';
-import { isCollection } from './provenance.ts';
+import { formatValue } from '../history/value.ts';
+import { alikeMax, type Checker, type OutOfTime, type Witness } from './checker.ts';
+import { isCollection, valuesSeen } from './provenance.ts';
 import { dropChunks } from './shrink.ts';
-import { elementsOf, type Subject } from './subject.ts';
+import { elementsOf, withoutRead, type Subject } from './subject.ts';
 import { entry } from './sweep.ts';
+import { count } from '../../lib/text.ts';
 import { listed } from './words.ts';
 
 /** With at most so many operations, all pairs and triples are tried. */
@@ -19,7 +20,8 @@ const stepWork = 20;
  * Finds the fewest operations that contradict the claim by themselves. None of them can be left out, and in a short
  * history no other two or three are enough. Most other operations cannot resolve the contradiction, because reads
  * need not have been made, and writes may have taken effect at any time, or never. Only other writes of the same
- * values could, so each result is also checked together with them.
+ * values could, so each result is also checked together with them. In the end the witness gets the writes
+ * whose values its argument is about.
  */
 export function smallestWitness(
   checker: Checker,
@@ -32,7 +34,9 @@ export function smallestWitness(
   if (checker.isSmall === true || isPlain) return witness;
   const parts = new HistoryParts(checker, subject, outOfTime);
   const all = subject.operations.filter(({ outcome }) => outcome !== 'fail');
-  const wider = parts.readsShowWrites ? [parts.withWriters(operations), all] : [];
+  const wider = parts.readsShowWrites
+    ? [inOrder([...operations, ...parts.otherWriters(operations)]), all]
+    : [];
   const begin = [operations, ...wider].find((some) => parts.contradict(some));
   if (begin === undefined) return witness;
   let few = dropChunks(
@@ -45,7 +49,7 @@ export function smallestWitness(
   for (let size = 2; size <= 3 && size < few.length && among.length <= triedMax; size += 1) {
     few = subsets(among, size).find((some) => parts.contradict(some)) ?? few;
   }
-  return parts.found.get(few) ?? witness;
+  return parts.complete(few);
 }
 
 /** Checks parts of a history as if they were histories. */
@@ -58,7 +62,7 @@ class HistoryParts {
    */
   readonly readsShowWrites: boolean;
   /** By a part that contradicts the claim: the witness. */
-  readonly found = new Map<readonly Operation[], Witness>();
+  readonly #found = new Map<readonly Operation[], Witness>();
   /** By version: all operations that may have written it. */
   readonly #writers = new Map<string, Operation[]>();
   #work = 0;
@@ -82,48 +86,113 @@ class HistoryParts {
   contradict(some: readonly Operation[]): boolean {
     const witness = this.#witnessOf(some);
     if (witness === null) return false;
-    const whole = this.withWriters(some);
-    if (whole.length > some.length && this.#witnessOf(whole) === null) return false;
-    this.found.set(some, witness);
+    const writers = this.otherWriters(some);
+    if (writers.length > 0 && this.#witnessOf(some, { writers }) === null) return false;
+    this.#found.set(some, witness);
     return true;
   }
 
-  /**
-   * Adds every write of the values that a part saw, and of the values that these writes saw. A deletion can be the
-   * reason why siblings do not show a value.
-   */
-  withWriters(some: readonly Operation[]): readonly Operation[] {
-    if (!this.readsShowWrites) return some;
-    const whole = new Set(some);
-    for (const operation of whole) {
-      const keys = this.#subject.kind === 'multi-value-register' ? this.#subject.steps[operation.id]! : [];
-      for (const { key } of keys) {
-        for (const deletion of this.#writers.get(versionOf(key, null).text) ?? []) whole.add(deletion);
-      }
-      for (const { text } of this.#shown(operation)) {
-        for (const writer of this.#writers.get(text) ?? []) whole.add(writer);
-      }
-    }
-    return [...whole].toSorted((a, b) => a.start - b.start);
+  /** The other writes of the values that a part saw. A deletion can be the reason why siblings do not show a value. */
+  otherWriters(some: readonly Operation[]): readonly Operation[] {
+    if (!this.readsShowWrites) return [];
+    const { kind, steps } = this.#subject;
+    const deleted =
+      kind === 'multi-value-register'
+        ? some.flatMap(({ id }) => steps[id]!.map(({ key }) => versionOf(key, null)))
+        : [];
+    const texts = new Set([...deleted, ...some.flatMap((one) => this.#shown(one))].map(({ text }) => text));
+    const writers = new Set([...texts].flatMap((text) => this.#writers.get(text) ?? []));
+    return [...writers.difference(new Set(some))];
   }
 
-  #witnessOf(some: readonly Operation[]): Witness | null {
+  /**
+   * The witness of a part that contradicts the claim, with the writes that a reader needs: one for each value that the
+   * contradiction rests on, and those of equal values that would resolve it at another time or in another session.
+   */
+  complete(few: readonly Operation[]): Witness {
+    const found = this.#found.get(few)!;
+    const others = this.otherWriters(few);
+    if (others.length === 0) return found;
+    this.#work = Math.min(this.#work, workMax * 0.9);
+    const sources = this.#findSources(few, {});
+    const rest = others.filter((one) => !sources.includes(one));
+    const naming = (some: readonly Operation[]): Surroundings => ({
+      writers: [...sources, ...some],
+      loose: rest.filter((one) => !some.includes(one)),
+    });
+    const withOnly = (some: readonly Operation[]): Witness | null => this.#witnessOf(few, naming(some));
+    const end = few.reduce((last, one) => Math.max(last, one.end === Infinity ? one.start : one.end), 0);
+    const rivals = rest.filter((one) =>
+      this.#written(one).some(({ text }) => this.#writers.get(text)!.length > 1),
+    );
+    // With many loose writes of equal values, a search takes too long.
+    if (rivals.length <= triedMax) {
+      const needed = withOnly([]) === null ? this.#fewest(rest, (some) => withOnly(some) !== null) : [];
+      // With the writes of equal values, the contradiction can rest on more values than without them.
+      const more = rivals.length === 0 ? [] : this.#findSources(few, naming(needed));
+      const whole = needed.length <= triedMax ? withOnly([...needed, ...more]) : null;
+      if (whole !== null) return whole;
+    }
+    const named = this.#witnessOf(few, { writers: sources }) ?? {
+      ...found,
+      operations: inOrder([...few, ...sources]),
+    };
+    const left = rivals.filter(({ start }) => start < end).length;
+    const note = `this also holds with the ${count(left, 'other write')} of the same values until then, not shown here`;
+    return left === 0 ? named : { ...named, why: [...named.why, note] };
+  }
+
+  /** For each value that a part needs to see and does not write, the last write that began in time. */
+  #findSources(few: readonly Operation[], around: Surroundings): readonly Operation[] {
+    const missing = this.#findMissing(few, around.writers ?? []);
+    const needed = this.#fewest(missing, (some) => {
+      const hidden = new Set(missing.map(({ text }) => text)).difference(
+        new Set(some.map(({ text }) => text)),
+      );
+      return this.#witnessOf(few, { ...around, hidden }) !== null;
+    });
+    const sources = needed.slice(this.isOver() ? -alikeMax : 0).flatMap(({ text, reader }) => {
+      const writers = (this.#writers.get(text) ?? []).filter((one) => !few.includes(one));
+      return writers.findLast(({ start }) => start < reader.end) ?? writers.slice(0, 1);
+    });
+    return [...new Set(sources)];
+  }
+
+  #fewest<T>(items: readonly T[], isEnough: (some: readonly T[]) => boolean): readonly T[] {
+    return dropChunks(
+      items,
+      () => true,
+      (some) => (isEnough(some) ? some : null),
+      this.isOver,
+    );
+  }
+
+  #witnessOf(some: readonly Operation[], around: Surroundings = {}): Witness | null {
     if (this.isOver()) return null;
-    this.#work += some.length;
-    const finding = this.#checker.check(this.#historyOf(some), this.isOver);
+    const named = inOrder([...some, ...(around.writers ?? [])]);
+    this.#work += named.length;
+    const finding = this.#checker.check(this.#historyOf(some, around), this.isOver);
     if (finding.verdict !== 'violated') return null;
     const { anomaly, why } = finding.witness;
     const namesOthers = why.some((sentence) => sentence.includes(otherSession));
-    const plain = `these contradict each other, in every order of the other writes: ${listed(some)}`;
-    return { anomaly, why: namesOthers ? [plain] : why, operations: some };
+    const plain = `these contradict each other, in every order of the other writes: ${listed(named)}`;
+    return { anomaly, why: namesOthers ? [plain] : why, operations: named };
   }
 
   /**
    * A history of these operations only. The writes of all others become unknown operations, which may take effect at
    * any time, or never.
    */
-  #historyOf(some: readonly Operation[]): Subject {
-    const writes = this.readsShowWrites ? this.#writesSeen(some) : this.#otherWrites(some);
+  #historyOf(some: readonly Operation[], { writers = [], loose = [], hidden }: Surroundings): Subject {
+    const { kind, steps } = this.#subject;
+    const write = kind === 'list' ? 'append' : kind === 'set' ? 'add' : 'write';
+    const writes = this.readsShowWrites
+      ? this.#findMissing(some, [...writers, ...loose]).map(({ key, value }): KeyStep => ({
+          kind: write,
+          key,
+          value,
+        }))
+      : this.#otherWrites(some);
     const { length } = writes;
     const others = writes.map(({ key }, id): Operation => {
       const who = { process: -1 - id, session: `${otherSession} ${id}`, node: null };
@@ -131,7 +200,18 @@ class HistoryParts {
       const what = { f: 'write', key, input: null, output: null, outcome: 'info' } as const;
       return { id, ...who, ...when, ...what, final: false, line: 0 };
     });
-    const named = some.map((operation, i) => ({
+    const strangers = loose.map((one, i): Operation => {
+      const who = { process: -1 - length - i, session: `${otherSession} ${length + i}` };
+      return { ...one, ...who, outcome: 'info', end: Infinity };
+    });
+    const whole = inOrder([...some, ...writers, ...strangers]);
+    const readers = new Set(some);
+    const stepsOf = (one: Operation): readonly KeyStep[] => {
+      const own = steps[one.id]!;
+      if (!readers.has(one)) return own.flatMap(withoutRead);
+      return hidden === undefined ? own : own.flatMap((step) => hide(step, hidden, kind));
+    };
+    const named = whole.map((operation, i) => ({
       ...operation,
       id: length + i,
       start: length + operation.start,
@@ -140,31 +220,36 @@ class HistoryParts {
     return {
       ...this.#subject,
       operations: [...others, ...named],
-      steps: [...writes.map((step) => [step]), ...some.map(({ id }) => this.#subject.steps[id]!)],
+      steps: [...writes.map((step) => [step]), ...whole.map(stepsOf)],
     };
   }
 
   /**
-   * The writes of values that `some` saw and did not write. A cas that changes nothing is not the source of its
-   * value.
+   * The values that `some` saw, and that neither they nor `others` wrote in time, except the initial value. A cas that
+   * changes nothing is not the source of its value.
    */
-  #writesSeen(some: readonly Operation[]): readonly KeyStep[] {
+  #findMissing(
+    some: readonly Operation[],
+    others: readonly Operation[],
+  ): readonly (Version & { readonly reader: Operation })[] {
+    const { kind, steps, initial } = this.#subject;
     const writers = new Map<string, Operation[]>();
-    for (const operation of some) {
+    for (const operation of [...some, ...others]) {
       for (const { text } of this.#written(operation)) entry(writers, text, () => []).push(operation);
     }
-    const missing = new Map<string, Version>();
-    for (const operation of some) {
-      const isCas = this.#subject.steps[operation.id]!.some(({ kind }) => kind === 'cas');
-      for (const version of this.#shown(operation)) {
-        const sources = writers.get(version.text) ?? [];
-        if (!sources.some((one) => !isCas || one !== operation)) missing.set(version.text, version);
+    const missing = new Map<string, Version & { readonly reader: Operation }>();
+    for (const reader of some) {
+      if (reader.outcome !== 'ok') continue;
+      const isCas = steps[reader.id]!.some((step) => step.kind === 'cas');
+      for (const version of this.#shown(reader)) {
+        if (!isCollection(kind) && formatValue(version.value) === formatValue(initial)) continue;
+        const [own, all] = [writers.get(version.text) ?? [], this.#writers.get(version.text) ?? []];
+        const isInTime = (one: Operation): boolean => one.start < reader.end && (!isCas || one !== reader);
+        if (own.length === 0 || (!own.some(isInTime) && all.some(isInTime)))
+          entry(missing, version.text, () => ({ ...version, reader }));
       }
     }
-    const { kind } = this.#subject;
-    const writeOf = { list: 'append', set: 'add' } as const;
-    const write = kind === 'list' || kind === 'set' ? writeOf[kind] : 'write';
-    return [...missing.values()].map(({ key, value }): KeyStep => ({ kind: write, key, value }));
+    return [...missing.values()];
   }
 
   #otherWrites(some: readonly Operation[]): readonly KeyStep[] {
@@ -183,19 +268,33 @@ class HistoryParts {
     );
   }
 
-  /** The versions that an operation saw, except the initial value. */
-  #shown({ id, outcome }: Operation): readonly Version[] {
-    if (outcome !== 'ok') return [];
-    const { kind, steps, initial } = this.#subject;
-    return steps[id]!.flatMap((step) => {
-      if (step.kind !== 'read' && step.kind !== 'cas') return [];
-      const shown = step.kind === 'cas' ? step.from : step.value;
-      const values = isCollection(kind)
-        ? elementsOf(shown)
-        : valuesIn(shown).filter((value) => formatValue(value) !== formatValue(initial));
-      return values.map((value) => versionOf(step.key, value));
-    });
+  /** The versions that an operation saw, or that it had to find if it happened. */
+  #shown({ id }: Operation): readonly Version[] {
+    const { kind, steps } = this.#subject;
+    return steps[id]!.flatMap((step) => valuesSeen(step, kind).map((value) => versionOf(step.key, value)));
   }
+}
+
+/** What is checked together with a part of a history. */
+interface Surroundings {
+  /** Operations of which only the writes count. */
+  readonly writers?: readonly Operation[];
+  /** The same, but in no known session, and they may take effect at any time after their start, or never. */
+  readonly loose?: readonly Operation[];
+  /** Versions that the reads of the part do not show. */
+  readonly hidden?: ReadonlySet<string>;
+}
+
+function hide(step: KeyStep, hidden: ReadonlySet<string>, kind: Subject['kind']): readonly KeyStep[] {
+  const isShown = (value: KeyStep['value']): boolean => !hidden.has(versionOf(step.key, value).text);
+  if (valuesSeen(step, kind).every(isShown)) return [step];
+  return isCollection(kind)
+    ? [{ ...step, value: elementsOf(step.value).filter(isShown) }]
+    : withoutRead(step);
+}
+
+function inOrder(operations: readonly Operation[]): readonly Operation[] {
+  return operations.toSorted((a, b) => a.start - b.start);
 }
 
 /** The name of sessions that are not in the history. Sentences that contain it are not shown. */

@@ -1,12 +1,22 @@
 import type { Operation } from '../history/operation.ts';
+import type { KeyStep } from '../history/steps.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
-import { type Checker, type Figures, type OutOfTime, timeIsUp, unknown, violated } from './checker.ts';
+import {
+  type Checker,
+  type Figures,
+  type OutOfTime,
+  nameAlike,
+  timeIsUp,
+  unknown,
+  violated,
+} from './checker.ts';
+import { copiesIn, countCopies } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import { Replacements } from './replacements.ts';
 import { countBefore } from '../../lib/sorted.ts';
-import { type Subject, elementsOf } from './subject.ts';
+import type { Subject, TakenStep } from './subject.ts';
 import { ValueVersions, shownBy, type ValueVersion } from './versions.ts';
 import { describeOperation } from './words.ts';
 
@@ -29,15 +39,28 @@ export const staleness: Checker = {
     const { read, missed, first, ms } = worst;
     const age = ms === null ? '' : `, the first of them for ${Math.round(ms)} ms`;
     const words = `${describeOperation(read)} missed ${missed === 1 ? 'a write' : `${missed} writes`} acknowledged before it began${age}: ${describeOperation(first!)}`;
-    return { ...violated('stale read', [words], [first!, read]), figures };
+    return { ...violated('stale read', [words], [first!, read, ...findPremises(subject, worst)]), figures };
   },
 };
+
+/** The other writes that make a read stale: those of the value that it shows, or of the earlier copies in a list. */
+function findPremises(subject: Subject, { read, step, first }: JudgedRead): readonly Operation[] {
+  if (subject.kind === 'set') return [];
+  const versions = new ValueVersions(subject);
+  if (subject.kind !== 'list') return nameAlike(versions.of(step.key, shownBy(step)!, read, step).writers);
+  return subject.steps[first!.id]!.flatMap(({ kind, key, value }) =>
+    kind === 'read' || key !== step.key
+      ? []
+      : nameAlike(versions.of(key, value, read).writers.filter(({ end }) => end < first!.end)),
+  );
+}
 
 /**
  * A read that could have missed a write: how many acknowledged writes it missed, and the first of them that ended.
  */
 export interface JudgedRead {
   readonly read: Operation;
+  readonly step: KeyStep;
   readonly missed: number;
   readonly first: Operation | null;
   /**
@@ -58,9 +81,9 @@ export function isStaleForClient({ read, missed }: JudgedRead): boolean {
   return missed > 0 && !read.final;
 }
 
-function judgedRead(read: Operation, missed: number, first: Operation | null): JudgedRead {
+function judgedRead(read: Operation, step: KeyStep, missed: number, first: Operation | null): JudgedRead {
   const known = first !== null && first.endMs !== null && read.startMs !== null;
-  return { read, missed, first, ms: known ? Math.max(0, read.startMs - first.endMs) : null };
+  return { read, step, missed, first, ms: known ? Math.max(0, read.startMs - first.endMs) : null };
 }
 
 /**
@@ -80,27 +103,29 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
       [...chains].map(([chain, own]) => [chain, new Tree(own.map(({ start }) => start))]),
     );
     let next = 0;
-    for (const { operation, value } of reads.toSorted((a, b) => a.operation.start - b.operation.start)) {
+    for (const { operation, step, value } of reads.toSorted(
+      (a, b) => a.operation.start - b.operation.start,
+    )) {
       if (outOfTime()) return null;
       for (; next < byEnd.length && byEnd[next]!.end < operation.start; next += 1) {
         ended.get(ancestry.chainOf(key, byEnd[next]!))!.add(byEnd[next]!.start, next);
       }
       if (next === 0) continue;
+      const version = versions.of(key, value, operation, step);
       if (deletions.has(key)) {
-        const version = versions.of(key, value);
         const due = byEnd.slice(0, next);
-        const look = judgeAfterDeletions({ operation, version }, due, deletions, replacements!);
+        const look = judgeAfterDeletions({ operation, step, version }, due, deletions, replacements!);
         if (look !== null) looks.push(look);
         continue;
       }
-      const horizons = ancestry.horizonsOf(key, value, operation.end);
+      const horizons = ancestry.horizonsOf(version, operation);
       let [missed, first] = [0, Infinity];
       for (const [chain, tree] of ended) {
         const { count, least } = tree.after(horizons[chain]!);
         missed += count;
         first = Math.min(first, least);
       }
-      looks.push(judgedRead(operation, missed, missed === 0 ? null : byEnd[first]!));
+      looks.push(judgedRead(operation, step, missed, missed === 0 ? null : byEnd[first]!));
     }
   }
   return looks;
@@ -111,7 +136,7 @@ function judgeRegisters(subject: Subject, outOfTime: OutOfTime): readonly Judged
  * could not have shown that any of these writes is missing.
  */
 function judgeAfterDeletions(
-  { operation, version }: { readonly operation: Operation; readonly version: ValueVersion },
+  { operation, step, version }: TakenStep & { readonly version: ValueVersion },
   due: readonly Operation[],
   deletions: Deletions,
   replacements: Replacements,
@@ -125,7 +150,7 @@ function judgeAfterDeletions(
   });
   if (judged.length === 0) return null;
   const missing = judged.filter(({ isMissing }) => isMissing);
-  return judgedRead(operation, missing.length, missing[0]?.write ?? null);
+  return judgedRead(operation, step, missing.length, missing[0]?.write ?? null);
 }
 
 function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly JudgedRead[] | null {
@@ -133,16 +158,17 @@ function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly Judg
   const versions = new ValueVersions(subject);
   for (const [key, reads] of readsByKey(subject)) {
     const writes = [...new Set(versions.acknowledged(key))].toSorted((a, b) => a.end - b.end);
+    const nextCopy = countCopies(subject.kind);
     const added = writes.map(({ id }) =>
       subject.steps[id]!.flatMap((step) =>
-        step.key === key && step.kind !== 'read' ? [formatValue(step.value)] : [],
+        step.key === key && step.kind !== 'read' ? [nextCopy(step.value)] : [],
       ),
     );
-    for (const { operation, value } of reads) {
+    for (const { operation, step, value } of reads) {
       if (outOfTime()) return null;
       const due = countBefore(writes.length, (i) => writes[i]!.end >= operation.start);
       if (due === 0) continue;
-      const shown = new Set(elementsOf(value).map(formatValue));
+      const shown = copiesIn(value, subject.kind);
       let missed = 0;
       let first: Operation | null = null;
       for (let i = 0; i < due; i += 1) {
@@ -150,7 +176,7 @@ function judgeCollections(subject: Subject, outOfTime: OutOfTime): readonly Judg
         missed += 1;
         first ??= writes[i]!;
       }
-      looks.push(judgedRead(operation, missed, first));
+      looks.push(judgedRead(operation, step, missed, first));
     }
   }
   return looks;
@@ -161,7 +187,7 @@ function readsByKey({ operations, steps }: Subject) {
     if (operation.outcome !== 'ok') return [];
     return steps[operation.id]!.flatMap((step) => {
       const value = shownBy(step);
-      return value === undefined ? [] : [{ operation, key: step.key, value }];
+      return value === undefined ? [] : [{ operation, step, key: step.key, value }];
     });
   });
   return Map.groupBy(reads, ({ key }) => key);

@@ -184,6 +184,12 @@ export function byKey(subject: Subject): ReadonlyMap<string, readonly TakenStep[
   return keys;
 }
 
+/** What is left of a step if nobody knows what it saw. */
+export function withoutRead(step: KeyStep): readonly KeyStep[] {
+  if (step.kind === 'read') return [];
+  return [step.kind === 'cas' ? { kind: 'write', key: step.key, value: step.value } : step];
+}
+
 /** The elements that a read of a set or list shows. A key that was never written reads as nil. */
 export function elementsOf(value: Value): readonly Value[] {
   return value === null ? [] : (value as readonly Value[]);

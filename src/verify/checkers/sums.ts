@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
-import type { Witness } from './checker.ts';
+import { nameAlike, type Witness } from './checker.ts';
 import { countBefore } from '../../lib/sorted.ts';
 import type { TakenStep } from './subject.ts';
 import { describeOperation, ofKey } from './words.ts';
@@ -23,7 +23,7 @@ export function sumContradiction(
     const { low, high, ended } = bounds(operation);
     if (ended > 0) compared += 1;
     if (value >= low && value <= high) continue;
-    const last = adds.findLast(({ operation: add }) => add.outcome === 'ok' && add.end < operation.start);
+    const before = adds.map((add) => add.operation).filter(({ end }) => end < operation.start);
     const why =
       value < low
         ? `at least ${low} had been acknowledged${ofKey(key)} before it began`
@@ -31,7 +31,7 @@ export function sumContradiction(
     const found = {
       anomaly: value < low ? 'lost update' : 'more than was added',
       why: [`${describeOperation(operation)} is ${value < low ? 'too little' : 'too much'}: ${why}`],
-      operations: [...(last === undefined ? [] : [last.operation]), operation],
+      operations: [...nameAlike(before), operation],
     };
     return { found, compared };
   }

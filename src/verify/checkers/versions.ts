@@ -1,8 +1,9 @@
 import type { Operation } from '../history/operation.ts';
 import type { KeyStep } from '../history/steps.ts';
-import { formatValue, isSiblings, type Siblings, type Value } from '../history/value.ts';
+import { formatValue, isSiblings, type Value } from '../history/value.ts';
 import type { Subject } from './subject.ts';
 import { countBefore } from '../../lib/sorted.ts';
+import { entry } from './sweep.ts';
 
 /** A value of a key, its possible writes and their time. The initial value has the time -1. */
 export interface ValueVersion {
@@ -10,6 +11,8 @@ export interface ValueVersion {
   readonly value: Value;
   /** Empty if it is only the initial value, or if no operation wrote it. */
   readonly writers: readonly Operation[];
+  /** The number of its sources: its writes, and the beginning if it is the initial value. */
+  readonly count: number;
   /** The earliest start of these writes; of siblings, that of the newest one. */
   readonly from: number;
   /** The latest end of these writes. */
@@ -24,57 +27,109 @@ export function isOlder(a: ValueVersion, b: ValueVersion): boolean {
   return a.until < b.from;
 }
 
-/** The versions of registers, by key and value. */
+/** A version for each source of one value, in the order in which they began, and the latest end up to each. */
+interface Sources {
+  readonly each: ValueVersion[];
+  readonly ends: number[];
+}
+
+/** The sources that one read may show: the first ones of the value, and some that ran at the same time as the read. */
+export class AmbiguousVersion implements ValueVersion {
+  readonly key: string;
+  readonly value: Value;
+  readonly count: number;
+  readonly from: number;
+  readonly until: number;
+  readonly #all: Sources;
+  readonly #before: number;
+  readonly #during: readonly ValueVersion[];
+
+  constructor(all: Sources, before: number, during: readonly ValueVersion[]) {
+    this.#all = all;
+    this.#before = before;
+    this.#during = during;
+    ({ key: this.key, value: this.value, from: this.from } = this.source(0));
+    this.count = before + during.length;
+    this.until = during.reduce((last, { until }) => Math.max(last, until), all.ends[before - 1] ?? -1);
+  }
+
+  /** Made on demand, because thousands of reads can each have thousands of writers. */
+  get writers(): readonly Operation[] {
+    return [...this.#all.each.slice(0, this.#before), ...this.#during].flatMap(({ writers }) => writers);
+  }
+
+  source(index: number): ValueVersion {
+    return index < this.#before ? this.#all.each[index]! : this.#during[index - this.#before]!;
+  }
+
+  /** A number of sources, from the first one on, that had all ended before a moment. */
+  countEnded(moment: number): number {
+    return countBefore(this.#before, (i) => this.#all.ends[i]! >= moment);
+  }
+}
+
+/** The versions of registers, by key and value. Each source has one object, so that callers can compare them. */
 export class ValueVersions {
-  readonly #byKey = new Map<string, Map<string, ValueVersion>>();
+  readonly #byKey = new Map<string, Map<string, ValueVersion | Sources>>();
   readonly #writes = new Map<string, Operation[]>();
-  /** For each writer of a version, the latest end among the writers up to it. */
-  readonly #latestEnds = new Map<ValueVersion, readonly number[]>();
-  readonly #initial: Value;
+  readonly #steps: Subject['steps'];
+  readonly #initial: string;
+  #repeats = false;
 
   constructor({ operations, steps, initial }: Subject) {
-    this.#initial = initial;
+    this.#steps = steps;
+    this.#initial = formatValue(initial);
     for (const operation of operations) {
       if (operation.outcome === 'fail') continue;
       for (const step of steps[operation.id]!) {
         if (step.kind === 'read') continue;
         this.#add(step.key, step.value, operation);
-        if (operation.outcome !== 'ok') continue;
-        const acknowledged = this.#writes.get(step.key) ?? [];
-        acknowledged.push(operation);
-        this.#writes.set(step.key, acknowledged);
+        if (operation.outcome === 'ok') entry(this.#writes, step.key, () => []).push(operation);
       }
     }
   }
 
-  of(key: string, value: Value): ValueVersion {
-    if (isSiblings(value)) return this.#together(key, value);
-    return this.#byKey.get(key)?.get(formatValue(value)) ?? this.#unwritten(key, value);
+  /** Whether some value has several sources. */
+  get repeats(): boolean {
+    return this.#repeats;
   }
 
-  /** The `until` of a value for a read that ended at `readEnd`: a write that began later cannot be the one that it shows. */
-  findUntil(key: string, value: Value, readEnd: number): number {
-    const version = this.of(key, value);
-    const { writers, from, until } = version;
-    if (isSiblings(value) || from > readEnd) return until;
-    const begun = countBefore(writers.length, (i) => writers[i]!.start > readEnd);
-    if (begun === writers.length) return until;
-    let latest = -1;
-    const ends = this.#latestEnds.get(version) ?? writers.map(({ end }) => (latest = Math.max(latest, end)));
-    this.#latestEnds.set(version, ends);
-    return ends[begun - 1] ?? -1;
+  /**
+   * The version that an operation saw. A write that began after its end cannot be the source, and neither can its own
+   * writes from `step` on. If that leaves none, the first write of the value counts.
+   */
+  of(key: string, value: Value, read: Operation, step?: KeyStep): ValueVersion {
+    if (isSiblings(value)) {
+      return together(
+        key,
+        value,
+        value.siblings.map((one) => this.of(key, one, read, step)),
+      );
+    }
+    const text = formatValue(value);
+    const known = entry(this.#ofKey(key), text, () => this.#unwritten(key, value));
+    if (!('each' in known)) return known;
+    const { each } = known;
+    const begunBy = (moment: number): number => countBefore(each.length, (i) => each[i]!.from >= moment);
+    const before = begunBy(read.start);
+    const steps = this.#steps[read.id]!;
+    const own = steps
+      .slice(0, step === undefined ? undefined : steps.indexOf(step))
+      .filter((one) => one.kind !== 'read' && one.key === key && formatValue(one.value) === text).length;
+    const during = each
+      .slice(before, begunBy(read.end))
+      .filter(({ writers }, i) => writers[0] !== read || i < own);
+    return before + during.length > 1 ? new AmbiguousVersion(known, before, during) : (during[0] ?? each[0]!);
   }
 
-  /** Siblings are older than a version if all of them are, and newer than a version if one of them is. */
-  #together(key: string, value: Siblings): ValueVersion {
-    const each = value.siblings.map((one) => this.of(key, one));
-    return {
-      key,
-      value,
-      writers: each.flatMap(({ writers }) => writers),
-      from: Math.max(...each.map(({ from }) => from)),
-      until: Math.max(...each.map(({ until }) => until)),
-    };
+  /** The versions that an operation saw, in the order of its steps. */
+  shownIn(operation: Operation): readonly ValueVersion[] {
+    const versions: ValueVersion[] = [];
+    for (const step of this.#steps[operation.id]!) {
+      const shown = shownBy(step);
+      if (shown !== undefined) versions.push(this.of(step.key, shown, operation, step));
+    }
+    return versions;
   }
 
   /** Acknowledged writes of a key, in order of invocation. */
@@ -82,26 +137,24 @@ export class ValueVersions {
     return this.#writes.get(key) ?? [];
   }
 
-  get keys(): Iterable<string> {
-    return this.#byKey.keys();
+  #ofKey(key: string): Map<string, ValueVersion | Sources> {
+    return entry(this.#byKey, key, () => new Map<string, ValueVersion | Sources>());
   }
 
-  #add(key: string, value: Value, operation: Operation): void {
-    const versions = this.#byKey.get(key) ?? new Map<string, ValueVersion>();
-    this.#byKey.set(key, versions);
+  #add(key: string, value: Value, write: Operation): void {
+    const versions = this.#ofKey(key);
     const text = formatValue(value);
-    const known = versions.get(text) ?? (this.#isInitial(text) ? this.#unwritten(key, value) : undefined);
-    versions.set(text, {
-      key,
-      value,
-      writers: [...(known?.writers ?? []), operation],
-      from: Math.min(known?.from ?? Infinity, operation.start),
-      until: Math.max(known?.until ?? -Infinity, operation.end),
-    });
-  }
-
-  #isInitial(text: string): boolean {
-    return text === formatValue(this.#initial);
+    const version = { key, value, writers: [write], count: 1, from: write.start, until: write.end };
+    const known = versions.get(text) ?? (text === this.#initial ? this.#unwritten(key, value) : undefined);
+    if (known === undefined) {
+      versions.set(text, version);
+      return;
+    }
+    const sources = 'each' in known ? known : { each: [known], ends: [known.until] };
+    sources.each.push(version);
+    sources.ends.push(Math.max(sources.ends.at(-1)!, write.end));
+    versions.set(text, sources);
+    this.#repeats = true;
   }
 
   /**
@@ -109,9 +162,21 @@ export class ValueVersions {
    * with any other.
    */
   #unwritten(key: string, value: Value): ValueVersion {
-    const initial = this.#isInitial(formatValue(value));
-    return { key, value, writers: [], from: -1, until: initial ? -1 : Infinity };
+    const initial = formatValue(value) === this.#initial;
+    return { key, value, writers: [], count: initial ? 1 : 0, from: -1, until: initial ? -1 : Infinity };
   }
+}
+
+/** Siblings are older than a version if all of them are, and newer than a version if one of them is. */
+function together(key: string, value: Value, each: readonly ValueVersion[]): ValueVersion {
+  return {
+    key,
+    value,
+    writers: each.flatMap(({ writers }) => writers),
+    count: each.reduce((sum, { count }) => sum + count, 0),
+    from: Math.max(...each.map(({ from }) => from)),
+    until: Math.max(...each.map(({ until }) => until)),
+  };
 }
 
 /** The value of its key that a step showed; undefined: none. */

@@ -17,15 +17,7 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
   if (looks === null) return null;
   const versions = new ValueVersions(subject);
   const ancestry = new Ancestry(subject, versions);
-  const byKey = Map.groupBy(
-    looks.flatMap(({ read, missed }) =>
-      subject.steps[read.id]!.flatMap((step) => {
-        const value = shownBy(step);
-        return value === undefined ? [] : [{ read, missed, key: step.key, value }];
-      }),
-    ),
-    ({ key }) => key,
-  );
+  const byKey = Map.groupBy(looks, ({ step }) => step.key);
   const times: number[] = [];
   for (const [key, seen] of byKey) {
     const lastRead = seen.reduce((last, { read }) => Math.max(last, read.start), -1);
@@ -35,7 +27,10 @@ export function visibilityTimes(subject: Subject, outOfTime: OutOfTime): readonl
       .toSorted((a, b) => a.start - b.start);
     const stale = seen
       .filter(({ missed }) => missed > 0)
-      .map(({ read, value }) => ({ read, horizons: ancestry.horizonsOf(key, value) }))
+      .map(({ read, step }) => ({
+        read,
+        horizons: ancestry.horizonsOf(versions.of(key, shownBy(step)!, read, step), read),
+      }))
       .toSorted((a, b) => b.read.start - a.read.start);
     for (const [chain, own] of Map.groupBy(writes, (write) => ancestry.chainOf(key, write))) {
       if (outOfTime()) return null;

@@ -1,13 +1,11 @@
-import type { Operation } from '../history/operation.ts';
-import { formatValue } from '../history/value.ts';
-import { checkAtNodes, type Require, type Requirement } from './at-nodes.ts';
+import { describeOldRead, ShownAtNodes, writerOf } from './at-nodes.ts';
 import type { Checker } from './checker.ts';
 import { checkInCollections, type Demand, type KeyElements } from './in-collections.ts';
 import { isCollection } from './provenance.ts';
-import type { Subject } from './subject.ts';
-import { countBefore } from '../../lib/sorted.ts';
+import { SessionReads } from './session-reads.ts';
+import { alike, searchSources, type Objection, type RegisterRead, type SourceRule } from './source-search.ts';
 import { entry } from './sweep.ts';
-import { isOlder, shownBy, ValueVersions, type ValueVersion } from './versions.ts';
+import { ValueVersions } from './versions.ts';
 import { keyIs, describeOperation } from './words.ts';
 
 export const writesFollowReads: Checker = {
@@ -21,83 +19,59 @@ export const writesFollowReads: Checker = {
   check(subject, outOfTime) {
     return isCollection(subject.kind)
       ? checkInCollections(subject, demandsOf, outOfTime)
-      : checkAtNodes(subject, requirementOf(subject), outOfTime);
+      : searchSources(subject, new ValueVersions(subject), registerRule(), outOfTime);
   },
 };
 
-interface Read {
-  readonly operation: Operation;
-  readonly version: ValueVersion;
-}
-
-/** The reads of one key in a session. */
-interface KeyReads {
-  /** In the order in which they ended. */
-  readonly reads: Read[];
-  /** For each read: the one up to it whose version began last. */
-  readonly newest: Read[];
-  /** By value: the read of it that ended first. */
-  readonly first: Map<string, Read>;
-}
-
-function requirementOf(subject: Subject): Require {
-  const byKey = keyReads(subject);
-  return (shown, version) => {
-    let some: Requirement | null = null;
-    for (const [session, seen] of shown.bySession) {
-      const known = byKey.get(version.key)?.get(session);
-      if (known === undefined) continue;
-      // A session's write of this key comes after all versions that the session had read, whenever these were
-      // written.
-      const own = shown.byKey.get(version.key)?.get(session);
-      const same = known.first.get(formatValue(version.value));
-      const once = version.writers.length < 2 && version.writers[0] !== own;
-      if (own !== undefined && same !== undefined && once && same.operation.end < own.start) {
-        return requirement(own, same, true);
+function registerRule(): SourceRule {
+  const shown = new ShownAtNodes(({ session }) => session);
+  const known = new SessionReads();
+  return {
+    learn(read, trail) {
+      shown.learn(read, trail);
+      known.learn(read, trail);
+    },
+    limitsOf(read) {
+      const { key } = read.version;
+      let strictest: readonly [seen: RegisterRead, cause: RegisterRead] | undefined;
+      for (const seen of shown.before(read, null)) {
+        const cause = known.newest(writerOf(seen).session, key, seen.version.from);
+        if (cause !== undefined && cause.version.from > (strictest?.[1].version.from ?? -Infinity))
+          strictest = [seen, cause];
       }
-      const before = countBefore(known.reads.length, (i) => known.reads[i]!.operation.end >= seen.start);
-      const newest = known.newest[before - 1];
-      if (newest === undefined) continue;
-      if (isOlder(version, newest.version)) return requirement(seen, newest, true);
-      some ??= requirement(seen, newest, false);
-    }
-    return some;
+      if (strictest === undefined) return null;
+      const ofKey = shown.before(read, key);
+      return {
+        floor: strictest[1].version.from,
+        tooOld: () => objectTo(read, ...strictest, alike.later),
+        // A session's write of this key comes after all versions that the session had read, whenever these were written.
+        replaced(source) {
+          for (const seen of ofKey) {
+            const cause = known.first(writerOf(seen).session, source, seen.version.from);
+            if (cause !== undefined && seen.version !== source)
+              return objectTo(read, seen, cause, alike.none);
+          }
+          return null;
+        },
+      };
+    },
   };
 }
 
-function keyReads(subject: Subject): ReadonlyMap<string, ReadonlyMap<string, KeyReads>> {
-  const versions = new ValueVersions(subject);
-  const byKey = new Map<string, Map<string, KeyReads>>();
-  const byEnd = subject.operations
-    .filter(({ outcome }) => outcome === 'ok')
-    .toSorted((a, b) => a.end - b.end);
-  for (const operation of byEnd) {
-    for (const step of subject.steps[operation.id]!) {
-      const shown = shownBy(step);
-      if (shown === undefined) continue;
-      const bySession = entry(byKey, step.key, () => new Map<string, KeyReads>());
-      const { reads, newest, first } = entry(bySession, operation.session, () => ({
-        reads: [],
-        newest: [],
-        first: new Map(),
-      }));
-      const read = { operation, version: versions.of(step.key, shown) };
-      const before = newest.at(-1);
-      reads.push(read);
-      newest.push(before !== undefined && before.version.from >= read.version.from ? before : read);
-      entry(first, formatValue(shown), () => read);
-    }
-  }
-  return byKey;
-}
-
-function requirement(seen: Operation, { operation, version }: Read, broken: boolean): Requirement {
-  const is = keyIs(version.key, version.value);
+/** `seen` showed a write whose session had made the read `cause` before. */
+function objectTo(read: RegisterRead, seen: RegisterRead, cause: RegisterRead, scope: number): Objection {
+  const { key, value } = cause.version;
   return {
-    seen,
-    required: operation,
-    broken,
-    because: `before making it, its session had seen ${is} in ${describeOperation(operation)}`,
+    reads: [
+      [seen, alike.laterOfSession],
+      [cause, scope],
+    ],
+    why: () =>
+      describeOldRead(
+        read,
+        seen,
+        `before making it, its session had seen ${keyIs(key, value)} in ${describeOperation(cause.operation)}`,
+      ),
   };
 }
 

@@ -89,8 +89,8 @@ describe('the five examples of Bouajjani et al. 2017, figure 3', () => {
 
 describeTwins(causal, [
   [
-    'values that repeat do not say whose write was read',
-    'unknown',
+    'a read of a value that repeats may show any of its writes',
+    'valid',
     lanes`
       1: |- write x=1 -||- write x=1 -|
       2:                                |- read x → 1 -|`,

@@ -21,7 +21,7 @@ const histories = smallHistories({
 
 /** Acknowledged writes of its key that had ended before a read began, and are newer than what it saw. */
 function missedBy(read: Operation, { operations }: Subject, versions: ValueVersions): readonly Operation[] {
-  const { until } = versions.of(read.key!, read.output);
+  const { until } = versions.of(read.key!, read.output, read);
   return operations.filter(
     ({ f, key, outcome, start, end }) =>
       f === 'write' && key === read.key && outcome === 'ok' && end < read.start && start > until,

@@ -110,7 +110,7 @@ const missing = (read: Operation, subject: Subject, write: Operation): boolean =
   const [step] = subject.steps[write.id]!;
   if (step!.key !== key) return false;
   if (subject.kind === 'set') return !elementsOf(value).map(formatValue).includes(formatValue(step!.value));
-  return new ValueVersions(subject).of(key, value).until < write.start;
+  return new ValueVersions(subject).of(key, value, read).until < write.start;
 };
 
 function someReadMisses(subject: Subject): boolean {

@@ -226,9 +226,9 @@ describe('twins', () => {
     expect(anomalies(history)).toEqual(expected);
   });
 
-  test('a value that was written twice says nothing', () => {
+  test('an element that was appended twice has two copies', () => {
     const history = lanes`
       1: |- append x 1 -||- append x 1 -||- read x → [1] -|`;
-    expect(anomalies(history)[0]).toContain('unknown: a value was written twice');
+    expect(anomalies(history).map((anomaly) => anomaly === '-')).toEqual([true, true, true, false]);
   });
 });

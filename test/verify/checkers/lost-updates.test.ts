@@ -22,7 +22,7 @@ describeTwins(lostUpdates, [
   ],
   [
     'a value that came twice may have been read twice',
-    'unknown',
+    'valid',
     lanes`
       1: |- write x=1 -||- read x → 1, write x=2 -||- write x=1 -||- read x → 1, write x=3 -|`,
   ],

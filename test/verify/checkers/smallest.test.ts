@@ -167,9 +167,14 @@ test.for([
         expect(impossible(witness, kind)).toBe(true);
         // Several writes of one value can do what one at an unknown time cannot.
         if (shape[1].unique !== true) return;
-        const fewer = witness.map((left) => witness.filter((one) => one !== left));
+        // The writes of what the others saw are named too, although the contradiction holds without them.
+        const isSource = ({ f, key, input }: Operation): boolean =>
+          f !== 'read' &&
+          witness.some((one) => one.f === 'read' && one.key === key && [one.output].flat().includes(input));
+        const core = witness.filter((one) => !isSource(one));
+        const fewer = core.map((left) => witness.filter((one) => one !== left));
         const pairs = all.flatMap((a, i) => all.slice(i + 1).map((b) => [a, b]));
-        const smaller = witness.length === 3 ? pairs : fewer;
+        const smaller = core.length === 3 ? pairs : fewer;
         for (const some of smaller.filter((one) => one.every(({ outcome }) => outcome !== 'fail'))) {
           expect(impossible(some, kind), JSON.stringify({ witness, some })).toBe(false);
         }

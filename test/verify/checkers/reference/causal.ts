@@ -4,10 +4,14 @@ import { formatValue, type Value } from '../../../../src/verify/history/value.ts
 
 /**
  * Causal consistency as it is defined (Bouajjani et al. 2017, definition 1): for each read there is an order of all that
- * came causally before it which explains it. `converge`: one order of all writes explains every read, each by those
- * writes in it that came before. Operations have one step each.
+ * came causally before it which explains it. `causal-convergence`: one order of all writes explains every read, each by those
+ * writes in it that came before. `causal-memory`: the order for a read also explains the earlier reads of its session.
+ * Operations have one step each, and values are unique.
  */
-export function isCausal(subject: Subject, converge: boolean): boolean {
+export function isCausal(
+  subject: Subject,
+  claim: 'causal' | 'causal-convergence' | 'causal-memory',
+): boolean {
   const { kind, steps, initial } = subject;
   const isCollection = kind === 'set' || kind === 'list';
   const all = subject.operations.filter(({ id, outcome }) => outcome !== 'fail' && steps[id]!.length > 0);
@@ -36,7 +40,21 @@ export function isCausal(subject: Subject, converge: boolean): boolean {
     if (kind === 'set') return values.toSorted().join(' ') === shown.toSorted().join(' ');
     return values.slice(isCollection ? 0 : -1).join(' ') === shown.join(' ');
   };
-  if (converge) return someOrder(writes, before, (order) => reads.every((read) => explains(order, read)));
+  if (claim === 'causal-memory') {
+    return [...Map.groupBy(reads, ({ session }) => session).values()].every((own) => {
+      const past = writes.filter((write) => before(write, own.at(-1)!));
+      return someOrder([...past, ...own], before, (order) =>
+        own.every((read) => {
+          const last = order
+            .slice(0, order.indexOf(read))
+            .findLast((one) => !isRead(one) && step(one).key === step(read).key);
+          return step(read).value === (last === undefined ? initial : step(last).value);
+        }),
+      );
+    });
+  }
+  if (claim === 'causal-convergence')
+    return someOrder(writes, before, (order) => reads.every((read) => explains(order, read)));
   return reads.every((read) => {
     const past = writes.filter((write) => before(write, read) && step(write).key === step(read).key);
     return someOrder(past, before, (order) => explains(order, read));

@@ -5,10 +5,10 @@ import type { Rng } from '../../../../src/lib/rng.ts';
 
 export interface SessionShape {
   readonly kind: Extract<SubjectKind, 'register' | 'cas-register' | 'set' | 'list'>;
-  /** Some operations read or write several keys. */
-  readonly transactions: boolean;
-  /** Now and then a value is written again. */
-  readonly repeats: boolean;
+  /** The share of operations that have several steps. */
+  readonly transactions: number;
+  /** In the end, each key is read at each replica. */
+  readonly finalReads?: true;
   /** How many operations, at least and at most. */
   readonly length: readonly [number, number];
 }
@@ -32,7 +32,7 @@ interface Open {
 
 const writes = { register: 'write', 'cas-register': 'write', set: 'add', list: 'append' } as const;
 const outcomes: readonly OperationOutcome[] = [
-  ...Array.from({ length: 14 }, () => 'ok' as const),
+  ...Array.from({ length: 10 }, () => 'ok' as const),
   'info',
   'fail',
 ];
@@ -40,29 +40,31 @@ const outcomes: readonly OperationOutcome[] = [
 /**
  * Users who read and write at one or two replicas of one to three keys. Depending on the history a user stays at one
  * replica or changes, replicas lag or not, and apply writes in their order or in any. In most histories some reads show no replica at
- * all, but some of the writes there were.
+ * all, but some of the writes there were. In three of four histories values repeat, and registers are deleted.
  */
-export function randomSessions(rng: Rng, { kind, transactions, repeats, length }: SessionShape): History {
-  const keys = ['x', 'y', 'z'].slice(0, rng.pick([1, 2, 2, 3]));
+export function randomSessions(rng: Rng, { kind, transactions, length, finalReads }: SessionShape): History {
+  const keys = ['x', 'y', 'z'].slice(0, rng.pick([1, 1, 2, 2, 3]));
   const nodes: readonly Replica[] = Array.from({ length: rng.between(1, 2) }, () => []);
-  const [users, stays, inOrder] = [rng.between(2, 3), rng.chance(0.5), rng.chance(0.6)];
+  const [users, stays, inOrder] = [rng.between(1, 3), rng.chance(0.5), rng.chance(0.6)];
   const [named, catchesUp, count] = [rng.chance(0.9), rng.pick([0.3, 0.6, 1]), rng.between(...length)];
   const lost = rng.pick([0, 0.2, 0.6]);
-  const again = repeats && rng.chance(0.3);
+  const again = rng.pick([0, 0.6, 1, 1]);
+  const few = kind.endsWith('register') ? [1, 2, null] : [1, 2, 3];
   const log: Entry[] = [];
   const open: Open[] = [];
   const operations: Operation[] = [];
   let fresh = 0;
   const plan = (replica: Replica): readonly Step[] =>
-    Array.from({ length: transactions && rng.chance(0.4) ? rng.between(2, 3) : 1 }, (): Step => {
+    Array.from({ length: rng.chance(transactions) ? rng.between(2, 3) : 1 }, (): Step => {
       const key = rng.pick(keys);
       if (rng.chance(0.55)) return ['read', key, null];
-      const value = again && rng.chance(0.4) ? rng.between(1, 3) : (fresh += 1) + 3;
+      const value = rng.chance(again) ? rng.pick(few) : (fresh += 1) + 3;
       if (kind === 'cas-register' && rng.chance(0.5))
         return ['cas', key, [stateOf(replica, key, kind), value]];
       return [writes[kind], key, value];
     });
-  for (let place = 0; operations.length < count || open.length > 0; place += 1) {
+  let place = 0;
+  for (; operations.length < count || open.length > 0; place += 1) {
     for (const replica of nodes) if (rng.chance(catchesUp)) apply(replica, log, inOrder ? null : rng);
     const process = rng.below(users);
     const at = open.findIndex((one) => one.process === process);
@@ -91,6 +93,19 @@ export function randomSessions(rng: Rng, { kind, transactions, repeats, length }
     if (outcome === 'ok' || (outcome === 'info' && rng.chance(0.5))) log.push(...entries);
     if (outcome !== 'info') operations[one.id] = completed(operations[one.id]!, outcome, output, place);
   }
+  for (const [node, replica] of finalReads === true ? nodes.entries() : []) {
+    for (let left = rng.chance(0.5) ? log.length : 0; left > 0; left -= 1) apply(replica, log, null);
+    for (const key of keys) {
+      const read: readonly Step[] = [['read', key, stateOf(replica, key, kind)]];
+      const begun = invoked(
+        { id: operations.length, process: users, node, plan: read },
+        `n${node + 1}`,
+        place,
+      );
+      operations.push({ ...completed(begun, 'ok', read, place + 1), final: true });
+      place += 2;
+    }
+  }
   return { header: {}, operations, keyed: false };
 }
 
@@ -102,7 +117,8 @@ function apply(replica: Replica, log: readonly Entry[], rng: Rng | null): void {
 
 function stateOf(replica: Replica, key: string, kind: SubjectKind): Value {
   const values = replica.filter((entry) => entry.key === key).map(({ value }) => value);
-  return kind === 'set' || kind === 'list' ? values : (values.at(-1) ?? null);
+  if (kind === 'set') return [...new Set(values)];
+  return kind === 'list' ? values : (values.at(-1) ?? null);
 }
 
 function invoked({ id, process, plan }: Open, node: string | null, place: number): Operation {
@@ -134,7 +150,9 @@ function completed(
 
 function contentOf(steps: readonly Step[]): Pick<Operation, 'f' | 'key' | 'input' | 'output'> {
   const [only] = steps as readonly [Step];
-  if (steps.length === 1) return { f: only[0], key: only[1], input: only[2], output: only[2] };
+  const isDelete = only[0] === 'write' && only[2] === null;
+  if (steps.length === 1)
+    return { f: isDelete ? 'delete' : only[0], key: only[1], input: only[2], output: only[2] };
   const micro = steps.map(([f, key, value]): Value => [
     f === 'read' ? 'r' : f === 'write' ? 'w' : f,
     key,

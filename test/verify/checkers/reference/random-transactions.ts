@@ -18,7 +18,8 @@ interface Open {
 
 /**
  * Two to five transactions on one to three keys, by a store of one of four kinds. It keeps the level it is made for, and
- * so does about half of the histories; in the others a read or two then shows something else.
+ * so does about half of the histories; in the others a read or two then shows something else. In two of three histories
+ * values repeat, and registers are deleted.
  */
 export function randomTransactions(rng: Rng, model: Model): History {
   const keys = ['x', 'y', 'z'].slice(0, rng.between(1, 3));
@@ -28,6 +29,8 @@ export function randomTransactions(rng: Rng, model: Model): History {
   const states: State[] = [new Map()];
   const open: Open[] = [];
   const operations: Operation[] = [];
+  const again = rng.pick([0, 0.4, 0.8]);
+  const few = model === 'list' ? [1, 2, 3] : [1, 2, null];
   let fresh = 0;
   for (let place = 0; operations.length < count || open.length > 0; place += 1) {
     const process = rng.below(processes);
@@ -39,7 +42,7 @@ export function randomTransactions(rng: Rng, model: Model): History {
         return [
           write ? (model === 'list' ? 'append' : 'w') : 'r',
           rng.pick(keys),
-          write ? (fresh += 1) : null,
+          write ? (rng.chance(again) ? rng.pick(few) : (fresh += 1)) : null,
         ];
       });
       open.push({ id: operations.length, process, begun: states.length - 1, plan });
@@ -58,7 +61,7 @@ export function randomTransactions(rng: Rng, model: Model): History {
     if (outcome !== 'info') operations[id] = completed(operations[id]!, outcome, done.output, place);
   }
   const history = { header: {}, operations, keyed: false };
-  return rng.chance(0.4) ? history : mutated(history, rng, fresh);
+  return rng.chance(0.4) ? history : mutated(history, rng, Math.max(1, fresh));
 }
 
 const outcomes: readonly OperationOutcome[] = [
@@ -82,7 +85,7 @@ function carriedOut(
     if (f === 'r') {
       const written = own.get(key) ?? [];
       const before = read().get(key) ?? null;
-      if (model === 'register') return [f, key, written.at(-1) ?? before];
+      if (model === 'register') return [f, key, written.length > 0 ? written.at(-1)! : before];
       return [f, key, [...((before ?? []) as readonly Value[]), ...written]];
     }
     own.set(key, [...(own.get(key) ?? []), value]);

@@ -18,7 +18,7 @@ interface Write {
 
 /**
  * The guarantees of sessions as their sentences say them: every read beside every other operation. Slow, and without
- * any cleverness to be wrong about.
+ * any cleverness to be wrong about. Values must be unique: see `someSources`.
  */
 export class Sessions {
   readonly #subject: Subject;
@@ -48,11 +48,20 @@ export class Sessions {
 
   /** A session reads a version that is older than its own write before, or without what it had added. */
   get readsOwnWrites(): boolean {
+    return this.#showsWrites(isEarlier);
+  }
+
+  /** The same for the acknowledged writes of all sessions. */
+  get readsFresh(): boolean {
+    return this.#showsWrites(isAcknowledgedBefore);
+  }
+
+  #showsWrites(isDue: (write: Operation, read: Operation) => boolean): boolean {
     return !this.#reads.some((read) =>
       this.#writes.some(
         (write) =>
           write.key === read.key &&
-          isEarlier(write.operation, read.operation) &&
+          isDue(write.operation, read.operation) &&
           (this.#isCollection
             ? !elements(read.value).includes(write.text)
             : this.#isOlderThanWrite(read, write.operation)),
@@ -102,7 +111,7 @@ export class Sessions {
             // The writer's own write to the same key replaced the value that it had read.
             (laterKey === last.key &&
               formatValue(read.value) === formatValue(last.value) &&
-              this.#writersOf(last).every((writer, _, all) => all.length === 1 && writer !== later))),
+              this.#writersOf(last).every((writer) => writer !== later))),
       ),
     );
   }
@@ -126,7 +135,6 @@ export class Sessions {
       );
     }
     return this.#writes.some(({ operation: earlier, key, text }) => {
-      if (this.#writersOf({ key, value: text }, true).length > 1) return false;
       const isDue = (later: Operation): boolean => later !== earlier && isBefore(earlier, later, text, key);
       return this.#reads.some((read) => {
         if (read.key !== key) return false;
@@ -165,8 +173,7 @@ export class Sessions {
   }
 
   #onlyWriterOf(key: string, text: string): readonly Operation[] {
-    const writers = this.#writersOf({ key, value: text }, true);
-    return writers.length === 1 ? writers : [];
+    return this.#writersOf({ key, value: text }, true);
   }
 
   #writersOf({ key, value }: { key: string; value: Value }, isText = false): readonly Operation[] {
@@ -190,12 +197,9 @@ export class Sessions {
     return !isInitial && writers.length > 0 && writers.every((writer) => this.#isOlderThanWrite(a, writer));
   }
 
-  /** The value was written once, and the session saw it, then another, then it again. */
+  /** The session saw the value, then another, then it again. */
   #wasReplaced(first: Read, last: Read): boolean {
-    const isInitial = formatValue(last.value) === formatValue(this.#subject.initial);
-    const once = this.#writersOf(last).length === (isInitial ? 0 : 1);
     return (
-      once &&
       formatValue(first.value) === formatValue(last.value) &&
       this.#reads.some(
         (between) =>

@@ -1,70 +1,101 @@
-import type { Checker } from '../../../../src/verify/checkers/checker.ts';
-import type { Subject } from '../../../../src/verify/checkers/subject.ts';
-import { causal } from '../../../../src/verify/checkers/causal.ts';
-import { causalConvergence } from '../../../../src/verify/checkers/causal-convergence.ts';
-import { consistentPrefix } from '../../../../src/verify/checkers/consistent-prefix.ts';
-import { monotonicReads } from '../../../../src/verify/checkers/monotonic-reads.ts';
-import { monotonicWrites } from '../../../../src/verify/checkers/monotonic-writes.ts';
-import { readYourWrites } from '../../../../src/verify/checkers/read-your-writes.ts';
-import { writesFollowReads } from '../../../../src/verify/checkers/writes-follow-reads.ts';
-import { readCommitted } from '../../../../src/verify/checkers/read-committed.ts';
-import { serializable } from '../../../../src/verify/checkers/serializable.ts';
-import { snapshotIsolation } from '../../../../src/verify/checkers/snapshot-isolation.ts';
-import { strictSerializable } from '../../../../src/verify/checkers/strict-serializable.ts';
-import { someCommitsExplain, type Isolation } from './commits.ts';
-import type { Suite } from './comparison.ts';
+import { checkers } from '../../../../src/verify/checkers/checkers.ts';
+import { subjectOf, type Subject } from '../../../../src/verify/checkers/subject.ts';
+import { inRealTime, inSession, someOrderExplains } from '../brute.ts';
 import { isCausal } from './causal.ts';
-import { randomSessions } from './random-sessions.ts';
-import { Sessions } from './sessions.ts';
+import { someCommitsExplain } from './commits.ts';
+import type { Claim, Suite } from './comparison.ts';
+import { hasConverged, keepsUpdates, keepsWrites } from './ends.ts';
+import { randomSessions, type SessionShape } from './random-sessions.ts';
 import { randomTransactions } from './random-transactions.ts';
+import { Sessions } from './sessions.ts';
+import { countSources, someSources } from './sources.ts';
 
-const levels: readonly (readonly [Isolation, Checker])[] = [
-  ['read-committed', readCommitted],
-  ['snapshot-isolation', snapshotIsolation],
-  ['serializable', serializable],
-  ['strict-serializable', strictSerializable],
+function claim(name: string, isValid: (subject: Subject) => boolean): Claim {
+  return { checker: checkers.find((one) => one.name === name)!, isValid };
+}
+
+/** A history with more ways to match reads with writes takes the reference too long, and another one is drawn. */
+const sourcesMax = 64;
+
+/** `isTimed`: the argument of `someSources`, if the claims use it. */
+function sessionSuite(shape: SessionShape, claims: readonly Claim[], isTimed?: boolean): Suite {
+  const { kind } = shape;
+  return {
+    kind,
+    claims: claims.filter(({ checker }) => checker.takes.includes(kind)),
+    history(rng) {
+      for (;;) {
+        const history = randomSessions(rng, shape);
+        if (isTimed === undefined || countSources(subjectOf(history, { kind }), isTimed) <= sourcesMax)
+          return history;
+      }
+    },
+  };
+}
+
+const kinds = ['register', 'cas-register', 'list', 'set'] as const;
+const hasTransactions = (kind: string): boolean => kind === 'register' || kind === 'list';
+
+const guarantees = (
+  [
+    ['read-your-writes', 'readsOwnWrites'],
+    ['monotonic-reads', 'readsMonotonically'],
+    ['monotonic-writes', 'writesMonotonically'],
+    ['writes-follow-reads', 'writesFollowReads'],
+    ['consistent-prefix', 'showsPrefixes'],
+    ['staleness', 'readsFresh'],
+  ] as const
+).map(([name, holds]) =>
+  claim(name, (subject) => someSources(subject, true, (unique) => new Sessions(unique)[holds])),
+);
+
+const causes = (['causal', 'causal-convergence', 'causal-memory'] as const).map((name) =>
+  claim(name, (subject) => someSources(subject, false, (unique) => isCausal(unique, name))),
+);
+
+const levels = (['read-committed', 'snapshot-isolation', 'serializable', 'strict-serializable'] as const).map(
+  (name) => claim(name, (subject) => someCommitsExplain(subject, name)),
+);
+
+const orders = [
+  claim('linearizable', (subject) => someOrderExplains(subject, inRealTime)),
+  claim('sequential', (subject) => someOrderExplains(subject, inSession)),
 ];
 
-const isolation = (['list', 'register'] as const).map((kind): Suite => ({
-  kind,
-  history: (rng) => randomTransactions(rng, kind),
-  claims: levels.map(([level, checker]) => ({
-    checker,
-    isValid: (subject) => someCommitsExplain(subject, level),
+const ends = [claim('lost-writes', keepsWrites), claim('convergence', hasConverged)];
+
+const updates = claim('lost-updates', (subject) =>
+  subject.kind === 'list' ? keepsUpdates(subject) : someSources(subject, true, keepsUpdates),
+);
+
+export const suites: readonly Suite[] = [
+  ...kinds.map((kind) =>
+    sessionSuite({ kind, transactions: hasTransactions(kind) ? 0.2 : 0, length: [6, 14] }, guarantees, true),
+  ),
+  ...(['register', 'list', 'set'] as const).map((kind) =>
+    sessionSuite({ kind, transactions: 0, length: [5, 9] }, causes, false),
+  ),
+  ...(['list', 'register'] as const).map((kind): Suite => ({
+    kind,
+    history: (rng) => randomTransactions(rng, kind),
+    claims: levels,
   })),
-  witnessIsEnough: true,
-}));
-
-/** Sets and lists take an element once; registers are written the same value now and then. */
-const sessions = (['list', 'set', 'register', 'cas-register'] as const).map((kind): Suite => ({
-  kind,
-  history: (rng) =>
-    randomSessions(rng, {
-      kind,
-      transactions: kind === 'register' || kind === 'list',
-      repeats: kind.endsWith('register'),
-      length: [10, 20],
-    }),
-  claims: [
-    { checker: readYourWrites, isValid: (subject) => new Sessions(subject).readsOwnWrites },
-    { checker: monotonicReads, isValid: (subject) => new Sessions(subject).readsMonotonically },
-    { checker: monotonicWrites, isValid: (subject) => new Sessions(subject).writesMonotonically },
-    { checker: writesFollowReads, isValid: (subject) => new Sessions(subject).writesFollowReads },
-    { checker: consistentPrefix, isValid: (subject) => new Sessions(subject).showsPrefixes },
-  ],
-  witnessIsEnough: false,
-}));
-
-const causes = (['list', 'register', 'set'] as const).map((kind): Suite => ({
-  kind,
-  history: (rng) => randomSessions(rng, { kind, transactions: false, repeats: false, length: [6, 10] }),
-  claims: [
-    { checker: causal, isValid: (subject) => isCausal(subject, false) },
-    ...(kind === 'set'
-      ? []
-      : [{ checker: causalConvergence, isValid: (subject: Subject) => isCausal(subject, true) }]),
-  ],
-  witnessIsEnough: false,
-}));
-
-export const suites: readonly Suite[] = [...isolation, ...sessions, ...causes];
+  ...kinds.map((kind) => sessionSuite({ kind, transactions: 0, length: [4, 8] }, orders)),
+  ...kinds.map((kind) =>
+    sessionSuite(
+      { kind, transactions: hasTransactions(kind) ? 0.2 : 0, length: [3, 7], finalReads: true },
+      ends,
+    ),
+  ),
+  ...(['register', 'cas-register', 'list'] as const).map((kind) =>
+    sessionSuite(
+      {
+        kind,
+        transactions: hasTransactions(kind) ? 0.8 : 0,
+        length: hasTransactions(kind) ? [3, 7] : [6, 14],
+      },
+      [updates],
+      true,
+    ),
+  ),
+];

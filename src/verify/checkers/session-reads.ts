@@ -1,0 +1,26 @@
+import { Timeline, type RegisterRead, type Trail } from './source-search.ts';
+import { entry } from './sweep.ts';
+import type { ValueVersion } from './versions.ts';
+
+/** What each session has read of each register. */
+export class SessionReads {
+  /** By key or by source, and then by session. */
+  readonly #timelines = new Map<string | ValueVersion, Map<string, Timeline>>();
+
+  learn(read: RegisterRead, trail: Trail): void {
+    for (const about of [read.version.key, read.version]) {
+      const bySession = entry(this.#timelines, about, () => new Map<string, Timeline>());
+      entry(bySession, read.operation.session, () => new Timeline()).addIfNewer(read, trail);
+    }
+  }
+
+  /** Of the reads that had ended before a moment, the one whose source began last. */
+  newest(session: string, key: string, moment: number): RegisterRead | undefined {
+    return this.#timelines.get(key)?.get(session)?.before(moment);
+  }
+
+  /** The first read of a source, if it had ended before a moment. */
+  first(session: string, source: ValueVersion, moment: number): RegisterRead | undefined {
+    return this.#timelines.get(source)?.get(session)?.before(moment);
+  }
+}
