@@ -130,6 +130,15 @@ describe('check', () => {
     });
   });
 
+  test('a history that does not fit in memory is exit 3, with advice', async () => {
+    const input = `{:type :invoke :process 0 :f :write :value [${'[0]'.repeat(1e6)}]}`;
+    const env = { NODE_OPTIONS: '--max-old-space-size=24' };
+    expect(await shell().run(['check', '-'], { input, env })).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining('24 MiB'),
+    });
+  });
+
   test('a long search is interrupted at once', async () => {
     const own = shell();
     // Concurrent writes, no value unique, and a read that none of their orders explains.

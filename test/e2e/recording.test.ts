@@ -118,7 +118,10 @@ test('a copy equals the recording and has no secret; damaged files give gaps', a
 
   for (const name of files.filter((one) => one.endsWith('.ndjson')))
     appendFileSync(join(copy, name), '{"torn');
-  expect(whole(readRecording(copy))).toEqual(whole(original));
+  const gaps = ['l1', 'manual'].map(
+    (name) => `The last line of the history ${name} is incomplete, and left out.`,
+  );
+  expect(whole(readRecording(copy))).toEqual({ ...whole(original), gaps });
 
   const damage = (name: string, change: (path: string) => void): Recording => {
     const to = createCopy();

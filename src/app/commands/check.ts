@@ -42,6 +42,7 @@ export const checkCommand = defineCommand({
     '`--json`: `claims[].promise` has `state` (promised, allowed, unknown) and `why`. It is null if --as names the claims, or if nothing was promised.',
     'If `lost-writes` is violated, the report lists each lost write; `--json` has them in `claims[].lost`.',
     'Keys of different kinds, such as registers and counters, are checked separately: `claims[].keys` names the keys that were checked together.',
+    'The report counts the lines that are no operations: those of a nemesis, comments, and other messages in a log (`skipped` in `--json`). A process can be a number or a name.',
     'If the time budget ends before the answer is certain, the answer is "unknown".',
   ],
   args: {

@@ -13,7 +13,7 @@ export function readRecordedHistories(dir: string, gaps: string[]): readonly Rec
   ];
   return files
     .flatMap(({ path, name }) => {
-      const read = readOne(path, name);
+      const read = readOne(path, name, gaps);
       if (typeof read === 'string') {
         gaps.push(`The history ${name} is left out, because ${read}.`);
         return [];
@@ -28,7 +28,7 @@ function listHistories(dir: string): readonly string[] {
 }
 
 /** Returns the reason if the history is of no use. */
-function readOne(path: string, name: string): RecordedHistory | string {
+function readOne(path: string, name: string, gaps: string[]): RecordedHistory | string {
   const whole = readTextOrNull(path);
   if (whole === null) return 'its file is too large, or cannot be read';
   // A command may be writing the last line just now.
@@ -38,7 +38,10 @@ function readOne(path: string, name: string): RecordedHistory | string {
   const beganMs = header?.beganMs ?? (name === manualHistory && header !== null ? 0 : null);
   if (typeof beganMs !== 'number') return 'its first line does not say when it began';
   try {
-    return { name, text, history: readHistory(text, 'ndjson'), beganMs };
+    const history = readHistory(text, 'ndjson');
+    if (whole.slice(text.length).trim() !== '')
+      gaps.push(`The last line of the history ${name} is incomplete, and left out.`);
+    return { name, text, history, beganMs };
   } catch (error) {
     if (error instanceof HistoryMistake) return `line ${error.line} of its file is damaged`;
     throw error;

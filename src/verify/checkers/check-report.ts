@@ -9,7 +9,9 @@ import { promisesOf } from './promises.ts';
 import { initialValueShown } from './provenance.ts';
 import { kinds, subjectOf, type SubjectKind, type Subject } from './subject.ts';
 import { labelOf, nounFor } from './words.ts';
-import type { Operation, OperationOutcome } from '../history/operation.ts';
+import { HistoryMistake } from '../history/mistake.ts';
+import type { SkippedLines } from '../history/skipped.ts';
+import type { Header, Operation, OperationOutcome } from '../history/operation.ts';
 import { readHistory, type HistoryFormat } from '../history/read-history.ts';
 import type { Value } from '../history/value.ts';
 import { writeElle } from '../history/write-elle.ts';
@@ -76,6 +78,8 @@ export interface CheckReport {
   readonly keyed: boolean;
   /** The last line is incomplete, because the process that wrote it was killed. */
   readonly torn: boolean;
+  /** The lines that are no operations of clients, by kind. */
+  readonly skipped: readonly SkippedLines[];
   /** As the load measured it; empty in other histories. */
   readonly visibleAt: readonly ReplicaVisibility[];
   readonly operations: Readonly<Record<OperationOutcome, number>>;
@@ -102,6 +106,7 @@ export function checkHistory(
   progress: (line: string) => void,
 ): { readonly report: CheckReport; readonly exported: string | null } {
   const history = readHistory(request.text, request.format ?? undefined);
+  requireKnownNames(history.header, request);
   const kind = request.kind ?? kinds.find((one) => one === history.header.model);
   const options = {
     ...(kind === undefined ? {} : { kind }),
@@ -126,7 +131,8 @@ export function checkHistory(
     progress(`checking ${checker.name}`);
     const promise = promisedBy?.(checker.name) ?? null;
     const judged = promise?.inTheEnd === true ? inTheEnd(subject) : subject;
-    return { ...claimOf(checker, promise, judged, request.budgetMs, now), keys };
+    const claim = { ...claimOf(checker, promise, judged, request.budgetMs, now), keys };
+    return claim.verdict === 'valid' && history.lacksOutcome === true ? { ...claim, ...tornClaim } : claim;
   });
   const outcomes = { ok: 0, fail: 0, info: 0 };
   for (const { outcome } of history.operations) outcomes[outcome] += 1;
@@ -139,6 +145,7 @@ export function checkHistory(
     keyed: history.keyed,
     visibleAt: readVisibility(history.happened ?? []),
     torn: history.torn ?? false,
+    skipped: history.skipped ?? [],
     operations: outcomes,
     keys: unjudged.length + new Set(subjects.flatMap(({ steps }) => steps.flat().map(({ key }) => key))).size,
     unjudged,
@@ -150,6 +157,23 @@ export function checkHistory(
     claims,
   };
   return { report, exported };
+}
+
+const tornClaim = {
+  verdict: 'unknown',
+  seen: null,
+  reason: 'the incomplete last line could violate it; it holds for a copy of the file without that line',
+} as const;
+
+/** A name that is not known would leave a claim unchecked, or check the keys as another type. */
+function requireKnownNames({ model, claims }: Header, request: CheckRequest): void {
+  if (request.kind === null && model !== undefined && !kinds.some((kind) => kind === model)) {
+    throw new HistoryMistake(1, `model is ${model}; expected one of ${kinds.join(', ')}`);
+  }
+  const names: readonly string[] = checkers.map(({ name }) => name);
+  const other = request.claims === null ? claims?.find((name) => !names.includes(name)) : undefined;
+  if (other !== undefined)
+    throw new HistoryMistake(1, `claims has ${other}; expected some of ${names.join(', ')}`);
 }
 
 /** Claims that are true for all keys together if they are true for each key. */

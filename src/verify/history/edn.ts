@@ -1,4 +1,5 @@
-import { HistoryMistake } from './mistake.ts';
+import { describeSize, inputLimits } from '../../lib/input-limits.ts';
+import { HistoryMistake, nestedTooDeep } from './mistake.ts';
 import type { Value } from './value.ts';
 
 /** A form and the line it begins on. */
@@ -26,11 +27,17 @@ export function readEdn(text: string): readonly Form[] {
   }
 }
 
-/** Reads a single value. */
-export function readEdnValue(text: string): Value {
-  return new EdnReader(text).read();
+/** Reads a single value. `mayGoOn`: other text may follow it. */
+export function readEdnValue(text: string, mayGoOn = false): Value {
+  const reader = new EdnReader(text);
+  const value = reader.read();
+  if (mayGoOn) return value;
+  reader.skip();
+  if (!reader.atEnd) throw new HistoryMistake(reader.line, 'something follows the value; expected its end');
+  return value;
 }
 
+const operationFields = new Set(['type', 'process', 'f', 'key', 'value']);
 const closers: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}' };
 const number = /^[+-]?(\d+)(N|(\.\d*)?([eE][+-]?\d+)?M?|\/\d+)$/;
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f' };
@@ -42,10 +49,13 @@ class EdnReader {
   readonly #tag = /#[^\s,;"()[\]{}]+[\s,]*(?=[[(])/y;
   #at = 0;
   #line = 1;
-  #counted = 0;
+  /** The end of the line that `#line` counts; -1: it is the last one. */
+  #lineEnd: number;
+  #depth = 0;
 
   constructor(text: string) {
     this.#text = text;
+    this.#lineEnd = text.indexOf('\n');
   }
 
   get atEnd(): boolean {
@@ -54,10 +64,9 @@ class EdnReader {
 
   /** The line of the next character. */
   get line(): number {
-    for (let next = this.#text.indexOf('\n', this.#counted); next >= 0 && next < this.#at;) {
+    while (this.#lineEnd >= 0 && this.#lineEnd < this.#at) {
       this.#line += 1;
-      this.#counted = next + 1;
-      next = this.#text.indexOf('\n', this.#counted);
+      this.#lineEnd = this.#text.indexOf('\n', this.#lineEnd + 1);
     }
     return this.#line;
   }
@@ -97,7 +106,16 @@ class EdnReader {
     return forms;
   }
 
+  /** Tags and `#_` count as levels too, because they also recurse. */
   read(): Value {
+    if (this.#depth > inputLimits.history.depth) throw nestedTooDeep(this.line);
+    this.#depth += 1;
+    const value = this.#form();
+    this.#depth -= 1;
+    return value;
+  }
+
+  #form(): Value {
     this.skip();
     const char = this.#text[this.#at];
     if (char === undefined) throw new HistoryMistake(this.line, 'the file ends here; expected a value');
@@ -121,10 +139,17 @@ class EdnReader {
     const items = this.#list('}');
     if (items.length % 2 === 1)
       throw new HistoryMistake(line, 'a map has a key without a value; expected pairs');
-    const fields: [string, Value][] = [];
+    const fields = new Map<string, Value>();
     for (let i = 0; i < items.length; i += 2) {
       const name = items[i]!;
-      fields.push([typeof name === 'string' ? name : JSON.stringify(name), items[i + 1]!]);
+      const text = typeof name === 'string' ? name : JSON.stringify(name);
+      // Each level of maps within keys doubles the escapes.
+      if (typeof name !== 'string' && text.length > inputLimits.key.bytes)
+        throw new HistoryMistake(line, describeSize(inputLimits.key));
+      if (fields.has(text) && operationFields.has(text)) {
+        throw new HistoryMistake(line, `a map has :${text} twice; expected each key once`);
+      }
+      fields.set(text, items[i + 1]!);
     }
     return Object.fromEntries(fields);
   }

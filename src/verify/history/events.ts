@@ -35,7 +35,7 @@ function eventOf({ value: form, line }: Form): HistoryEvent {
   }
   const isClient = typeof process === 'number';
   if (!isClient && typeof process !== 'string') {
-    throw new HistoryMistake(line, `process is ${shortText(process)}; expected a number`);
+    throw new HistoryMistake(line, `process is ${shortText(process)}; expected a number or a name`);
   }
   if (isClient && !Number.isInteger(process)) {
     throw new HistoryMistake(line, `process is ${process}; expected a whole number`);
@@ -44,15 +44,25 @@ function eventOf({ value: form, line }: Form): HistoryEvent {
     type: type as 'invoke' | OperationOutcome,
     process: isClient ? process : null,
     f: isClient ? fOf(form, line) : '',
-    key: key === undefined || key === null ? null : keyText(key),
+    key: nameIn(key),
     value,
     atMs: typeof time === 'number' ? time / 1e6 : null,
-    node: typeof node === 'string' ? node : null,
-    session: typeof session === 'string' ? session : null,
-    final: form['final'] === true || form['final?'] === true,
+    node: nameIn(node),
+    session: nameIn(session),
+    final: isClient && isFinal(form, line),
     at: typeof at === 'string' ? at : null,
     line,
   };
+}
+
+function nameIn(value: Value | undefined): string | null {
+  return value === undefined || value === null ? null : keyText(value);
+}
+
+function isFinal(form: Fields, line: number): boolean {
+  const final = form['final'] ?? form['final?'] ?? false;
+  if (typeof final === 'boolean') return final;
+  throw new HistoryMistake(line, `final is ${shortText(final)}; expected true or false`);
 }
 
 /** The histories of Elle may leave out the `f` of a transaction. */

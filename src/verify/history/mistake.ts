@@ -1,3 +1,5 @@
+import { describeDepth, inputLimits } from '../../lib/input-limits.ts';
+
 /**
  * An error in a history file. The message says what the file has and what was expected, as a sentence without a full
  * stop.
@@ -11,4 +13,8 @@ export class HistoryMistake extends Error {
     super(message);
     this.line = line;
   }
+}
+
+export function nestedTooDeep(line: number): HistoryMistake {
+  return new HistoryMistake(line, describeDepth(inputLimits.history));
 }

@@ -1,4 +1,5 @@
 import type { Happening, ClusterSetup } from './setup.ts';
+import type { SkippedLines } from './skipped.ts';
 import type { Value } from './value.ts';
 
 /**
@@ -100,6 +101,9 @@ export interface History {
   readonly happened?: readonly Happening[];
   /** The last line was torn because the process that wrote it was killed. It is left out. */
   readonly torn?: boolean;
+  /** The torn line may have had the outcome of an operation, which could violate a claim. */
+  readonly lacksOutcome?: boolean;
+  readonly skipped?: readonly SkippedLines[];
 }
 
 /** Real-time order: `a` had ended before `b` began. */

@@ -57,7 +57,7 @@ function operation(id: number, invoked: HistoryEvent, start: number, completion?
   return {
     id,
     process: invoked.process!,
-    session: invoked.session ?? String(invoked.process),
+    session: invoked.session ?? completion?.event.session ?? String(invoked.process),
     f: invoked.f,
     key: invoked.key ?? completion?.event.key ?? null,
     input: invoked.value,

@@ -1,10 +1,15 @@
-import { type Form, readEdn, readEdnValue } from './edn.ts';
+import { inputLimits } from '../../lib/input-limits.ts';
+import { isJsonDeeperThan } from '../../lib/nesting.ts';
+import { type Form, readEdn } from './edn.ts';
 import { eventsOf, isFields, shortText } from './events.ts';
+import { isJepsenLog, readJepsenLog } from './jepsen-log.ts';
 import { logsIn } from './logs.ts';
-import { HistoryMistake } from './mistake.ts';
+import { HistoryMistake, nestedTooDeep } from './mistake.ts';
 import type { Header, History, Operation } from './operation.ts';
 import { pair } from './pair.ts';
+import { numberProcesses } from './processes.ts';
 import { happenedIn, setupIn } from './setup.ts';
+import { SkipCounter } from './skipped.ts';
 import { isLastRead } from './steps.ts';
 import { type Value, isList } from './value.ts';
 
@@ -18,7 +23,7 @@ export type HistoryFormat = (typeof historyFormats)[number];
 
 /** Guesses the format from the first characters. The rest of the file has to match it. */
 export function guessFormat(text: string): HistoryFormat {
-  const start = text.trimStart();
+  const start = blankComments(text, new SkipCounter()).trimStart();
   if (/^\{\s*"/.test(start)) return 'ndjson';
   if (/^\[\s*(\{\s*"|\]\s*$)/.test(start)) return 'json';
   return isJepsenLog(start) ? 'log' : 'edn';
@@ -26,11 +31,20 @@ export function guessFormat(text: string): HistoryFormat {
 
 /** Throws HistoryMistake. */
 export function readHistory(whole: string, format: HistoryFormat = guessFormat(whole)): History {
-  const text = whole.replace(/^\uFEFF/, '');
-  const torn = format === 'ndjson' && !text.endsWith('\n') && readHeader(text)?.appended === true;
-  const forms = formsOf(torn ? text.slice(0, text.lastIndexOf('\n') + 1) : text, format);
+  const skipped = new SkipCounter();
+  const text = blankComments(whole.replace(/^\uFEFF/, ''), skipped);
+  const torn = format === 'ndjson' ? findTornLine(text) : '';
+  const forms = numberProcesses(formsOf(text.slice(0, text.length - torn.length), format, skipped));
   const header = headerOf(forms[0]);
-  const { events, keyed } = eventsOf(header === null ? forms : forms.slice(1));
+  const lines = forms.filter(
+    ({ value }, i) => i > 0 || header === null || (isFields(value) && 'process' in value),
+  );
+  const { events, keyed } = eventsOf(lines);
+  for (const { value, line } of lines) {
+    const process = isFields(value) ? value['process'] : null;
+    const isRecord = header !== null && (process === 'log' || process === 'cluster');
+    if (typeof process === 'string' && !isRecord) skipped.add('fault', line);
+  }
   const logs = header === null ? [] : logsIn(forms);
   const happened = header === null ? undefined : happenedIn(forms);
   return {
@@ -39,8 +53,37 @@ export function readHistory(whole: string, format: HistoryFormat = guessFormat(w
     keyed,
     ...(logs.length === 0 ? {} : { logs }),
     ...(happened === undefined ? {} : { happened }),
-    ...(torn ? { torn } : {}),
+    ...(torn === '' ? {} : { torn: true, lacksOutcome: !/^\{"type":"(?:inv|info","process":\d)/.test(torn) }),
+    ...(skipped.all.length === 0 ? {} : { skipped: skipped.all }),
   };
+}
+
+/** The start of a comment line. In EDN, `#` also begins a set, a discarded form, or the tag of a form. */
+const comment = /^\s*(?:;|\/\/|--|#(?![_{]|[\w./-]+\s*[[({]))/;
+
+/** Empties the comment lines that a file begins with. Other lines keep their numbers. */
+function blankComments(text: string, skipped: SkipCounter): string {
+  let [at, line] = [0, 0];
+  while (at < text.length) {
+    const end = text.indexOf('\n', at) + 1 || text.length;
+    const source = text.slice(at, end);
+    if (comment.test(source)) skipped.add('comment', line + 1);
+    else if (source.trim() !== '') break;
+    [at, line] = [end, line + 1];
+  }
+  return '\n'.repeat(line) + text.slice(at);
+}
+
+/** The incomplete last line of a history that was written while it happened; empty if there is none. */
+function findTornLine(text: string): string {
+  const last = text.slice(text.lastIndexOf('\n') + 1);
+  if (!last.startsWith('{') || readHeader(text.trimStart())?.appended !== true) return '';
+  try {
+    JSON.parse(last);
+    return '';
+  } catch {
+    return last;
+  }
 }
 
 /** Marks reads with a name such as `final-read` as final, if no other operation begins after the first of them. */
@@ -54,14 +97,20 @@ function withLastReads(operations: readonly Operation[]): readonly Operation[] {
 /** Reads the header in the first line of a history in our format. Throws HistoryMistake. */
 export function readHeader(text: string): Header | null {
   const end = text.indexOf('\n');
-  const [first] = end < 0 ? [] : readNdjson(text.slice(0, end));
+  const [first] = end < 0 ? [] : readNdjson(text.slice(0, end), new SkipCounter());
   return headerOf(first);
 }
 
-function formsOf(text: string, format: HistoryFormat): readonly Form[] {
-  if (format === 'ndjson') return readNdjson(text);
+function formsOf(text: string, format: HistoryFormat, skipped: SkipCounter): readonly Form[] {
+  if (format === 'ndjson') return readNdjson(text, skipped);
   if (format === 'json') return readJsonArray(requireStart(text, '['));
-  return format === 'log' ? readJepsenLog(text) : readEdn(text);
+  if (format === 'log') return readJepsenLog(text, skipped);
+  const at = text.search(/\S/);
+  if (at < 0 || '{[(#,'.includes(text[at]!)) return readEdn(text);
+  throw new HistoryMistake(
+    text.slice(0, at).split('\n').length,
+    `the file begins with ${shortText(text.slice(at).split('\n', 1)[0]!.trim())}; expected an operation, or a comment that begins with #, // or ;`,
+  );
 }
 
 function requireStart(text: string, start: string): string {
@@ -104,39 +153,12 @@ function namesIn(field: string, value: Value | undefined, line: number): readonl
   throw new HistoryMistake(line, `${field} is ${shortText(value)}; expected a list of names`);
 }
 
-/** Process, type, f and value between tabs. A logger may put text before them, and an error may follow. */
-const operation = /(?:^|[\s:-])(\d+|:[\w-]+)\t:(invoke|ok|fail|info)\t([^\t]+)\t([^\t]*)/;
-
-/** Whether a text has operations as Jepsen logs them. A text that begins with one of these characters is EDN. */
-function isJepsenLog(text: string): boolean {
-  return !/^[{[(#;,]/.test(text) && text.split('\n').some((line) => operation.test(line));
-}
-
-/** Skips all lines that are not about operations. */
-function readJepsenLog(text: string): readonly Form[] {
-  return text.split('\n').flatMap((source, i): readonly Form[] => {
-    const [, process, type, f, value] = operation.exec(source) ?? [];
-    if (process === undefined) return [];
-    try {
-      const form = {
-        type: type!,
-        process: readEdnValue(process),
-        f: readEdnValue(f!),
-        value: readEdnValue(value!),
-      };
-      return [{ value: form, line: i + 1 }];
-    } catch (error) {
-      if (!(error instanceof HistoryMistake)) throw error;
-      throw new HistoryMistake(i + 1, error.message);
-    }
-  });
-}
-
-/** Reads one document from each line, and skips blank lines. */
-function readNdjson(text: string): readonly Form[] {
+/** Reads one document from each line, and skips blank lines and comments. */
+function readNdjson(text: string, skipped: SkipCounter): readonly Form[] {
   const forms: Form[] = [];
   text.split('\n').forEach((source, i) => {
-    if (source.trim() !== '') forms.push({ value: parse(source, i + 1), line: i + 1 });
+    if (comment.test(source)) skipped.add('comment', i + 1);
+    else if (source.trim() !== '') forms.push({ value: parse(source, i + 1), line: i + 1 });
   });
   return forms;
 }
@@ -145,7 +167,7 @@ function readNdjson(text: string): readonly Form[] {
 function readJsonArray(text: string): readonly Form[] {
   const forms: Form[] = [];
   const end = /[\s,]*/y;
-  const token = /"(?:[^"\\]|\\.)*"|[[\]{}]|[\s,]+|[^\s,"[\]{}]+/gsy;
+  const token = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]|[\s,]+|[^\s,"[\]{}]+/gsy;
   let line = 1;
   let depth = 0;
   let from = -1;
@@ -164,10 +186,11 @@ function readJsonArray(text: string): readonly Form[] {
     if (closes) depth -= 1;
     if (depth === 1 && from < 0 && !blank && at > 0 && !closes) [from, fromLine] = [at, line];
     if (opens) depth += 1;
+    if (depth > inputLimits.history.depth) throw nestedTooDeep(line);
     const ended = at + word.length;
     if (depth === 1 && from >= 0 && ((closes && ended > from) || (!opens && !blank))) take(ended);
     for (const char of blank ? word : '') if (char === '\n') line += 1;
-    if (depth !== 0) continue;
+    if (depth !== 0 || blank) continue;
     end.lastIndex = ended;
     end.exec(text);
     if (end.lastIndex === text.length) return forms;
@@ -178,9 +201,19 @@ function readJsonArray(text: string): readonly Form[] {
   throw new HistoryMistake(open, 'the file ends within what begins here; expected "]"');
 }
 
+const longInteger = /(?<!"time")[:[,]\s*-?\d{16}/;
+
+/** An integer that JavaScript cannot represent stays a text, so that different values do not become equal. */
+function keepDigits(name: string, value: unknown, context?: { readonly source?: string }): unknown {
+  const isRounded = name !== 'time' && Number.isInteger(value) && !Number.isSafeInteger(value);
+  return isRounded && /^-?\d+$/.test(context?.source ?? '') ? context?.source : value;
+}
+
 function parse(source: string, line: number): Value {
+  const { depth } = inputLimits.history;
+  if (source.length > depth && isJsonDeeperThan(source, depth)) throw nestedTooDeep(line);
   try {
-    return JSON.parse(source) as Value;
+    return JSON.parse(source, longInteger.test(source) ? keepDigits : undefined) as Value;
   } catch (error) {
     const half = source.trim().length > 60 ? `${source.trim().slice(0, 60)}…` : source.trim();
     throw new HistoryMistake(line, `${half} is no JSON (${(error as Error).message}); expected an operation`);

@@ -48,6 +48,10 @@ const kinds: Readonly<Record<string, StepKind>> = {
   unlock: 'release',
 };
 
+export function isClientAction(f: string): boolean {
+  return Object.hasOwn(kinds, f) || ['txn', 'delete', 'del', 'edit'].includes(f);
+}
+
 export function isLastRead({ f }: Operation): boolean {
   return lastReads.includes(f);
 }
@@ -90,11 +94,11 @@ function transaction({ input, output, outcome, line }: Operation): readonly KeyS
     );
   }
   return value.flatMap((micro): KeyStep[] => {
-    const [f, key, argument] = isList(micro) ? micro : [];
+    const [f, key, argument, more] = isList(micro) ? micro : [];
     const name = typeof f === 'string' ? canonicalName(f) : '';
     const kind = Object.hasOwn(kinds, name) ? kinds[name]! : undefined;
     const isKnown = kind === 'read' || kind === 'write' || kind === 'append';
-    if (!isKnown || key === undefined || argument === undefined) {
+    if (!isKnown || key === undefined || argument === undefined || more !== undefined) {
       throw new HistoryMistake(
         line,
         `${shortText(micro)} stands in a txn; expected [r key nil], [w key value] or [append key value]`,

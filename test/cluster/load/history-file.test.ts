@@ -57,7 +57,7 @@ describe('a history that is written as it happens', () => {
     for (let length = whole.indexOf('\n') + 1; length <= whole.length; length += 1) {
       const { operations, torn } = readHistory(whole.slice(0, length));
       expect(operations.length).toBeLessThanOrEqual(2);
-      expect(torn ?? false).toBe(whole[length - 1] !== '\n');
+      expect(torn ?? false).toBe(whole[length - 1] !== '\n' && whole[length] !== '\n');
     }
     file.close();
   });

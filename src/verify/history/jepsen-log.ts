@@ -1,0 +1,54 @@
+import { readEdnValue, type Form } from './edn.ts';
+import { shortText } from './events.ts';
+import { HistoryMistake } from './mistake.ts';
+import type { SkipCounter } from './skipped.ts';
+import type { Value } from './value.ts';
+
+/** Process, type, f and value between tabs. A logger may put text before them, and an error may follow. */
+const withTabs = /(?:^|\s)(\S+) *\t+:(invoke|ok|fail|info) *\t+([^\t]+)\t+([^\t]*)/i;
+/** The same after a terminal or an editor has turned the tabs into spaces. */
+const withSpaces =
+  /(?:^|[-:]\s)\s*(\d+|:nemesis|"?[a-z][\w-]*"?)\s+:(invoke|ok|fail|info)\s+(:\S+)\s+(\S.*)/i;
+/** What is left of an operation that was cut or garbled. */
+const damaged =
+  /(?:^|\s)\d+(?:\t:|\s+:(?:invoke|ok|fail|info)\b(?!-))|(?:^|\t):(?:invoke|ok|fail|info)(?:\t|$)|\t(?:invoke|ok|fail)\t/i;
+
+/** Whether a text has operations as Jepsen logs them. A text that begins with one of these characters is EDN. */
+export function isJepsenLog(text: string): boolean {
+  return (
+    !/^(?:[{(#;,]|\[(?!\w))/.test(text) &&
+    text.split('\n').some((line) => withTabs.test(line) || withSpaces.test(line))
+  );
+}
+
+export function readJepsenLog(text: string, skipped: SkipCounter): readonly Form[] {
+  return text.split('\n').flatMap((source, i): readonly Form[] => {
+    try {
+      const value = readOperation(source);
+      if (value === null && source.trim() !== '') skipped.add('text', i + 1);
+      return value === null ? [] : [{ value, line: i + 1 }];
+    } catch (error) {
+      if (!(error instanceof HistoryMistake)) throw error;
+      throw new HistoryMistake(i + 1, error.message);
+    }
+  });
+}
+
+/** Null: the line is about something else. */
+function readOperation(source: string): Value {
+  const tabbed = withTabs.exec(source);
+  const [, who, type = '', f = '', value = ''] = tabbed ?? withSpaces.exec(source) ?? [];
+  if (who === undefined) {
+    if (!damaged.test(source)) return null;
+    throw new HistoryMistake(
+      1,
+      `${shortText(source.trim().slice(-50))} is part of an operation; expected process, type, f and value`,
+    );
+  }
+  // Some loggers put no space after their own text.
+  const process = /:(\d+)$/.exec(who)?.[1] ?? who.replaceAll(/^:|"/g, '');
+  const isFault = process.endsWith('nemesis') && type === 'info';
+  // Without tabs, nothing separates the value from the error of an operation that is not ok.
+  const mayHaveError = tabbed === null && /fail|info/i.test(type);
+  return { type, process, f: readEdnValue(f), value: isFault ? null : readEdnValue(value, mayHaveError) };
+}

@@ -1,0 +1,41 @@
+import type { Form } from './edn.ts';
+import { canonicalName, isFields } from './events.ts';
+import { isClientAction } from './steps.ts';
+
+/**
+ * Gives each client whose process is a text a number, and its name as the session. A process that keeps its text is
+ * no client: it never does what clients do, and it only has lines of the type `info` or is called nemesis.
+ */
+export function numberProcesses(forms: readonly Form[]): readonly Form[] {
+  const clients = new Set<string>();
+  const taken = new Set<number>();
+  for (const { value } of forms) {
+    if (!isFields(value)) continue;
+    const { process, type, f } = value;
+    if (typeof process === 'number') taken.add(process);
+    if (typeof process !== 'string' || clients.has(process)) continue;
+    const isInfo = typeof type === 'string' && type.toLowerCase() === 'info';
+    const actsAsClient = typeof f === 'string' ? isClientAction(canonicalName(f)) : !isInfo;
+    if (/nemesis/i.test(process) ? actsAsClient && !isInfo : actsAsClient || !isInfo) clients.add(process);
+  }
+  if (clients.size === 0) return forms;
+  const numbers = new Map(
+    [...clients].filter((name) => /^(0|[1-9]\d{0,14})$/.test(name)).map((name) => [name, Number(name)]),
+  );
+  for (const number of numbers.values()) taken.add(number);
+  let next = 0;
+  for (const name of clients) {
+    if (numbers.has(name)) continue;
+    while (taken.has(next)) next += 1;
+    taken.add(next);
+    numbers.set(name, next);
+  }
+  return forms.map((form) => {
+    const { value, line } = form;
+    if (!isFields(value) || typeof value['process'] !== 'string') return form;
+    const process = numbers.get(value['process']);
+    return process === undefined
+      ? form
+      : { line, value: { ...value, process, session: value['session'] ?? value['process'] } };
+  });
+}

@@ -1,0 +1,21 @@
+/** Lines of one kind that are no operations of clients. `line`: the first of them. */
+export interface SkippedLines {
+  /** `fault`: of a nemesis. `text`: other messages in a log. */
+  readonly kind: 'fault' | 'comment' | 'text';
+  readonly count: number;
+  readonly line: number;
+}
+
+/** Counts what a reader leaves out, so that reports can say so. */
+export class SkipCounter {
+  readonly #byKind = new Map<SkippedLines['kind'], SkippedLines>();
+
+  add(kind: SkippedLines['kind'], line: number): void {
+    const known = this.#byKind.get(kind) ?? { kind, count: 0, line };
+    this.#byKind.set(kind, { ...known, count: known.count + 1 });
+  }
+
+  get all(): readonly SkippedLines[] {
+    return [...this.#byKind.values()];
+  }
+}
