@@ -70,6 +70,7 @@ export function checkText(report: CheckReport, style: Style): string {
   return [
     head,
     ...torn,
+    ...listSkipped(report).map((line) => style.dim(line)),
     ...unjudged,
     ...(report.claims.length === 0 ? none : ['', ...claims]),
     ...(report.visibleAt.length === 0 ? [] : ['', ...listVisibility(report.visibleAt, style)]),
@@ -79,6 +80,19 @@ export function checkText(report: CheckReport, style: Style): string {
     ...(isUnpromised(report.claims) ? ['', unpromisedText(report)] : explainUndecided(report)),
     ...hint,
   ].join('\n');
+}
+
+const skippedNouns = {
+  fault: (lines: number) => `${count(lines, 'line')} about faults`,
+  comment: (lines: number) => count(lines, 'comment'),
+  text: (lines: number) => `${count(lines, 'other line')} of the log`,
+};
+
+function listSkipped({ skipped }: CheckReport): readonly string[] {
+  const parts = skipped.map(
+    (one) => `${skippedNouns[one.kind](one.count)} (${one.count > 1 ? 'from ' : ''}line ${one.line})`,
+  );
+  return parts.length === 0 ? [] : [`not operations, and left out: ${parts.join(', ')}`];
 }
 
 /** One cause often allows many violations. Rows that follow each other name it once. */

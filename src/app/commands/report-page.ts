@@ -79,7 +79,7 @@ async function buildTimelines(
     try {
       return (await checkInThread(context, { ...request, file: name, text, budgetMs })).report;
     } catch (error) {
-      if (!(error instanceof ReplabError && error.code === 'bad-history')) throw error;
+      if (!(error instanceof ReplabError && ['bad-history', 'over-limit'].includes(error.code))) throw error;
       return `${String(error.facts['detail'])}.`;
     }
   };

@@ -49,7 +49,7 @@ export function smallestWitness(
   for (let size = 2; size <= 3 && size < few.length && among.length <= triedMax; size += 1) {
     few = subsets(among, size).find((some) => parts.contradict(some)) ?? few;
   }
-  return parts.complete(few);
+  return parts.finish(few);
 }
 
 /** Checks parts of a history as if they were histories. */
@@ -105,15 +105,27 @@ class HistoryParts {
     return [...writers.difference(new Set(some))];
   }
 
+  /** Completes the witness of a part. The times of the added writes can make some of its reads needless. */
+  finish(few: readonly Operation[]): Witness {
+    this.#work = Math.min(this.#work, workMax * 0.9);
+    let best = this.#complete(few);
+    const isWorthIt = best.operations.length > few.length && best.operations.length <= triedMax;
+    for (let i = 0; isWorthIt && i < best.operations.length; i += 1) {
+      const some = best.operations.toSpliced(i, 1);
+      const other = this.contradict(some) ? this.#complete(some) : best;
+      if (other.operations.length < best.operations.length && !this.isOver()) [best, i] = [other, -1];
+    }
+    return best;
+  }
+
   /**
    * The witness of a part that contradicts the claim, with the writes that a reader needs: one for each value that the
    * contradiction rests on, and those of equal values that would resolve it at another time or in another session.
    */
-  complete(few: readonly Operation[]): Witness {
+  #complete(few: readonly Operation[]): Witness {
     const found = this.#found.get(few)!;
     const others = this.otherWriters(few);
     if (others.length === 0) return found;
-    this.#work = Math.min(this.#work, workMax * 0.9);
     const sources = this.#findSources(few, {});
     const rest = others.filter((one) => !sources.includes(one));
     const naming = (some: readonly Operation[]): Surroundings => ({
