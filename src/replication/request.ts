@@ -151,6 +151,8 @@ export type RefusedCode =
   /** The node's disk is empty until it has copied the data. */
   | 'copying'
   | 'stopped'
+  /** The node shuts down, and has not begun the request. */
+  | 'node-stopping'
   | 'turn-failed'
   | 'not-an-integer'
   | 'overflow'

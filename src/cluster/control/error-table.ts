@@ -41,6 +41,7 @@ export const refusedCodes = {
   copying: 'copying',
   rewinding: 'rewinding',
   stopped: 'stopped',
+  'node-stopping': 'node-down',
   'turn-failed': 'turn-failed',
   'not-an-integer': 'not-an-integer',
   overflow: 'overflow',

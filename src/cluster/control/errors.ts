@@ -153,6 +153,7 @@ export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError
       return new ReplabError(refusedCodes[outcome.code], {
         ...facts,
         writer: outcome.writer ?? null,
+        ...(outcome.code === 'node-stopping' && { state: 'stopping' }),
         leader: outcome.writer ?? null,
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
         ...(outcome.suspects === undefined ? {} : { suspects: outcome.suspects.join(',') }),

@@ -25,7 +25,7 @@ export interface ClientPortOptions {
   onRequest(shard: number): void;
 }
 
-const stoppingRefusal: Outcome = { type: 'refused', code: 'turn-failed', detail: 'this node is stopping' };
+const stoppingRefusal: Outcome = { type: 'refused', code: 'node-stopping' };
 
 /** Serves clients over RESP, on ports of 127.0.0.1. */
 export class ClientPort {

@@ -220,7 +220,7 @@ class OperatorQueue implements Source {
     for (const { answer } of this.#open.values()) answer({ type: 'unknown', code: 'node-stopping' });
     this.#open.clear();
     for (let request = this.#waiting.shift(); request !== undefined; request = this.#waiting.shift()) {
-      request.answer({ type: 'refused', code: 'turn-failed', detail: 'this node is stopping' });
+      request.answer({ type: 'refused', code: 'node-stopping' });
     }
   }
 }

@@ -72,6 +72,7 @@ const sentences = {
   copying: 'this node has no data until it has copied them from the leader',
   rewinding: 'this node may have entries that the leader lacks, and has not compared logs yet',
   stopped: 'this node has halted, and applies no more entries',
+  'node-stopping': 'this node is stopping',
   'turn-failed': 'this node could not write to its store, and rolled back',
   'not-an-integer': 'value is not an integer or out of range',
   overflow: 'increment or decrement would overflow',

@@ -89,6 +89,11 @@ describe('errors from elsewhere', () => {
     expect(before && describeError(before).why).toBe('Disk full.');
   });
 
+  test('a stopping node refuses with that cause', () => {
+    const error = errorOfOutcome({ type: 'refused', code: 'node-stopping' }, { node: 'n1' })!;
+    expect([exitCodeOf(error), describeError(error).why]).toEqual([8, 'It is stopping.']);
+  });
+
   test('a write that was not replicated says where it is', () => {
     const at = { epoch: { number: 1, disk: diskOf('n1') }, index: 12 };
     const unknown = { type: 'unknown', code: 'not-replicated', at, copies: 1 } as const;

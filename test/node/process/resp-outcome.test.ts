@@ -26,6 +26,7 @@ test('without a leader to name it is CLUSTERDOWN', () => {
 
 test.for<Failure>([
   { type: 'refused', code: 'turn-failed', detail: 'disk full' },
+  { type: 'refused', code: 'node-stopping', detail: 'this node is stopping' },
   { type: 'refused', code: 'write-lost', lost: { token: at, forkedAt: { ...at, index: 110 } } },
   { type: 'unknown', code: 'not-replicated', at, copies: 1 },
   { type: 'unknown', code: 'recovered' },
