@@ -108,13 +108,13 @@ test('--restore respects newer writes that changed nothing, and those of a lower
     await ok('put', key, 'lost', '--at', 'n2');
   await ok('put', 'early', 'newer', '--at', 'n1');
   await ok('del', 'early', '--at', 'n1');
+  await ok('del', 'recorded', 'other', '--at', 'n1');
   await ok('promote', 'n1', '--force');
   await ok('put', 'same', 'old');
-  await ok('del', 'recorded', 'other');
-  await ok('set', 'rejoin=keep');
   const redis = openResp((await json<Snapshot>('status')).nodes[0]!.address.client!);
   await redis.ask(['DEL', 'plain'], 5000);
   redis.close();
+  await ok('set', 'rejoin=keep');
   await ok('heal');
   await ok('wait', 'caught-up');
   const conflicts = ['same', 'early', 'recorded', 'plain'].map((key) => ({ key }));

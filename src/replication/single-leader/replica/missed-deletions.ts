@@ -20,8 +20,8 @@ export class MissedDeletions {
 
   /** Call it before the write is executed. */
   note(op: WriteOp): void {
-    const { settings, store } = this.#core;
-    if (op.kind !== 'del' || settings.rejoin === 'discard' || store.log.epochs().length < 2) return;
+    const { store } = this.#core;
+    if (op.kind !== 'del' || store.log.epochs().length < 2) return;
     for (const key of op.keys) {
       if (this.#reported.size > mostKeys) return;
       const hash = hash48(key);

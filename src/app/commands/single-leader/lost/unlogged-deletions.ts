@@ -10,7 +10,7 @@ export interface Deletion {
   readonly at: Position;
 }
 
-/** Leaders report such deletions only while `rejoin` is not `discard`, so the histories count too. */
+/** The first leader and those of older releases report no such deletions, so the histories count too. */
 export function listDeletions(
   shard: number,
   events: readonly ClusterEvent[],
