@@ -81,8 +81,8 @@ test.for<
     withN3(followerWith({ stopped: 'halted: needs snapshot' })),
   ],
   [
-    'caution',
-    'n1 leads epoch 1@n1; n3 has entries that the leader lacks',
+    'bad',
+    'n1 leads the old epoch 1@n1, but n3 has reached 2@n2; n3 has entries that the leader lacks',
     withN3(
       statusOf([
         [e1, 5],

@@ -102,7 +102,7 @@ describe('commands of one connection', () => {
     await until('the replies', () => client.replies.length === 1000);
     expect(client.replies[0]).toMatch(/^-UNKNOWN node-stopping/);
     expect(new Set(client.replies.slice(1))).toEqual(
-      new Set([expect.stringMatching(/^-REFUSED turn-failed/)]),
+      new Set(['-REFUSED node-stopping this node is stopping']),
     );
   });
 });
