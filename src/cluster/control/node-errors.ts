@@ -29,14 +29,21 @@ export function lookFirst(facts: Facts): string {
   return `Read the key before you repeat the write: ${first}${read}.`;
 }
 
+function sayServerError({ serverError }: Facts): string | null {
+  return typeof serverError === 'string' ? `The error: ${serverError}.` : null;
+}
+
 /** Errors of nodes: refused operations, and operations with an unknown outcome. */
 export const nodeErrors = {
   // Nodes and leadership.
   'node-down': row(
     refused,
-    (f) => `Node ${f.node} cannot be reached.`,
-    (f) => because(f, `It is ${f.state ?? 'not running, or a fault cuts it off'}.`),
-    (f) => endCause(f, `Start it: \`replab start${c(f)} ${f.node}\`.`),
+    (f) => `Node ${f.node} ${f.serverError ? 'gives an error' : 'cannot be reached'}.`,
+    (f) => sayServerError(f) ?? because(f, `It is ${f.state ?? 'not running, or a fault cuts it off'}.`),
+    (f) =>
+      f.serverError
+        ? 'Try again. If the error stays, remove its cause with a client of the database.'
+        : endCause(f, `Start it: \`replab start${c(f)} ${f.node}\`.`),
   ),
   'login-refused': row(
     refused,
@@ -53,8 +60,14 @@ export const nodeErrors = {
   'node-silent': row(
     refused,
     (f) => `Node ${f.node} does not answer.`,
-    (f) => because(f, `Its process is ${f.state ?? 'running'}, but it did not answer in time.`),
-    (f) => endCause(f, seeStatus(f)),
+    (f) =>
+      because(
+        f,
+        f.isSlow
+          ? 'It took the login, but the read did not end in time.'
+          : `Its process is ${f.state ?? 'running'}, but it did not answer in time.`,
+      ),
+    (f) => endCause(f, f.isSlow ? 'Allow more time with `--timeout`.' : seeStatus(f)),
   ),
   'no-such-shard': row(
     notFound,
@@ -134,6 +147,8 @@ export const nodeErrors = {
     (f) => {
       if (typeof f.neededMode === 'string')
         return `Start a cluster of that mode: \`replab up -c ${f.neededMode} --mode ${f.neededMode}\`.`;
+      if (f.database && /NOPERM|permission denied/.test(String(f.detail)))
+        return 'Give the user this right. `replab help attaching` lists the rights that replab needs.';
       if (f.database && !f.advice) return '`replab help databases` says what real engines can do.';
       return String(f.advice ?? '`replab modes` lists the modes; a cluster of another one may be able to.');
     },
@@ -167,7 +182,7 @@ export const nodeErrors = {
   'commit-failed': row(
     unknown,
     'The node failed while it committed the write.',
-    (f) => because(f, 'The write may or may not be on its disk.'),
+    (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
     lookFirst,
   ),
   'partly-done': row(
@@ -191,7 +206,7 @@ export const nodeErrors = {
   'connection-lost': row(
     unknown,
     (f) => `The connection to ${f.node ?? 'the node'} broke before it answered.`,
-    (f) => because(f, 'The node died or was cut off; it may have done the write.'),
+    (f) => sayServerError(f) ?? because(f, 'The node died or was cut off; it may have done the write.'),
     lookFirst,
   ),
 } as const satisfies Record<string, ErrorRow>;

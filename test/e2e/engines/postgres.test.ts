@@ -125,6 +125,18 @@ describe.skipIf(!(await isEngineInstalled('postgres')))('PostgreSQL', { timeout:
       exit: 2,
       stdout: expect.stringMatching(/^unknown .* only the database postgres[^]*filtered, secret/),
     });
+    await app.query('alter role guest connection limit 0');
+    const tell = async (line: string): Promise<string> => {
+      const { stdout, stderr } = await say([...line.split(' '), '-c', 'guest']);
+      return stdout + stderr;
+    };
+    const lines = ['diff', 'get x', 'log', 'lost'];
+    for (const line of lines) expect(await tell(line), line).toContain('too many connections');
+    await app.query("select pg_terminate_backend(pid) from pg_stat_activity where usename = 'guest'");
+    await until('the error of the probe', async () =>
+      (await tell('status')).includes('n1 gives an error: too many'),
+    );
+    for (const line of lines) expect(await tell(line), line).toContain('too many connections');
     await ok('down', '-c', 'guest');
 
     await ok('cut', 'n1:n2');

@@ -12,6 +12,7 @@ import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
 import { explainUnseenClients } from '../../../../cluster/control/unseen-clients.ts';
 import { findRealEngine } from '../../../../cluster/engines/engines.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
+import { listProbeErrors } from '../../../../model/snapshot.ts';
 import { parsePosition } from '../../../../replication/position.ts';
 import {
   findCommonOffset,
@@ -65,7 +66,7 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   }
   const why =
     view === undefined
-      ? 'no leader answers'
+      ? ['no leader answers', ...listProbeErrors(snapshot.nodes)].join('; ')
       : `replab cannot read the keys of ${view.id}, the leader${cause}`;
   if (leader === null) return { ...none, complete: false, unknown: [why] };
   if (snapshot.lost.acknowledged === 0 && snapshot.lost.complete)
