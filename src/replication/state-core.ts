@@ -67,7 +67,7 @@ export function storeStateOf(medium: Medium, log: Log): State {
     applied,
     digest() {
       const digest = { kind: digestKind, at: applied(), value: head().digest } as const;
-      const definitions = tables.hashTableDefinitions?.() ?? 0;
+      const definitions = tables.hashTableDefinitions();
       return definitions === 0 ? digest : { ...digest, definitions };
     },
     size: () => head().keys,

@@ -71,6 +71,23 @@ test('a follower halts at a statement that fails there, and skip lets it go on',
   });
 });
 
+test('equal rows in tables with other definitions have diverged, also after a restart', async () => {
+  const shell = await cluster('--nodes', '2', '--log', 'statement');
+  const { ok } = shell;
+  await ok('sql', 'CREATE TABLE t (v TEXT)');
+  const migration = 'DROP TABLE t; CREATE TABLE t (v INTEGER NOT NULL UNIQUE CHECK (v > 0))';
+  await ok('sql', `${migration}; INSERT INTO t VALUES (node_name() = 'n1'); DELETE FROM t`);
+  await ok('expect', 'nodes[1].skippable.index > 0', '--within', '10s');
+  await ok('skip', 'n2');
+  await ok('restart', 'n2');
+  await ok('expect', 'divergence.state = "diverged"', '--within', '10s');
+  const reference = { definition: 'integer not null unique check (v > 0)' };
+  const differences = [{ kind: 'definition', columns: ['v'], reference, node: { definition: 'text' } }];
+  expect(await diffOf(shell)).toMatchObject({ exit: 1, follower: { tables: { differences } } });
+  await ok('sql', migration);
+  await ok('wait', 'converged');
+});
+
 test('a follower that lacks entries without old values is behind, and diff reads all pages of a table', async () => {
   const shell = await cluster('--nodes', '2', '--log', 'statement');
   const { ok, say } = shell;

@@ -92,8 +92,8 @@ export interface SqlTables {
   read(op: SqlReadOp): OrRefused<{ readonly result: SqlResult | TablesResult }>;
   /** Returns why the entry does not fit, or null. */
   apply(body: EntryBody): string | null;
-  /** A hash of the definitions of the tables; 0 without tables. Absent if the digest already covers them. */
-  hashTableDefinitions?(): Hash48;
+  /** A hash of the definitions of the tables; 0 without tables, or if the digest already covers them. */
+  hashTableDefinitions(): Hash48;
 }
 
 /** A part of a snapshot: of the users' tables, or of the file that a wal log copies. */

@@ -51,6 +51,7 @@ const noTables: SqlTables = {
   draft: () => noSql,
   read: () => noSql,
   apply: () => noSql.detail,
+  hashTableDefinitions: () => 0,
 };
 
 export function memoryData(

@@ -1,7 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
-import { keepAdminConnection } from '../../../src/cluster/engines/mariadb/connection.ts';
+import {
+  keepAdminConnection,
+  mariaAdmin,
+  MariaConnection,
+} from '../../../src/cluster/engines/mariadb/connection.ts';
 import { mariadbEngine } from '../../../src/cluster/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/engines/real/login.ts';
 import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
@@ -42,6 +46,41 @@ async function expectRunawayToEnd(shell: Shell): Promise<void> {
   expect((await shell.say(['sql', 'select benchmark(1e12, md5(1))', '--timeout', '300ms'])).exit).toBe(5);
   const running = `select count(*) from information_schema.processlist where info like 'select benchmark%'`;
   await until('the statement has ended', async () => (await select(shell, running, 'n1')) === 0);
+}
+
+/** Leaves the nodes equal. */
+async function expectOnlyDataToCount(shell: Shell): Promise<void> {
+  const { ok, say } = shell;
+  await ok(
+    'sql',
+    "create table kinds (at timestamp default '2026-02-01', c char(3) default 'é', v int); insert into kinds values (), ()",
+  );
+  await ok('wait', 'caught-up');
+  const { hostname: host, port, password } = new URL((await ok('url', 'n2')).trim());
+  const admin = new MariaConnection({
+    host,
+    port: Number(port),
+    user: mariaAdmin,
+    password,
+    database: 'replab',
+  });
+  atEnd(() => admin.close());
+  const settings = Object.entries({
+    time_zone: "'+05:00'",
+    sql_mode: "'PAD_CHAR_TO_FULL_LENGTH,ANSI'",
+    sql_select_limit: '1',
+    init_connect: "'set names latin1'",
+  });
+  await admin.ask(`set ${settings.map(([name, value]) => `global ${name} = ${value}`).join()}`);
+  await ok('diff');
+  await admin.ask('set sql_log_bin = 0; alter table kinds modify v bigint');
+  expect(await say(['diff'])).toMatchObject({
+    exit: 1,
+    stdout: expect.stringMatching(/kinds .* v +int\S* +bigint/),
+  });
+  await admin.ask(
+    `alter table kinds modify v int; set ${settings.map(([name]) => `global ${name} = default`).join()}`,
+  );
 }
 
 describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
@@ -104,6 +143,7 @@ describe.skipIf(!(await isEngineInstalled('mariadb')))('MariaDB', () => {
     );
     await ok('wait', 'caught-up');
     await awaitStatus(shell, /contents equal/);
+    await expectOnlyDataToCount(shell);
     const unsafe = await say(['sql', 'insert into t values (2, uuid())']);
     expect(unsafe.stdout + unsafe.stderr).toContain('Unsafe statement');
     await awaitStatus(shell, /contents diverged/);

@@ -117,6 +117,11 @@ export class PageTables implements TableStore {
     return use(this.#file.path);
   }
 
+  /** The digest of the pages covers the schema. */
+  hashTableDefinitions(): number {
+    return 0;
+  }
+
   install(items: Iterable<TableItem>, swapKeys: () => void): void {
     swapKeys();
     this.#file.discard();

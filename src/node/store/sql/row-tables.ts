@@ -13,10 +13,11 @@ import type {
   SqlWriteOp,
   TableItem,
 } from '../../../replication/sql/tables.ts';
+import { hashDefinitions } from '../../../replication/sql/table-definitions.ts';
 import type { Head } from '../../../replication/store-medium.ts';
 import type { TableStore } from '../table-store.ts';
 import type { Transaction } from '../transaction.ts';
-import { readSequences, writeSequences } from './catalog.ts';
+import { readCatalog, readSequences, writeSequences, type Catalog } from './catalog.ts';
 import { fullCode, refuseSqlError, SqlRefusal } from './refusal.ts';
 import { parseRequest } from './request-rules.ts';
 import { withScratchCopy } from './scratch-copy.ts';
@@ -45,6 +46,7 @@ export class RowTables implements TableStore {
   readonly #data: DataParts;
   readonly #setting: SqlSetting;
   #lazyParts: TableParts | null = null;
+  #hashed: { readonly catalog: Catalog; readonly hash: Hash48 } | null = null;
 
   constructor(data: DataParts, setting: SqlSetting) {
     this.#data = data;
@@ -120,6 +122,16 @@ export class RowTables implements TableStore {
   lendFile<T>(use: (file: string) => T): T {
     const { sql, file, transaction } = this.#data;
     return transaction.begun ? withScratchCopy(sql, `${file}-scratch`, this.#setting, use) : use(file);
+  }
+
+  /** Each status asks for it. The schema changes only through the parts, which then have a new catalog. */
+  hashTableDefinitions(): Hash48 {
+    const catalog =
+      this.#lazyParts?.connection.catalog ??
+      this.#hashed?.catalog ??
+      readCatalog(this.#data.sql, this.#setting.format.publication);
+    if (this.#hashed?.catalog !== catalog) this.#hashed = { catalog, hash: hashDefinitions(catalog.tables) };
+    return this.#hashed.hash;
   }
 
   install(items: Iterable<TableItem>, swapKeys: () => void): void {

@@ -7,6 +7,7 @@ import { findCostlyNames, type CostlyNames } from '../../../replication/sql/cost
 import { isKeyword, tokenizeSql, type SqlToken } from '../../../replication/sql/sql-tokens.ts';
 import { changesSchema, replacesRows, writesRows } from '../../../replication/sql/statements.ts';
 import type { SqlReadOp, SqlTables, StatementResult } from '../../../replication/sql/tables.ts';
+import { listDefinitions } from '../../../replication/sql/table-definitions.ts';
 import { findDenial, type SqlRights } from './authorizer.ts';
 import { describeObject, readCatalog, type Catalog } from './catalog.ts';
 import { columnValueOf, iterateValues } from './column-values.ts';
@@ -143,7 +144,12 @@ export class UserConnection {
       const tables = this.catalog.tables.map(({ name, columns, key }) => ({ name, columns, key }));
       return {
         ok: true,
-        result: { kind: 'tables', tables, objects: this.catalog.others.map(describeObject) },
+        result: {
+          kind: 'tables',
+          tables,
+          objects: this.catalog.others.map(describeObject),
+          definitions: this.catalog.tables.flatMap(listDefinitions),
+        },
       };
     }
     try {

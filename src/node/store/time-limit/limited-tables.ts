@@ -29,6 +29,10 @@ export class LimitedTables implements SqlTables {
     return this.#write(op, (values) => this.#tables.execute(op, values));
   }
 
+  hashTableDefinitions(): ReturnType<SqlTables['hashTableDefinitions']> {
+    return this.#tables.hashTableDefinitions();
+  }
+
   draft(text: SqlText): ReturnType<SqlTables['draft']> {
     return this.#write(text, (values) => this.#tables.draft(text, values));
   }
