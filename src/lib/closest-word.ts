@@ -1,5 +1,7 @@
 /** The word that a typo most likely meant, or null if none is close. */
 export function closestWord<T extends string>(typed: string, words: readonly T[]): T | null {
+  // The distance to a pasted line of megabytes would take minutes.
+  if (words.every((word) => typed.length > 2 * word.length + 1)) return null;
   const scored = words.map((word) => ({
     word,
     distance: editDistance(typed.toLowerCase(), word.toLowerCase()),

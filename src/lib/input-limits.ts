@@ -34,8 +34,8 @@ export const inputLimits = {
   recording: { what: 'A file of a recording', bytes: 511 * mib, depth: 200 },
 } as const satisfies Record<string, InputLimit | NestingLimit>;
 
-/** The limits of one command: its words in a script or a lab, and its lines in a lab. */
-export const commandLimits = { words: 50_000, lines: 1000 } as const;
+/** The limits of one command: its words in a script or a lab, its lines in a lab, and `expect-exit` around it. */
+export const commandLimits = { words: 50_000, lines: 1000, depth: 32 } as const;
 
 export function describeSize({ what, bytes }: InputLimit): string {
   return `${what} has at most ${formatLimit(bytes)}`;

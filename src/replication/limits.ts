@@ -1,9 +1,11 @@
+import { inputLimits } from '../lib/input-limits.ts';
+
 /**
  * Limits on what a store accepts and returns. Keys, values and entries are measured in bytes of their JSON form in
  * UTF-8, because that is what is logged and sent: plain text counts as itself, a quote or a line break as two bytes.
  */
-export const maxKeyBytes = 64 * 1024;
-export const maxValueBytes = 8 * 1024 * 1024;
+export const maxKeyBytes = inputLimits.key.bytes;
+export const maxValueBytes = inputLimits.value.bytes;
 
 /**
  * The limit for the rows of one log entry. A write of one key always fits (its old value, new value and result are 24

@@ -19,6 +19,7 @@ import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
 import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors.ts';
 import { readRecordedEvents } from '../../src/cluster/recording/read-events.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
+import { closestWord } from '../../src/lib/closest-word.ts';
 import { decodeFile } from '../../src/lib/decode-file.ts';
 import { inputLimits } from '../../src/lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../src/lib/nesting.ts';
@@ -162,6 +163,10 @@ describe('past a limit', () => {
     expect(await refusalOf(() => readLab('one', 'one.md', skeleton.replace(plain, deep)))).toMatch(
       /^3 .*nested too deeply/,
     );
+  });
+
+  test('a word of megabytes gets no guess, in time', () => {
+    expect(closestWord('x'.repeat(3e7), ['status', 'put'])).toBeNull();
   });
 
   test('JSON and SQL are refused from the first level too many, and strings do not count', async () => {

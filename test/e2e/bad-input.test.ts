@@ -14,6 +14,8 @@ const alone: readonly Case[] = [
   { args: ['put', 'x', '1', '--file', 'y'], exit: 3, says: /Use either VALUE or --file/ },
   { args: ['put', 'x', '--file', 'no/such/file'], exit: 3, says: /cannot be read: ENOENT/ },
   { args: ['put', 'x', '--file', '/dev/zero'], exit: 8, says: /A value has at most 8 MiB/ },
+  { args: ['check', '/dev/null', '--initial', '['.repeat(201)], exit: 3, says: /nested too deeply/ },
+  { args: ['lab', 'run', 'chaos', '--pace', '999h'], exit: 3, says: /at most 576h/ },
   { args: ['status', '--jsn'], exit: 3, says: /Did you mean --json\?/ },
   { args: ['status', '--timeout', '5'], exit: 3, says: /--timeout is "5"; expected a duration/ },
   { args: ['up', '--nodes', '65'], exit: 3, says: /from 1 to 64/ },

@@ -16,9 +16,13 @@ const places: Readonly<Record<string, string>> = {
 };
 
 /** The limits that are not a row of `inputLimits`. */
-const others: readonly (readonly [string, string])[] = [
+const others: readonly (readonly string[])[] = [
   ['A value with several leaders', formatLimit(maxVersionBytes)],
-  ['A command in a script or a lab', `${commandLimits.words} words; in a lab, ${commandLimits.lines} lines`],
+  [
+    'A command in a script or a lab',
+    `${commandLimits.words} words; in a lab, ${commandLimits.lines} lines`,
+    String(commandLimits.depth),
+  ],
   ['The answer to a task', `${answerBounds.lines} lines of ${answerBounds.lineLength} characters`],
   ['A cluster', `${maxNodes} nodes, ${maxShards} shards`],
   ['`--for` of a fault or a load', exactDuration(longestForMs)],
@@ -37,7 +41,7 @@ export function limitTable(): string {
     ['input', 'at most', 'levels of nesting'],
     ['---', '---', '---:'],
     ...inputs,
-    ...others.map((row) => [...row, '']),
+    ...others.map(([what, most, depth = '']) => [what, most, depth]),
   ];
   return rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }

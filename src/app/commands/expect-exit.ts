@@ -1,4 +1,6 @@
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { tooDeep } from '../../cluster/control/user-files.ts';
+import { commandLimits } from '../../lib/input-limits.ts';
 import { defineCommand, type Invoked } from './command.ts';
 import { completesCommandLine } from './completes.ts';
 import { completing, required, UsageError, verbatim } from './params.ts';
@@ -24,6 +26,9 @@ export const expectExitCommand = defineCommand({
   unwindMs: 17_000,
   async run(context, { args: { codes, words: line } }) {
     const command = line[0] === '--' ? line.slice(1) : line;
+    const { depth } = commandLimits;
+    if (command.filter((word) => word.toLowerCase() === 'expect-exit').length >= depth)
+      throw tooDeep('expect-exit', { what: 'A command', depth });
     const invoked = await context.invoke(command);
     context.signal.throwIfAborted();
     const held = codes.includes(invoked.exit);

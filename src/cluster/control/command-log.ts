@@ -1,6 +1,8 @@
-import { appendFileSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { inputLimits } from '../../lib/input-limits.ts';
 import { readRecord } from './cluster-record.ts';
+import { readUserFile } from './user-files.ts';
 
 /** A command line that ran on a cluster. The times are those of the wall clock. */
 export interface LoggedCommand {
@@ -35,15 +37,15 @@ export function readCommandLog(dir: string): {
   readonly commands: readonly LoggedCommand[];
   readonly isComplete: boolean;
 } {
-  let bytes: Buffer;
+  let text: string;
   try {
-    bytes = readFileSync(findFile(dir));
+    text = readUserFile(findFile(dir), inputLimits.recording, { allowNul: true });
   } catch {
     return { commands: [], isComplete: false };
   }
-  const lines = bytes.toString().trimEnd().split('\n');
+  const lines = text.trimEnd().split('\n');
   const commands = lines.flatMap(parseCommand).toSorted((a, b) => a.beganMs - b.beganMs);
-  return { commands, isComplete: bytes.length < mostBytes && commands.length === lines.length };
+  return { commands, isComplete: Buffer.byteLength(text) < mostBytes && commands.length === lines.length };
 }
 
 function parseCommand(text: string): readonly LoggedCommand[] {

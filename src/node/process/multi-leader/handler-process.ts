@@ -1,4 +1,6 @@
 import { statSync, readFileSync } from 'node:fs';
+import { decodeFile } from '../../../lib/decode-file.ts';
+import { formatLimit, inputLimits } from '../../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
 import { maxVersionBytes } from '../../../replication/limits.ts';
 import type { HandlerAnswer, HandlerVersion } from '../../../replication/multi-leader/data/tools.ts';
@@ -31,8 +33,13 @@ export class HandlerProcess {
     this.#path = path;
     try {
       const file = statSync(path);
-      if (file.isFile() && file.size <= maxVersionBytes) this.#source = readFileSync(path, 'utf8');
-      else this.#failure = 'it is not a file of at most 1 MiB';
+      const { bytes } = inputLimits.handler;
+      const read =
+        file.isFile() && file.size <= bytes
+          ? decodeFile(readFileSync(path), { allowNul: true })
+          : { wrong: `is not a file of at most ${formatLimit(bytes)}` };
+      if ('text' in read) this.#source = read.text;
+      else this.#failure = `it ${read.wrong}`;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       this.#failure = code === 'ENOENT' ? 'the file does not exist' : `the file cannot be read (${code})`;

@@ -35,7 +35,7 @@ function callHandler() {
 
 async function load({ source, path, limitMs }) {
   vm.runInContext('(' + prepareContext + ')()', context);
-  const code = /\.[cm]?ts$/.test(path) ? require('node:module').stripTypeScriptTypes(source) : source;
+  const code = /\.[cm]?ts$/i.test(path) ? require('node:module').stripTypeScriptTypes(source) : source;
   const module = new vm.SourceTextModule(code, { context, identifier: path, importModuleDynamically });
   await module.link(importModuleDynamically);
   // A promise of this context settles only while code runs there.

@@ -6,13 +6,18 @@ import { atEnd, tempDir, until } from '../../../support/until.ts';
 
 const versions = ['a', 'b'].map((value, time) => ({ value, node: 'n1', region: 'eu', time }));
 
-function openHandler(source: string): HandlerProcess {
-  const path = join(tempDir(), 'handler.ts');
+function openHandler(source: string | Buffer, name = 'handler.ts'): HandlerProcess {
+  const path = join(tempDir(), name);
   writeFileSync(path, source);
   const handler = new HandlerProcess(path);
   atEnd(() => handler.close());
   return handler;
 }
+
+test('a handler in UTF-16 with the extension .TS works', () => {
+  const source = Buffer.from('\uFEFFexport default (_: unknown, key: string) => `${key}é`;\r\n', 'utf16le');
+  expect(openHandler(source, 'H.TS').resolve(versions, 'k')).toEqual({ value: 'ké' });
+});
 
 test.for([
   ['return key + versions[1].value + new Date(versions[1].time).getTime()', /^kb1$/],
