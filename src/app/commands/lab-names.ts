@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { explainReadError, ReplabError } from '../../cluster/control/errors.ts';
 import { decodeFile } from '../../lib/decode-file.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
@@ -15,9 +15,8 @@ export function ownLabs(): string {
 
 /** Names of the labs in a folder. Throws `no-labs` when it cannot be read. */
 export function labNames(dir: string): readonly string[] {
-  // `notes.md` in the folder of replab's own labs is not a lab: it lists the topics of the chapter. In other
-  // folders, a lab can have this name.
-  const others = resolve(dir) === resolve(ownLabs()) ? ['README', 'notes'] : ['README'];
+  // `notes.md` lists the topics of a course, unless a lab has this name.
+  const others = isLab(findLabFile(dir, 'notes')) ? ['README'] : ['README', 'notes'];
   try {
     const names = readdirSync(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
     return [...new Set(names)].filter((name) => !others.includes(name)).toSorted();

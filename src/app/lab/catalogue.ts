@@ -34,7 +34,8 @@ export function openLab(dir: string | null, asked: string): Lab {
   if (isLab(asked)) throw mistake(asked, 1, "The name of a lab's file ends in .md. Rename it.");
   throw new ReplabError('no-such-lab', {
     lab: asked,
-    dir: dir === null ? null : fileText(dir),
+    dir: fileText(folder),
+    isOwn: dir === null,
     meant: names.find((name) => name === `exercise-${asked}`) ?? closestWord(asked, names),
   });
 }

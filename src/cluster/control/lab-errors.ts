@@ -17,7 +17,7 @@ export const labErrors = {
     (f) =>
       f.meant
         ? `Did you mean ${f.meant}?`
-        : f.dir
+        : f.isOwn !== true
           ? `No lab of that name is in ${f.dir}.`
           : `No such lab comes with replab, and this folder has no file ${f.lab}.md.`,
     '`replab lab list` lists them.',

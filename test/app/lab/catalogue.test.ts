@@ -30,6 +30,9 @@ describe('the catalogue', () => {
   test('names what is a lab, and nothing else', () => {
     expect(labNames(folder(['notes.md', 'a.md', 'README.md', 'c.txt']))).toEqual(['a', 'notes']);
     expect(labNames(ownLabs())).not.toContain('notes');
+    const course = folder(['a.md']);
+    writeFileSync(join(course, 'notes.md'), '# Topics\n');
+    expect(labNames(course)).toEqual(['a']);
   });
 
   test('opens one by its name or its file, with a guess at what was meant', () => {
