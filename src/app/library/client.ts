@@ -2,7 +2,7 @@ import type { Lost } from '../../cluster/client/session/contract.ts';
 import type { Guarantee } from '../../cluster/client/session/guarantees.ts';
 import type { Moved, ReadWait } from '../../cluster/client/session/read-in-order.ts';
 import type { ShownCounts } from '../../cluster/client/session/state.ts';
-import type { SessionToken } from '../../cluster/client/session/token.ts';
+import type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 import type { SqlAnswer } from '../../cluster/client/sql.ts';
 import type { ValueEdit } from '../../replication/edit.ts';
 import type { ColumnValue } from '../../replication/entry.ts';
@@ -144,7 +144,7 @@ export interface Client<R extends string = AnyRole> {
   /** With a single leader: runs the statements as one transaction. If they only read, any node can answer. */
   sql(statements: string, options?: SqlOptions): Promise<SqlDone>;
   /** The data that this client has seen, for another client of the same user, for example on another device. */
-  token(): SessionToken & { readonly life: string };
+  token(): IssuedToken;
   /** Adds the data that another client has seen. Throws ReplabError `bad-token` if that was in another cluster. */
   learn(token: SessionToken): void;
   /**

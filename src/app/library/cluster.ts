@@ -76,7 +76,7 @@ export class Cluster<R extends string = AnyRole> implements AsyncDisposable {
   }
 
   client(options: ClientOptions = {}): Client<R> {
-    return createClient(this.#connection, options);
+    return createClient(this.#connection, options) as Client<R>;
   }
 
   /** As `snapshot()`, with the type of this mode. Throws ReplabError `usage` if the cluster has another mode. */

@@ -15,7 +15,7 @@ export { Cluster } from './cluster.ts';
 export type { Fault, FaultOptions, UpOptions } from './options.ts';
 export { ReplabError } from '../../cluster/control/errors.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
-export type { SessionToken } from '../../cluster/client/session/token.ts';
+export type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';
 export type { DefaultSnapshot as Snapshot, LeaderlessSnapshot, MultiLeaderSnapshot } from './snapshots.ts';
 export type { ClusterEvent } from '../../model/event.ts';
