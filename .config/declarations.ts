@@ -1,6 +1,7 @@
 /**
  * Writes dist/types/: the declarations that `import … from 'replab'` reaches, and no others. Made by the install,
- * as dist/ is; unlike that, running does not need them, so that a build stays quick.
+ * as dist/ is; unlike that, running does not need them, so that a build stays quick. An argument names
+ * another folder to replace.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +10,7 @@ import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const types = join(root, 'dist/types');
+const types = process.argv[2] ?? join(root, 'dist/types');
 const scratch = mkdtempSync(join(tmpdir(), 'replab-types-'));
 
 try {

@@ -22,6 +22,7 @@ export const testFiles: Readonly<Record<'unit' | 'seeds' | 'e2e', Patterns>> = {
 const slowUnits: readonly string[] = [
   'test/app/page/browser.test.ts',
   'test/app/library/cluster.test.ts',
+  'test/releases/interface.test.ts',
   'test/releases/stored.test.ts',
 ];
 
@@ -51,6 +52,7 @@ export const longestFirst: readonly string[] = [
   'test/verify/sim/multi-leader/multi-leader.seeds.test.ts',
   'test/verify/sim/leaderless/leaderless.seeds.test.ts',
   'test/e2e/leaderless-repair.test.ts',
+  'test/releases/interface.test.ts',
   'test/e2e/chaos.test.ts',
   'test/e2e/soak.test.ts',
   'test/e2e/readme.test.ts',

@@ -12,7 +12,9 @@ interface DiskFacts {
 /** The error code SQLITE_FULL. */
 const sqliteFull = 13;
 
-export function codeOfStoreError(code: StoreErrorCode): ErrorCode {
+export function codeOfStoreError(
+  code: StoreErrorCode,
+): Extract<ErrorCode, 'state-newer' | 'state-older' | 'store-unusable'> {
   if (code === 'newer-schema') return 'state-newer';
   return code === 'older-schema' ? 'state-older' : 'store-unusable';
 }
