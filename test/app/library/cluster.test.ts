@@ -77,6 +77,8 @@ describe('Cluster', () => {
     });
     expect(await ann.put('cart', 'both')).toMatchObject({ values: ['both'] });
     expect(await anyone.get('cart', { replicas: ['n1'] })).toMatchObject({ value: 'both', node: 'n1' });
+    expect(await anyone.put('Key', 'V', { w: 'ALL', at: 'N2' })).toMatchObject({ copies: 3, node: 'n2' });
+    expect(await anyone.get('Key', { read: 'N3', r: 'One' })).toMatchObject({ value: 'V', node: 'n3' });
     await expect(anyone.get('cart', { read: 'leader' })).rejects.toMatchObject({ code: 'unsupported' });
     expect((await cluster.snapshot('leaderless')).layout.nodes).toEqual(['n1', 'n2', 'n3']);
     await expect(cluster.snapshot('single-leader')).rejects.toThrow("Call snapshot('leaderless')");
