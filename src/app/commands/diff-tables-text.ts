@@ -1,10 +1,10 @@
 import type { NodeResult, TableDiff } from '../../cluster/client/diff-cluster.ts';
 import type { Row } from '../../replication/entry.ts';
-import { escapeControls } from './quoted.ts';
 import { formatLiteral } from './sql-text.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
 import { shortenToCells } from '../../lib/cells.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 const shownCells = 60;
 

@@ -1,8 +1,8 @@
 import type { ColumnValue } from '../../replication/entry.ts';
 import type { StatementResult } from '../../replication/sql/tables.ts';
-import { escapeControls } from './quoted.ts';
 import type { Style } from './style.ts';
 import { table, type TableCell } from './table.ts';
+import { escapeControls } from '../../lib/controls.ts';
 
 /** A table for each statement that returns rows. */
 export function formatResults(statements: readonly StatementResult[], style: Style): readonly string[] {

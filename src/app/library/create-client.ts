@@ -65,7 +65,10 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       return { ...writeDoneOf(answered), value: resultAs('integer', answered).value };
     },
     async edit(key, typed, how) {
-      const edit = { ...typed, verb: lowerAscii(String(typed?.verb)) } as typeof typed;
+      const edit = {
+        ...typed,
+        verb: lowerAscii(typeof typed?.verb === 'string' ? typed.verb : ''),
+      } as typeof typed;
       if (!Object.hasOwn(editVerbs, edit.verb))
         throw new ReplabError('usage', {
           message: "An edit is an object such as { verb: 'add', name: 'milk' }.",

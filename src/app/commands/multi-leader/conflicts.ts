@@ -20,6 +20,7 @@ import { quoted } from '../quoted.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from '../table.ts';
 import { showEngineConflicts } from './engine-conflicts.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
 
@@ -153,6 +154,6 @@ function tabulateConflict(
     `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
     table(['  VERSION', 'WRITTEN BY', 'WRITTEN AT', 'OUTCOME', 'VALUE'], rows, style),
     `  ${state === 'replaced' ? 'result before that write' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
-    ...(error === null ? [] : [style.caution(`  ${error}`)]),
+    ...(error === null ? [] : [style.caution(`  ${escapeControls(error)}`)]),
   ].join('\n');
 }

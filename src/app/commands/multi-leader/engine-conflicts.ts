@@ -5,8 +5,8 @@ import { count } from '../../../lib/text.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import type { DocumentResult } from '../command.ts';
-import { escapeControls } from '../quoted.ts';
 import { table } from '../table.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 /** A real engine keeps no versions, so this shows only its halts and its own counters. */
 export function showEngineConflicts(

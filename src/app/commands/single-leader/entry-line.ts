@@ -12,9 +12,10 @@ import { formatEpoch, formatPosition } from '../../../replication/position.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { KeyWriteOp } from '../../../replication/request.ts';
 import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
-import { escapeControls, quoted } from '../quoted.ts';
+import { quoted } from '../quoted.ts';
 import type { Style } from '../style.ts';
 import { readKeyWrites, type KeyWrite } from './log/key-writes.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 /** An entry has one line, so longer lists and texts are shortened. `--json` shows everything. */
 const shown = { rows: 3, keys: 8, columns: 8, pages: 12, sqlChars: 200, stepChars: 400, blobBytes: 8 };

@@ -6,7 +6,7 @@ import { defineCommand } from '../command.ts';
 import { nodeWords } from '../completes.ts';
 import { opening } from '../opening.ts';
 import { completing, required } from '../params.ts';
-import { escapeControls } from '../quoted.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 export const skipCommand = defineCommand({
   name: 'skip',

@@ -29,10 +29,10 @@ import { completing, flag, lasting, optional, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from '../read-options.ts';
 import { sessionOptions } from '../session-options.ts';
 import { leaveOpen } from './sql-background.ts';
-import { escapeControls } from '../quoted.ts';
 import { formatResults } from '../sql-text.ts';
 import type { Style } from '../style.ts';
 import { checkWord, countedMore } from '../values.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 const schema = 'replab.sql/1';
 

@@ -5,8 +5,8 @@ import { count } from '../../../../lib/text.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatPosition } from '../../../../replication/position.ts';
 import type { StreamItem } from '../../command.ts';
-import { escapeControls } from '../../quoted.ts';
 import { cursorFormat, formatCursor, type Cursor } from './cursor.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
 
 export interface AskedChanges {
   readonly node: NodeId | null;

@@ -5,8 +5,8 @@ import { ReplabError } from '../../../../cluster/control/errors.ts';
 import type { EngineLogRecord, LogRange } from '../../../../cluster/engines/real/driver.ts';
 import type { NodeView } from '../../../../model/snapshot.ts';
 import type { StreamItem } from '../../command.ts';
-import { escapeControls } from '../../quoted.ts';
 import type { Cursor } from './cursor.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
 
 interface ServerLogOptions {
   readonly after: Cursor | null;
