@@ -1,8 +1,6 @@
 import { takeCells } from '../../lib/cells.ts';
 import { escapeControls } from '../../lib/controls.ts';
 
-export { escapeControls };
-
 const shownCells = 60;
 
 /** Long values are shortened, because the text is for people. `--json` shows the whole value. */
