@@ -87,7 +87,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       return { ...writeDoneOf(answered), swapped, value: held };
     },
     sql: (statements, how = {}) => inTurn(() => runSql({ session, connection, withinMs }, statements, how)),
-    token: () => ({ ...session.token(), life: connection.life() }),
+    token: () => session.token(),
     learn: (token) => session.learn(token),
     get counts() {
       return showCounts(session.counts);

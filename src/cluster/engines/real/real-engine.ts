@@ -44,7 +44,7 @@ export interface RealEngine {
    * Null if the engine is not installed. It never talks to a server that runs on the machine. The search for an npm
    * package begins at `from`, or else in the working directory.
    */
-  find(env: NodeJS.ProcessEnv, from?: string): Promise<Installation | null>;
+  find(env: Readonly<Record<string, string | undefined>>, from?: string): Promise<Installation | null>;
   loadDriver(): Promise<OpenDriver>;
 }
 

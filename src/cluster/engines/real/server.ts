@@ -13,7 +13,7 @@ export interface ServerRecipe<C extends ServerControl = ServerControl> {
   /** The programs refuse to run as root, so they run as another user then. */
   readonly refusesRoot?: true;
   /** The signal for an orderly end. */
-  readonly stopSignal: NodeJS.Signals;
+  readonly stopSignal: 'SIGINT' | 'SIGTERM' | 'SIGKILL';
   /**
    * Makes the directory ready before each start: it may create the data, copy them from `source`, or rewind them. A
    * kill can end it at any point, and the next call must cope with what is left.

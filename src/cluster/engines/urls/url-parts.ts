@@ -17,7 +17,7 @@ export interface UrlParts {
 
 export interface UrlContext {
   readonly command: 'attach' | 'sink';
-  readonly env: NodeJS.ProcessEnv;
+  readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 /** One host of a URL. */
