@@ -4,8 +4,22 @@
  */
 const userAndPassword = /^([\s,]?\w+:\/\/[^:/?[]*):(?:(?:(?!\?\w+=).)*|[^/]*|(?!\d+[/?,]).*)(?=@)/s;
 
+/** A longer word is a value, and searching it would only delay the error. */
+const longestUrl = 16_384;
+
 /** For redis-cli, a login without a colon is a password. */
 const passwordAlone = /^([\s,]?(?:redis|valkey)s?:\/\/)[^:]+@/i;
+
+/** An error may repeat a word of the command line, such as a URL in the wrong place or `--password=…`. */
+export function hideTypedPasswords(text: string, words: readonly string[]): string {
+  let shown = text;
+  for (const word of words.filter((one) => one.length <= longestUrl)) {
+    const url = /\b\w+:\/\/.*/s.exec(word)?.[0];
+    const hidden = url === undefined ? word.replaceAll(/((?:^--| )password=).*/gs, '$1…') : hidePassword(url);
+    shown = shown.replaceAll(url ?? word, () => hidden);
+  }
+  return shown;
+}
 
 /** URLs as output shows them: without their passwords. Other texts stay as they are. */
 export function hidePassword(text: string): string {

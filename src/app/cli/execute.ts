@@ -7,6 +7,7 @@ import type {
   LabRequest,
   CommandResult,
 } from '../commands/command.ts';
+import { hideTypedPasswords } from '../../lib/url-password.ts';
 import { commands, type CommandName } from '../commands/commands.ts';
 import { plain } from '../commands/style.ts';
 import type { Topic } from '../commands/topics.ts';
@@ -244,7 +245,7 @@ class Line {
   }
 
   fail(thrown: unknown): number {
-    let error = this.withUsage(toReplabError(thrown));
+    let error = this.withUsage(this.withoutPasswords(toReplabError(thrown)));
     try {
       // A command line that is not valid did not run, so an earlier saved result stays.
       if (error.code !== 'usage') this.keepResult(errorDocumentOf(error), error.facts);
@@ -258,6 +259,15 @@ class Line {
       this.host.err(`${thrown.stack}\n`);
     }
     return document.exit;
+  }
+
+  private withoutPasswords(error: ReplabError): ReplabError {
+    if (error.code !== 'usage') return error;
+    const facts = Object.entries(error.facts).map(
+      ([name, fact]) =>
+        [name, typeof fact === 'string' ? hideTypedPasswords(fact, this.words) : fact] as const,
+    );
+    return new ReplabError(error.code, Object.fromEntries(facts), { cause: error });
   }
 
   /** Adds the command's usage line to a usage error. */

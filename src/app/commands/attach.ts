@@ -13,8 +13,6 @@ import { flag, several, text } from './params.ts';
 import { statusText } from './status-text.ts';
 
 const defaultName = 'c1';
-/** The part of `--timeout` that a silent server must leave for the start of the supervisor. */
-const launchMs = 5000;
 
 export const attachCommand = defineCommand({
   name: 'attach',
@@ -63,11 +61,10 @@ export const attachCommand = defineCommand({
       options: {},
       durability: 'normal',
     };
-    const withinMs = Math.ceil(Math.max(context.timeoutMs / 2, context.timeoutMs - launchMs));
     const { attached, absent } = await contactServers(servers, {
       spec,
       mayWrite: options.write,
-      withinMs,
+      timeoutMs: context.timeoutMs,
       signal,
     });
     const { client, snapshot, event } = await launchCluster({

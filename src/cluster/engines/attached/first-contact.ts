@@ -1,8 +1,8 @@
+import { setTimeout as wait } from 'node:timers/promises';
 import { lookup } from 'node:dns/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError, usageError } from '../../control/errors.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { formatDuration } from '../../../lib/duration.ts';
 import { findRealEngine, findRealMode } from '../engines.ts';
 import type { Driver } from '../real/driver.ts';
 import type { Endpoint } from '../real/real-engine.ts';
@@ -17,8 +17,8 @@ const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|timeout expire
 interface Contact {
   readonly spec: ClusterSpec;
   readonly mayWrite: boolean;
-  /** The time that each server has. */
-  readonly withinMs: number;
+  /** The time for the whole command. */
+  readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -37,17 +37,30 @@ export async function contactServers(
   servers: readonly UrlServer[],
   contact: Contact,
 ): Promise<{ readonly attached: Attachment; readonly absent: readonly string[] }> {
-  const { spec, mayWrite } = contact;
+  const { spec, mayWrite, timeoutMs } = contact;
+  // This ends before the command does, so that the error can name the server.
+  const late = AbortSignal.timeout(Math.ceil(Math.max(0.8 * timeoutMs, timeoutMs - 1000)));
+  // If one server works, a silent one must leave time for the start of the supervisor.
+  const [anyWorks, enough] = [Promise.withResolvers<void>(), new AbortController()];
+  void anyWorks.promise.then(() => wait(timeoutMs / 3, null, { ref: false })).then(() => enough.abort());
   await refuseDoubles(servers.map(({ endpoint }) => endpoint));
   const writers = new Set<NodeId>();
   let needsTable = false;
   const visits = await Promise.all(
-    spec.nodes.map((id, i) =>
-      visitServer(id, servers[i]!, contact, async (driver) => {
-        if ((await driver.locate()).leads) writers.add(id);
-        needsTable = mayWrite && driver.createKeyTable !== undefined;
-      }),
-    ),
+    spec.nodes.map(async (id, i) => {
+      const visit = await visitServer(
+        id,
+        servers[i]!,
+        contact,
+        AbortSignal.any([late, enough.signal]),
+        async (driver) => {
+          if ((await driver.locate()).leads) writers.add(id);
+          needsTable = mayWrite && driver.createKeyTable !== undefined;
+        },
+      );
+      if (visit.failure === null) anyWorks.resolve();
+      return visit;
+    }),
   );
   const failures = visits.flatMap(({ failure }) => failure ?? []);
   const fatal =
@@ -58,7 +71,7 @@ export async function contactServers(
     const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${writers.size} do`;
     if (writers.size !== 1) throw new ReplabError('attach-failed', { detail });
     const { id, endpoint } = visits.find((one) => writers.has(one.id))!;
-    const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, (driver) =>
+    const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, late, (driver) =>
       driver.createKeyTable!(),
     );
     if (failure !== null) throw new ReplabError('attach-failed', { detail: failure.text });
@@ -104,7 +117,8 @@ async function refuseDoubles(servers: readonly Endpoint[]): Promise<void> {
 async function visitServer(
   id: NodeId,
   server: UrlServer,
-  { spec, withinMs, signal: interrupted }: Contact,
+  { spec, signal: interrupted }: Contact,
+  late: AbortSignal,
   use: (driver: Driver) => Promise<void>,
 ): Promise<Visit> {
   const engine = findRealEngine(spec.engine)!;
@@ -112,7 +126,6 @@ async function visitServer(
     engine.loadDriver(),
     findRealMode(spec)!.loadRecipe(spec.options),
   ]);
-  const late = AbortSignal.timeout(withinMs);
   const signal = AbortSignal.any([interrupted, late]);
   try {
     const endpoint = await logInAt(server, async (tried) => {
@@ -128,7 +141,7 @@ async function visitServer(
     if (error instanceof ReplabError) throw error;
     const { endpoint } = server;
     const reason = late.aborted
-      ? `it does not answer within ${formatDuration(withinMs)}`
+      ? 'it does not answer in the time that `--timeout` leaves'
       : describeServerError(error, server);
     const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason}`;
     return { id, endpoint, failure: { isAbsent: late.aborted || absences.test(reason), text } };

@@ -34,7 +34,9 @@ export const readEtcdUrl: UrlReader = (url, { env }) => {
       fallbacks: [
         { after: /authentication is not enabled/, endpoint: { ...place, user: null, password: null } },
       ],
-      ...(url.scheme === '' && { hint: 'an address without a scheme means etcd' }),
+      ...(!url.password && {
+        hint: 'without a password in the URL, ETCDCTL_USER and ETCDCTL_PASSWORD count',
+      }),
     };
   });
 };

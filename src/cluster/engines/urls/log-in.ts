@@ -23,15 +23,21 @@ export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) =
 /** The words of the server or the system, without the login, and with what replab knows about the cause. */
 export function describeServerError(error: unknown, { endpoint, hint }: UrlServer): string {
   // The message of OpenSSL has its source file too. That of a name with several addresses is empty.
-  const { code, message, reason } = error as NodeJS.ErrnoException & { readonly reason?: string };
-  const words = hideLogin(reason ?? (message || String(code)), endpoint)
-    .trim()
-    .replace(/\.$/, '');
-  if (/SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET_ISSUER)/.test(code ?? ''))
+  const { code, message } = error as NodeJS.ErrnoException;
+  const reason = /:SSL routines:\w*:([^:]+)/.exec(message)?.[1] ?? (message || String(code));
+  const words = hideLogin(reason, endpoint).replace(/[.:\s]+$/, '');
+  if (/self.signed certificate|unable to (?:verify the first|get local issuer)/.test(words))
     return `${words.split(';')[0]} (name the certificate of its authority with sslrootcert=FILE in the URL)`;
-  if (hint !== undefined && /password|auth|Parse Error|hang up/i.test(words)) return `${words} (${hint})`;
-  const isCutOff = /ECONNRESET|closed the connection|hang up/.test(words);
-  return isCutOff && endpoint.tls === undefined
-    ? `${words} (the URL has no TLS, and the server may need it)`
-    : words;
+  const cause = /password|auth|user name/i.test(words) ? hint : guessCause(words, endpoint);
+  return cause === undefined ? words : `${words} (${cause})`;
+}
+
+function guessCause(words: string, { tls }: Endpoint): string | undefined {
+  if (words.endsWith('no encryption') && tls === undefined) return 'sslmode=disable forbids TLS';
+  if (!/ECONNRESET|closed the connection|hang up|Parse Error|alert.*certificate/.test(words))
+    return undefined;
+  if (tls === undefined) return 'the server may need TLS, or another scheme in the URL';
+  return tls.cert === undefined
+    ? 'the server may need a client certificate: see sslcert and sslkey'
+    : undefined;
 }

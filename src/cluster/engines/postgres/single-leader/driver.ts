@@ -105,7 +105,9 @@ class PostgresDriver implements Driver {
   }
 
   async createKeyTable(): Promise<void> {
-    await this.#connection.query(pgKeyTable);
+    // Even with IF NOT EXISTS, PostgreSQL demands the right to create tables.
+    const [found] = await this.#connection.query(`select to_regclass('${pgKeyTableName}') as name`);
+    if (found!['name'] === null) await this.#connection.query(pgKeyTable);
   }
 
   isOpen(): boolean {
