@@ -49,7 +49,7 @@ async function executeUnguarded(argv: readonly string[], host: Host): Promise<nu
     if (asked.kind === 'topic') return await line.topic(asked.topic);
     return await line.run(asked.name, asked.words);
   } catch (error) {
-    return line.fail(error);
+    return line.fail(error, argv);
   }
 }
 
@@ -244,8 +244,8 @@ class Line {
     this.host.onDocument?.(document);
   }
 
-  fail(thrown: unknown): number {
-    let error = this.withUsage(this.withoutPasswords(toReplabError(thrown)));
+  fail(thrown: unknown, typed: readonly string[]): number {
+    let error = this.withUsage(this.withoutPasswords(toReplabError(thrown), typed));
     try {
       // A command line that is not valid did not run, so an earlier saved result stays.
       if (error.code !== 'usage') this.keepResult(errorDocumentOf(error), error.facts);
@@ -261,11 +261,10 @@ class Line {
     return document.exit;
   }
 
-  private withoutPasswords(error: ReplabError): ReplabError {
+  private withoutPasswords(error: ReplabError, typed: readonly string[]): ReplabError {
     if (error.code !== 'usage') return error;
     const facts = Object.entries(error.facts).map(
-      ([name, fact]) =>
-        [name, typeof fact === 'string' ? hideTypedPasswords(fact, this.words) : fact] as const,
+      ([name, fact]) => [name, typeof fact === 'string' ? hideTypedPasswords(fact, typed) : fact] as const,
     );
     return new ReplabError(error.code, Object.fromEntries(facts), { cause: error });
   }

@@ -11,7 +11,7 @@ export interface Endpoint {
   readonly database: string | null;
   /** Only servers that replab did not start have these two. */
   readonly tls?: TlsSettings | undefined;
-  readonly postgres?: PgSettings;
+  readonly postgres?: PgClientSettings;
 }
 
 export interface TlsSettings {
@@ -33,7 +33,7 @@ export interface TlsSettings {
   readonly isDirect?: boolean;
 }
 
-export interface PgSettings {
+export interface PgClientSettings {
   readonly options?: string;
   readonly applicationName?: string;
   readonly channelBinding?: 'disable' | 'prefer' | 'require';

@@ -39,7 +39,7 @@ export const clusterErrors = {
     (f) =>
       f.isTaken === true
         ? 'Choose another name with `-c NAME`.'
-        : 'Check the URL, and that the server accepts this login from this machine.',
+        : `${f.advice ?? 'Check the URL, and that the server accepts this login from this machine. `replab help attaching` lists the rights that the user needs.'}`,
   ),
   'bad-setting': row(
     usage,

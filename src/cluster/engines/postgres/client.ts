@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import pg from 'pg';
-import type { Endpoint, PgSettings } from '../../control/attachment.ts';
+import type { Endpoint, PgClientSettings } from '../../control/attachment.ts';
 import { buildTlsOptions } from '../real/tls-options.ts';
 
 /** A client of `pg` that takes all its settings from the endpoint, and none from the `PG*` variables. */
@@ -65,7 +65,7 @@ function refuseMissingPassword(): never {
 /** `pg` answers any request for a password. These listeners run before its own, so a refused method gets no password. */
 function guardLogin(
   connection: pg.Connection,
-  { channelBinding, methods }: PgSettings,
+  { channelBinding, methods }: PgClientSettings,
   hasTls: boolean,
 ): void {
   let isProven = false;

@@ -57,10 +57,10 @@ export class PgConnection {
       { ...endpoint, tls: undefined },
     ];
     const [first, second] = optional === 'prefer' ? ways : ways.toReversed();
-    return await PgConnection.#connect(first!, signal).catch(async (error: NodeJS.ErrnoException) => {
-      if (isUnreached(error)) throw error;
-      return await PgConnection.#connect(second!, signal).catch((next: NodeJS.ErrnoException) => {
-        throw rateLoginError(next) > rateLoginError(error) ? next : error;
+    return await PgConnection.#connect(first!, signal).catch(async (error: unknown) => {
+      if (isUnreached(error as Error)) throw error;
+      return await PgConnection.#connect(second!, signal).catch((later: unknown) => {
+        throw rateLoginError(later as Error) > rateLoginError(error as Error) ? later : error;
       });
     });
   }
@@ -213,7 +213,7 @@ function isUnreached(error: NodeJS.ErrnoException): boolean {
   );
 }
 
-/** Of the errors with and without TLS, one often says only that the server wants the other way. */
+/** Rates how much an error explains. The attempt with TLS, or the one without, may fail only for that choice. */
 function rateLoginError({ message }: Error): number {
   if (message.includes('does not support SSL')) return 0;
   return /pg_hba\.conf|SSL required/.test(message) ? 1 : 2;

@@ -49,7 +49,7 @@ const variables = {
 export type PgParameter = keyof typeof variables;
 export type PgParameters = Readonly<Partial<Record<PgParameter, Setting>>>;
 
-/** Of these, replab takes only the values that allow what it does anyway. */
+/** For these parameters, replab takes only the values that allow what it does anyway. */
 const fixed: readonly (readonly [PgParameter, readonly string[]])[] = [
   ['gssencmode', ['disable', 'prefer']],
   ['sslsni', ['1']],

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import type { PgSettings } from '../../control/attachment.ts';
+import type { PgClientSettings } from '../../control/attachment.ts';
 import { findHomeFile, searchPasswordFile } from './postgres-files.ts';
 import { collectPgParameters, type PgParameters } from './postgres-parameters.ts';
 import { readPgTls } from './postgres-tls.ts';
@@ -72,7 +72,7 @@ function listUsers({ user }: PgParameters, { command }: UrlContext): readonly st
   }
 }
 
-function readSession(parameters: PgParameters): PgSettings {
+function readSession(parameters: PgParameters): PgClientSettings {
   const { options, require_auth: methods } = parameters;
   const name = parameters.application_name ?? parameters.fallback_application_name;
   const connectMs = 1000 * readInteger(parameters.connect_timeout, 0);

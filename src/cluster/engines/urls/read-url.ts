@@ -20,7 +20,7 @@ export async function readServerUrl(text: string, name: string, context: UrlCont
 }
 
 function findUrlEngine(text: string): RealEngine {
-  // Of the clients, only etcdctl takes HOST:PORT.
+  // Only etcdctl takes HOST:PORT.
   const scheme = /^[^/@=]+:\d+$/.test(text) ? 'etcd' : (/^(\w+):\/\//.exec(text)?.[1]?.toLowerCase() ?? '');
   const engine = realEngines.find(({ schemes }) => schemes.includes(scheme));
   if (engine?.attaching !== undefined) return engine;
