@@ -69,9 +69,16 @@ export function speakResp(
     }
   };
   socket.once('connect', () => (connected = true));
-  socket.on('error', (error) => end('lost', error.message));
-  if (stream !== socket) stream.on('error', (error) => end('lost', error.message));
-  stream.once('close', () => end('lost', 'the node closed the connection'));
+  // The error for a name with several addresses has only a code.
+  const fail = (error: NodeJS.ErrnoException): void => end('lost', error.message || String(error.code));
+  socket.on('error', fail);
+  if (stream !== socket) stream.on('error', fail);
+  stream.once('close', () => {
+    // A TLS stream may close before the listeners above get the error.
+    const error = socket.errored ?? stream.errored;
+    if (error === null) end('lost', 'the node closed the connection');
+    else fail(error);
+  });
   stream.on('data', (chunk) => {
     decoder.push(chunk);
     for (let next = decoder.next(); next !== null; next = decoder.next()) {
