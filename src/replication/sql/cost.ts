@@ -6,7 +6,7 @@ import { changesSchema, splitStatements, writesRows } from './statements.ts';
 export interface CostlyNames {
   /** Views, and tables with a costly expression in a column, a constraint or an index. */
   readonly always: ReadonlySet<string>;
-  /** Tables with triggers. */
+  /** Tables with a trigger that does more than insert values into plain tables. */
   readonly inWrites: ReadonlySet<string>;
 }
 
@@ -23,13 +23,25 @@ const costlyFunction =
 export function findCostlyNames(
   objects: readonly { readonly type: string; readonly table: string; readonly create: string }[],
 ): CostlyNames {
-  const [always, inWrites] = [new Set<string>(), new Set<string>()];
-  for (const { type, table, create } of objects) {
-    const name = dropQuotes(table.toLowerCase());
-    if (type === 'trigger') inWrites.add(name);
-    else if (type === 'view' || hasCostlyStep(tokenizeSql(create))) always.add(name);
-  }
-  return { always, inWrites };
+  const all = objects.map(({ type, table, create }) => ({
+    type,
+    table: dropQuotes(table.toLowerCase()),
+    tokens: tokenizeSql(create),
+  }));
+  const tablesOf = (some: typeof all): ReadonlySet<string> => new Set(some.map(({ table }) => table));
+  const triggers = all.filter(({ type }) => type === 'trigger');
+  const costly = all.filter(
+    ({ type, tokens }) => type === 'view' || (type !== 'trigger' && hasCostlyStep(tokens)),
+  );
+  const notPlain = tablesOf([...triggers, ...costly]);
+  const isCostlyTrigger = ({ tokens }: (typeof all)[number]): boolean => {
+    // The condition and the body follow `ON table`.
+    const rest = tokens.slice(tokens.findIndex((token) => isKeyword(token, 'on')) + 2);
+    const leadsOn = (token: SqlToken): boolean =>
+      isKeyword(token, 'from', 'update', 'in') || notPlain.has(dropQuotes(token.text));
+    return rest.length > mostScanTokens || hasCostlyStep(rest) || rest.some(leadsOn);
+  };
+  return { always: tablesOf(costly), inWrites: tablesOf(triggers.filter(isCostlyTrigger)) };
 }
 
 export function mayRunLong(sql: string, { always, inWrites }: CostlyNames): boolean {

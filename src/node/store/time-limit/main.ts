@@ -1,7 +1,7 @@
 /** The process that runs the trials of one node. It kills itself at a limit, and when the node has gone. */
 import { Worker } from 'node:worker_threads';
 import { maxSqlMemoryBytes } from '../../../replication/limits.ts';
-import { runTrial, type Trial, type TrialOutcome } from './trial.ts';
+import { runTrial, type SqlTrial, type TrialOutcome } from './trial.ts';
 
 /** A thread of its own, because SQLite blocks the main one. `deadline` is 0 between trials. */
 const watchdogScript = `
@@ -17,7 +17,7 @@ const deadline = new BigInt64Array(new SharedArrayBuffer(8));
 const workerData = { deadline, parent: process.ppid, bytes: maxSqlMemoryBytes };
 new Worker(watchdogScript, { eval: true, workerData }).unref();
 
-function runWatched(trial: Trial): TrialOutcome {
+function runWatched(trial: SqlTrial): TrialOutcome {
   Atomics.store(deadline, 0, process.hrtime.bigint() + BigInt(Math.ceil(trial.limitMs * 1e6)));
   Atomics.notify(deadline, 0);
   try {
@@ -31,4 +31,4 @@ function runWatched(trial: Trial): TrialOutcome {
 
 process.on('disconnect', () => process.exit());
 // An empty order asks whether the process runs.
-process.on('message', (order: Trial | object) => process.send!('file' in order ? runWatched(order) : {}));
+process.on('message', (order: SqlTrial | object) => process.send!('file' in order ? runWatched(order) : {}));

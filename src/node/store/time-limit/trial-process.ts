@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { exactDuration } from '../../../lib/duration.ts';
 import { maxSqlMemoryBytes } from '../../../replication/limits.ts';
 import { BlockingProcess } from '../blocking-process.ts';
-import type { Trial, TrialOutcome } from './trial.ts';
+import type { SqlTrial, TrialOutcome } from './trial.ts';
 
 /** The process keeps the time limit itself. This is for one that does not run at all. */
 const silenceMs = 20_000;
@@ -12,7 +12,7 @@ let running: BlockingProcess<TrialOutcome> | null = null;
 let idleTimer: NodeJS.Timeout | undefined;
 
 /** Runs the trial in another process, which starts at its first use. Its locks are free when this function returns. */
-export function runTrialProcess(trial: Trial): TrialOutcome {
+export function runTrialProcess(trial: SqlTrial): TrialOutcome {
   // A process that someone has killed must not count against the statement.
   if (!running?.ask({}, silenceMs) && !restart().ask({}, silenceMs)) {
     stop();

@@ -9,7 +9,7 @@ import { TableTransaction } from '../sql/table-transaction.ts';
 import { UserConnection } from '../sql/user-connection.ts';
 
 /** A request of SQL, and all that another process needs to run it as the node would. */
-export interface Trial {
+export interface SqlTrial {
   readonly file: string;
   readonly text: SqlText;
   readonly writes: boolean;
@@ -27,7 +27,7 @@ const setUp =
   'pragma cache_spill = off; pragma foreign_keys = 0; pragma temp_store = memory; pragma synchronous = normal';
 
 /** Runs the request, and never commits. */
-export function runTrial({ file, text, writes, format, node, values }: Trial): TrialOutcome {
+export function runTrial({ file, text, writes, format, node, values }: SqlTrial): TrialOutcome {
   using sql = new DatabaseSync(file, { timeout: 5000 });
   if (format.kind === 'wal') sql.exec('pragma locking_mode = exclusive');
   sql.exec(`${setUp}; begin ${writes ? 'immediate' : ''}`);

@@ -11,7 +11,15 @@ describe('the cost of a request', () => {
   const names = findCostlyNames([
     { type: 'table', table: 't', create: 'create table t (a, b)' },
     { type: 'view', table: 'My"View', create: 'create view "My""View" as select 1' },
-    { type: 'trigger', table: 'watched', create: '' },
+    ...Object.entries({
+      watched: 'update t set a = 1',
+      audited: 'insert into t values (new.a)',
+      chained: 'insert into audited values (1)',
+    }).map(([table, body]) => ({
+      type: 'trigger',
+      table,
+      create: `create trigger x after update on ${table} begin ${body}; end`,
+    })),
     { type: 'table', table: 'padded', create: 'create table padded (a check (zeroblob(a)))' },
   ]);
 
@@ -29,6 +37,7 @@ describe('the cost of a request', () => {
     'select * from "my""view"',
     'insert into WATCHED values (1)',
     'alter table watched rename to u; insert into u values (1)',
+    'update chained set a = 1',
     'insert into padded values (1)',
     'create view v as select 1; select * from v',
     'select 1 from t where a like b',
@@ -38,6 +47,7 @@ describe('the cost of a request', () => {
 
   it.each([
     fill,
+    'update audited set a = 1',
     `insert into t values ('join, from');`.repeat(20),
     'select a, count(*) from watched where a in (1, 2) group by a, b',
     'update t set a = a + 1, b = now() where a = ?; delete from t',
