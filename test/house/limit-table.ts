@@ -3,7 +3,7 @@ import { longestForMs } from '../../src/cluster/control/params.ts';
 import { exactDuration, waitable } from '../../src/lib/duration.ts';
 import { commandLimits, formatLimit, inputLimits } from '../../src/lib/input-limits.ts';
 import { maxNodes } from '../../src/model/spec.ts';
-import { maxHoldMs, maxVersionBytes } from '../../src/replication/limits.ts';
+import { maxHoldMs, maxSqlMemoryBytes, maxVersionBytes } from '../../src/replication/limits.ts';
 import { maxShards } from '../../src/replication/shard.ts';
 
 /** Where users meet a limit, if its name does not say so. */
@@ -14,6 +14,9 @@ const places: Readonly<Record<string, string>> = {
   urls: '`attach --from`',
   expression: '`expect`, labs',
 };
+import { loadLimits } from '../../src/cluster/control/load-plan.ts';
+import { exactSize } from '../../src/lib/size.ts';
+import { sqlTimeLimit } from '../../src/replication/shared-options.ts';
 
 /** The limits that are not a row of `inputLimits`. */
 const others: readonly (readonly string[])[] = [
@@ -28,6 +31,15 @@ const others: readonly (readonly string[])[] = [
   ['`--for` of a fault or a load', exactDuration(longestForMs)],
   ['`--pace`, `--every`, `chaos --for`, `report --from`', exactDuration(waitable(Infinity))],
   ['`sql --hold`', exactDuration(maxHoldMs)],
+  [
+    'A request of SQL on a built-in node',
+    `${sqlTimeLimit.fallback} (\`up --sql-time-limit\`), ${formatLimit(maxSqlMemoryBytes)} of memory`,
+  ],
+  ['A load', `${loadLimits.operations} operations, ${exactSize(loadLimits.historyBytes)} of history`],
+  [
+    'A background load without `--for` or `--ops`',
+    `${exactSize(loadLimits.endlessHistoryBytes)} of history (\`--max-history\`)`,
+  ],
 ];
 
 /** The table of docs/limits.md. */
