@@ -30,6 +30,46 @@ async function contents(
   );
 }
 
+test('a snapshot fills a new store, and brings one up to date that the log has left behind', async () => {
+  const own = await cluster(
+    ...'--nodes 1 --log trigger --publish users.id,users.name,tags,old --log-keep 64kB'.split(' '),
+  );
+  await write(
+    own,
+    "create table users (id integer primary key, name, secret); insert into users values (1, 'Ann', 7), (2, 'Bob', 8)",
+    "create table tags (tag); insert into tags values ('a'), ('a'); create table old (v); insert into old values (1)",
+  );
+  await own.ok('put', 'gone', '1');
+  expect(await own.json('sink', 'json:behind')).toMatchObject({ snapshot: null, documents: 6 });
+  await own.ok('del', 'gone');
+  await write(own, 'delete from users where id = 2; drop table old');
+  for (const value of ['a'.repeat(70_000), 'b'.repeat(70_000), 'last']) await own.ok('put', 'x', value);
+  await until('the log is trimmed', async () => (await own.say(['log', '--cdc', '--after', '6'])).exit === 8);
+  for (const store of ['json:behind', 'json:new'])
+    expect(await own.json('sink', store)).toMatchObject({
+      snapshot: { text: '1@n1/10' },
+      applied: 4,
+      documents: 4,
+    });
+  await write(own, 'delete from tags');
+  for (const store of ['json:behind', 'json:new']) {
+    expect(await own.json('sink', store)).toMatchObject({ snapshot: null, conflicts: 0 });
+    expect(await contents(own, store)).toEqual({
+      'kv/x': { key: 'x', value: 'last' },
+      'users/1': { id: 1, name: 'Ann' },
+    });
+  }
+
+  const newer = { exit: 8, stderr: expect.stringContaining('written by a newer replab') };
+  const readAfter = (cursor: string) => own.say(['log', '--cdc', '--after', cursor]);
+  expect((await readAfter('v1.1@n1/10')).stdout).toMatch(/"cursor":"1@n1\/11-\w{12}","cursorFormat":1/);
+  expect(await readAfter('v2.anything')).toMatchObject(newer);
+  await own.ok('sink', 'json:new', 'edit', 'replab_sink/progress', 'schema=replab.sink-progress/2');
+  await own.ok('del', 'x');
+  expect(await own.say(['sink', 'json:new'])).toMatchObject(newer);
+  expect(await contents(own, 'json:new')).toHaveProperty(['kv/x']);
+});
+
 test.for(['trigger', 'logical'])('the documents follow the rows and tables of a %s log', async (log) => {
   const own = await cluster('--nodes', '1', '--log', log);
   await own.ok('put', 'x', '1');

@@ -44,7 +44,7 @@ export async function runLoad(
 ): Promise<LoadReport> {
   const workload: Workload = workloads[plan.workload as WorkloadName];
   assert(workload !== undefined, 'a plan names a workload there is', { workload: plan.workload });
-  const { id, startTMs } = options;
+  const { id, startTMs, interrupted } = options;
   const prefix = choosePrefix(cluster, id);
   const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
   const opening = await cluster.freshSnapshot();
@@ -60,12 +60,8 @@ export async function runLoad(
   try {
     const recorded: Recorded[] = [];
     const full = new AbortController();
-    const pace = createPace(
-      plan,
-      nowMs,
-      AbortSignal.any([options.signal, live.gone, full.signal]),
-      loadLimits.operations,
-    );
+    const ended = AbortSignal.any([options.signal, live.gone, full.signal]);
+    const pace = createPace(plan, nowMs, ended, loadLimits.operations);
     const dependencies: LoadDependencies = { plan, workload, generator, history, live, pace, nowMs, watch };
     const sessions = await runClients(dependencies, (one) => {
       recorded.push(one);
@@ -73,16 +69,8 @@ export async function runLoad(
       options.onDone(one, nowMs());
     });
     const tookMs = nowMs();
-    const finals = await finalReads({
-      cluster,
-      prefix,
-      workload,
-      generator,
-      history,
-      process: (recorded.length + 1) * plan.clients * plan.pipeline,
-      plan,
-      interrupted: options.interrupted,
-    });
+    const process = (recorded.length + 1) * plan.clients * plan.pipeline;
+    const finals = await finalReads({ ...dependencies, cluster, prefix, process, interrupted });
     const happened = await listHappened(cluster, opening, dependencies, finals.isRepaired);
     history.endWithHappened(happened);
     const operations = renumber([...recorded.map(({ operation }) => operation), ...finals.operations]);

@@ -5,7 +5,7 @@ import { openNodeReader } from '../../../../cluster/client/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
 import { readLogHistory, requireRows } from '../../../../cluster/client/single-leader/change-stream.ts';
 import { chooseLog } from '../../../../cluster/client/single-leader/choose-log.ts';
-import { catchUp } from '../../../../cluster/client/single-leader/sink/catch-up.ts';
+import { catchUpStore } from '../../../../cluster/client/single-leader/sink/catch-up.ts';
 import type { SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
 import { StoreTransaction } from '../../../../cluster/client/single-leader/sink/store-transaction.ts';
 import { findAbandoned, readSinkProgress } from '../../../../cluster/client/single-leader/sink/progress.ts';
@@ -58,7 +58,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     const history = await readLogHistory(reader).finally(() => reader.close());
     const sink = { store, source, rule, checksToken: fencing === 'check', signal: context.signal };
     const steps = withOwnAdvice(
-      catchUp(cluster, sink, { node: named, history, follow, onProgress: context.progress }),
+      catchUpStore(cluster, sink, { node: named, history, follow, onProgress: context.progress }),
     );
     if (follow) {
       const abandoned = findAbandoned(progress, history).map(positionView);

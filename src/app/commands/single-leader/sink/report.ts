@@ -18,9 +18,12 @@ export class SinkTally {
   conflicts = 0;
   readonly firstConflicts: SinkStep['conflicts'][number][] = [];
   firstRefused: SinkStep | null = null;
+  snapshot: PositionView | null = null;
 
   add(step: SinkStep): void {
-    const rows = step.transaction.changes.filter(({ op }) => op !== 'schema').length;
+    if (step.copiedRows !== undefined && step.fencedBy === null)
+      this.snapshot = positionView(step.transaction.at);
+    const rows = step.copiedRows ?? step.transaction.changes.filter(({ op }) => op !== 'schema').length;
     if (step.fencedBy === null) this.applied += rows;
     else [this.refused, this.firstRefused] = [this.refused + rows, this.firstRefused ?? step];
     this.conflicts += step.conflicts.length;
@@ -28,9 +31,16 @@ export class SinkTally {
   }
 
   toJSON() {
-    const { applied, refused, conflicts, firstConflicts, firstRefused } = this;
+    const { applied, refused, conflicts, firstConflicts, firstRefused, snapshot } = this;
     const fencedBy = firstRefused?.fencedBy ?? null;
-    return { applied, conflicts, refused, fencedBy: fencedBy && epochView(fencedBy), firstConflicts };
+    return {
+      applied,
+      conflicts,
+      refused,
+      fencedBy: fencedBy && epochView(fencedBy),
+      firstConflicts,
+      snapshot,
+    };
   }
 }
 
@@ -98,7 +108,7 @@ function describeTally({ applied, conflicts, refused }: SinkTally): string {
 }
 
 function describeRemarks(
-  { conflicts, firstConflicts, firstRefused }: SinkTally,
+  { conflicts, firstConflicts, firstRefused, snapshot }: SinkTally,
   style: Style,
 ): readonly string[] {
   const lines = firstConflicts.flatMap(({ collection, id, stored, incoming, resolved }) => [
@@ -109,6 +119,8 @@ function describeRemarks(
     ),
   ]);
   if (conflicts > firstConflicts.length) lines.push(`and ${conflicts - firstConflicts.length} more`);
+  if (snapshot !== null)
+    lines.unshift(`The log does not reach back far enough, so the store got a snapshot at ${snapshot.text}.`);
   if (firstRefused?.fencedBy) {
     const { at, sourceEpoch } = firstRefused.transaction;
     const tokens = `its fencing token is the epoch ${formatEpoch(sourceEpoch)}, and the store has already seen ${formatEpoch(firstRefused.fencedBy)}`;

@@ -36,7 +36,7 @@ export class UnfinishedSnapshot extends Error {}
 export async function* applyTransactions(
   log: AsyncIterable<LoggedTransaction>,
   sink: Sink,
-): AsyncGenerator<SinkStep> {
+): AsyncGenerator<SinkStep, void> {
   for await (const transaction of log) {
     let step = await tryTransaction(transaction, sink);
     while (step === 'again') step = await tryTransaction(transaction, sink);

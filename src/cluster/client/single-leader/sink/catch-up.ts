@@ -25,7 +25,7 @@ export interface CatchUp {
 }
 
 /** Applies the log, and a snapshot wherever the log does not reach back to the position of the store. */
-export async function* catchUp(
+export async function* catchUpStore(
   cluster: ClusterConnection,
   sink: Sink,
   asked: CatchUp,

@@ -25,7 +25,7 @@ export async function changedDocuments(
     if (note !== null) await rows.keep(table, id, note);
   };
   const idsOf = (table: string, row: Row, rowid: ColumnValue = null) =>
-    findIds(pending, table, keyOf(tables, table), row, rowid);
+    findIds(pending, table, primaryKeyOf(tables, table), row, rowid);
 
   for (const step of steps) {
     if (step.op !== 'schema') {
@@ -80,7 +80,7 @@ function lostRows(table: string): ReplabError {
   });
 }
 
-export function keyOf(tables: readonly KnownTable[], table: string): readonly string[] {
+export function primaryKeyOf(tables: readonly KnownTable[], table: string): readonly string[] {
   const key = table === 'kv' ? ['key'] : tables.find(({ name }) => name === table)?.key;
   if (key !== undefined) return key;
   throw new ReplabError('sink-misfit', {

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { shardOf } from '../../../../replication/shard.ts';
 import type { TableItem } from '../../../../replication/sql/tables.ts';
 import type { Sink } from './apply.ts';
-import { beginId, countedId, keyInId, keyOf, mapRow } from './documents.ts';
+import { beginId, countedId, keyInId, primaryKeyOf, mapRow } from './documents.ts';
 import { rowsOf, type RowNote } from './row-notes.ts';
 import { nameOf, parseDocument } from './store-transaction.ts';
 import { reshapeTables, type KnownTable } from './table-shapes.ts';
@@ -25,15 +25,15 @@ export async function compareWithStore(
 ): Promise<{ readonly tables: readonly KnownTable[]; readonly differences: readonly RowDifference[] }> {
   const rows = await readStoredRows(sink, shards);
   const counts = new Map<string, number>();
-  let tables: readonly KnownTable[] = [];
+  const tables: KnownTable[] = [];
   for (const [i, item] of items.entries()) {
     // Without a turn of the event loop, `--timeout` and Ctrl-C would wait for the last row.
     if (i % partLimits.rows === 0) await nextTurn();
     sink.signal.throwIfAborted();
-    if ('create' in item) tables = [...tables, ...reshapeTables([], item.create).tables];
+    if ('create' in item) tables.push(...reshapeTables([], item.create).tables);
     if (!('row' in item)) continue;
     const { table, row, rowid } = item;
-    let id = beginId(keyOf(tables, table), row, rowid);
+    let id = beginId(primaryKeyOf(tables, table), row, rowid);
     if (countedId.test(id)) {
       const copy = (counts.get(id + table) ?? 0) + 1;
       counts.set(id + table, copy);

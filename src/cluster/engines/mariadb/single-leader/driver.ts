@@ -75,7 +75,7 @@ function toRefusal(error: unknown): Refused {
 class MariaDriver implements Driver {
   readonly #connection: MariaConnection;
   readonly #hasSnapshotIsolation: boolean;
-  /** Of the operation that runs. */
+  /** The deadline of the operation that runs. */
   #sqlEndMs = Infinity;
 
   constructor(connection: MariaConnection, hasSnapshotIsolation: boolean) {
