@@ -33,13 +33,19 @@ export async function readRedisContents(connection: RedisConnection, home: strin
     if (database === home) continue;
     const prefix = `(db ${database}) `;
     const [selected] = await connection.send(['SELECT', database]);
-    if (selected!.kind === 'error')
+    if (selected!.kind === 'error') {
       contents.unread.push({
         name: `database ${database}`,
         reason: selected!.text,
         keys: (key) => key.startsWith(prefix),
       });
-    else await readDatabase(connection, prefix, contents).finally(() => connection.call(['SELECT', home]));
+      continue;
+    }
+    try {
+      await readDatabase(connection, prefix, contents);
+    } finally {
+      await connection.call(['SELECT', home]);
+    }
   }
   return contents;
 }
