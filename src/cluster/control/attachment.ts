@@ -1,4 +1,3 @@
-import type { SecureVersion } from 'node:tls';
 import type { NodeId } from '../../replication/node-id.ts';
 
 /** The way to one server. */
@@ -13,6 +12,9 @@ export interface Endpoint {
   readonly tls?: TlsSettings | undefined;
   readonly postgres?: PgClientSettings;
 }
+
+/** As in node:tls. The types of the library reach this file, and must compile without those of Node.js. */
+type SecureVersion = 'TLSv1' | 'TLSv1.1' | 'TLSv1.2' | 'TLSv1.3';
 
 export interface TlsSettings {
   /** The host in the certificate. */

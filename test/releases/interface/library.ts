@@ -21,7 +21,9 @@ export function writeUserConfig(dir: string, entry: string, files: readonly stri
   const compilerOptions = {
     strict: true,
     noEmit: true,
-    skipLibCheck: true,
+    // The declarations must compile in a project that lacks the types of Node.js.
+    types: [],
+    skipDefaultLibCheck: true,
     module: 'nodenext',
     target: 'esnext',
     paths: { replab: [entry] },
