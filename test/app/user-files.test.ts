@@ -133,9 +133,11 @@ test.for([
   ['postgres', "select $a$ it's $a$ \\gset", '8 \\gset is a command of psql'],
   ['postgres', 'COPY t (a) FROM stdin;\n1\n\\.', '8 COPY FROM stdin needs psql'],
   ['postgres', "select $$\\d$$, E'a''\\'\\d' /* /* */ \\d */", 'accepted'],
+  ['postgres', 'select\u00A01', '8 the invisible character U+00A0'],
+  ['postgres', "select '\u00A0'", 'accepted'],
   ['mariadb', 'DELIMITER //', '8 DELIMITER is a command of the mariadb client'],
   ['mariadb', "select 'it\\'s \\n', \\N # \\c", 'accepted'],
-] as const)('commands of clients in SQL on %s: %j', async ([engine, sql, said]) => {
+] as const)('text that is not SQL is named on %s: %j', async ([engine, sql, said]) => {
   expect(await refusalOf(() => checkSqlScript(sql, engine))).toContain(said);
 });
 

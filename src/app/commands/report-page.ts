@@ -1,8 +1,9 @@
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { readCommandLog } from '../../cluster/control/command-log.ts';
 import { ReplabError, usageError, userFileError } from '../../cluster/control/errors.ts';
+import { readTextOrNull } from '../../cluster/recording/files.ts';
 import { hasRecording } from '../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { PageRun, TimeRange } from '../page/page-data.ts';
@@ -18,7 +19,7 @@ import { describeBytes } from '../../lib/size.ts';
 import { replaceUserFile } from './user-file.ts';
 import { escapeControls } from '../../lib/controls.ts';
 
-type Working = Pick<Context, 'progress' | 'signal'>;
+type Working = Pick<Context, 'progress' | 'signal'> & Partial<Pick<Context, 'announce'>>;
 
 /** The most operations in the diagrams of a run, and as many messages. A lab's page is handed out, so it has to stay small. */
 const mostDrawn = { lab: 6000, other: 100_000 };
@@ -44,7 +45,9 @@ export async function describeRecordedRun(
   const all = listRunClusters(found);
   const clusters = range === null ? all : narrowRuns(all, range);
   const labFile = join(found.dir, labPageFile);
-  const lab = existsSync(labFile) ? parseLabPage(readFileSync(labFile, 'utf8')) : null;
+  const lab = parseLabPage(readTextOrNull(labFile) ?? '');
+  if (lab === null && existsSync(labFile))
+    context.announce?.(`${labFile} is damaged or of another version, so the page lacks the text of the lab.`);
   const timelines = await buildTimelines(context, clusters, lab !== null && range === null ? 'lab' : 'other');
   if (lab !== null) {
     const origins = clusters.map(({ recording }) => recording.originMs);

@@ -24,7 +24,7 @@ const dialects: Readonly<Record<string, Dialect>> = {
 
 const closers: Readonly<Record<string, string>> = { '--': '\n', '#': '\n', '/*': '*/', '[': ']' };
 
-/** Throws `sql-error` for a command of a client such as psql, and `over-limit` for too many open parentheses. */
+/** Throws `sql-error` for a command of a client such as psql or an invisible space, and `over-limit` for too many open parentheses. */
 export function checkSqlScript(sql: string, engine: string): void {
   const dialect = dialects[engine] ?? sqlite;
   const token = new RegExp(dialect.token);
@@ -39,13 +39,20 @@ export function checkSqlScript(sql: string, engine: string): void {
     depth += text === '(' ? 1 : text === ')' ? -1 : 0;
     if (depth > inputLimits.sql.depth) throw tooDeep('The SQL', inputLimits.sql);
     const detail =
-      text === '\\' || previous === ';'
+      (text === '\\' || previous === ';'
         ? describeClientCommand(sql.slice(match.index, match.index + 1000), engine)
-        : null;
+        : null) ?? describeInvisible(text);
     if (detail !== null)
       throw new ReplabError('sql-error', { line: sql.slice(0, match.index).split('\n').length, detail });
     previous = text;
   }
+}
+
+/** Web pages and slides have such spaces. A database takes them for a part of a name, and its error cannot show them. */
+function describeInvisible(word: string): string | null {
+  const code = /[\u00A0\u2000-\u200B\u202F]/.exec(word)?.[0].codePointAt(0);
+  if (code === undefined) return null;
+  return `the invisible character U+${code.toString(16).toUpperCase().padStart(4, '0')} is not a space in SQL`;
 }
 
 /** `text` begins with a statement or a backslash. */

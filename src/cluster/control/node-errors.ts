@@ -94,9 +94,16 @@ export const nodeErrors = {
   ),
   'sql-error': row(
     refused,
-    (f) => `${f.database ?? 'SQLite'}: ${f.detail ?? 'the statement failed'}`.replace(/(?<![.?])$/, '.'),
+    (f) =>
+      `${typeof f.line === 'number' ? `Line ${f.line}` : (f.database ?? 'SQLite')}: ${f.detail ?? 'the statement failed'}`.replace(
+        /(?<![.?])$/,
+        '.',
+      ),
     'No statement of the request has changed anything.',
-    'Correct the statement, and send it again.',
+    (f) =>
+      typeof f.line === 'number'
+        ? 'Correct or remove that line, and send the text again.'
+        : 'Correct the statement, and send it again.',
   ),
   'sql-not-allowed': row(
     refused,
