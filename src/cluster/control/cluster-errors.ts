@@ -265,6 +265,12 @@ export const clusterErrors = {
     (f) => `They did not end after SIGKILL: pids ${f.pids}.`,
     (f) => `The kernel may still be busy with them. Wait a moment, then repeat \`replab down${c(f)}\`.`,
   ),
+  'no-free-port': row(
+    refused,
+    (f) => `This machine has no free port${f.node ? ` for ${f.node}` : ''}.`,
+    'Each node needs ports on 127.0.0.1, and so does each link between two nodes.',
+    'Use fewer nodes, or end another cluster: `replab ls` lists them.',
+  ),
   'limit-too-low': row(
     refused,
     (f) => `The limit on ${f.what} is too low.`,

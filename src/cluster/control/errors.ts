@@ -97,8 +97,14 @@ export function toReplabError(error: unknown): ReplabError {
   const message = error instanceof Error ? error.message : String(error);
   if (error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd')
     return new ReplabError('usage', { message: 'The current folder no longer exists.' }, { cause: error });
+  if (saysNoFreePort(message)) return new ReplabError('no-free-port', {}, { cause: error });
   const kind = error instanceof InvariantError ? 'broken invariant: ' : '';
   return new ReplabError('internal', { message: `${kind}${message}` }, { cause: error });
+}
+
+/** Only the message of such an error leaves the proxy or a node. It names no port if any port would have done. */
+export function saysNoFreePort(message: string): boolean {
+  return /listen EADDR(?:INUSE|NOTAVAIL): [a-z ]+ 127\.0\.0\.1(?!:)|too few of the ports/.test(message);
 }
 
 /** The error for a file or folder in the state directory that cannot be written. */

@@ -1,5 +1,5 @@
 import { codeOfStoreError } from '../engines/disk-failure.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError, saysNoFreePort } from '../control/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { BootError, type Engine, type LostUnsynced } from '../engines/engine.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
@@ -54,7 +54,8 @@ export interface DiskActed {
 export function whyNotBooted(error: unknown, facts: Facts): ReplabError {
   if (error instanceof ReplabError) return error;
   const store = error instanceof BootError ? error.store : null;
-  const code = store === null ? 'node-failed' : codeOfStoreError(store);
+  const failure = saysNoFreePort(String(error)) ? 'no-free-port' : 'node-failed';
+  const code = store === null ? failure : codeOfStoreError(store);
   const detail = error instanceof Error ? error.message : String(error);
   return new ReplabError(code, { ...facts, detail }, { cause: error });
 }

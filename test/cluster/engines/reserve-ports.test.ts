@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { toReplabError } from '../../../src/cluster/control/errors.ts';
 import { reservePorts } from '../../../src/cluster/engines/real/reserve-ports.ts';
 
 /** Ports that are released when the test ends, or earlier. */
@@ -27,7 +28,9 @@ test('a server can bind its port, and then keeps it without the reservation', as
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   held.abort();
-  await expect(reservePorts(1, holder().signal, { first: port!, count: 1 })).rejects.toThrow('too few');
+  await expect(
+    reservePorts(1, holder().signal, { first: port!, count: 1 }).catch(toReplabError),
+  ).resolves.toMatchObject({ code: 'no-free-port' });
 });
 
 test('the ports differ, and the kernel hands out none of them by itself', async () => {

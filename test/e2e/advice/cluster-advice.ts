@@ -112,6 +112,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'wrong-token': { forPeople: 'who started the cluster' },
   'bad-message': { forPeople: 'which version started the cluster' },
   leftovers: { notMade: 'a process that the kernel does not end' },
+  'no-free-port': { forPeople: 'which cluster or program can end' },
   'limit-too-low': { forPeople: 'limits are those of their shell' },
   'state-unwritable': { forPeople: 'rights in their own directories' },
   'state-corrupt': [{ up: oneNode, before: damageRecord, line: 'status -c c1', then: ['up'] }],

@@ -40,6 +40,7 @@ const machineErrors: readonly ErrorCode[] = [
   'state-lost',
   'unresponsive',
   'limit-too-low',
+  'no-free-port',
   'state-unwritable',
   'state-corrupt',
   'disk-full',
