@@ -1,4 +1,5 @@
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine } from '../../cluster/client/engines/drivers.ts';
 import { openSession } from '../../cluster/client/session.ts';
 import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees, guaranteeWords } from '../../cluster/client/session/guarantees.ts';
@@ -8,6 +9,7 @@ import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
 import { checkSqlScript } from '../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
+import { endClientFact } from '../../cluster/control/unseen-clients.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';
 import { editVerbs } from '../../replication/edit.ts';
@@ -36,6 +38,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
   const write = (op: WriteOp, { at, w }: PutOptions = {}): Promise<SessionWrite> => {
     refuseReplicaOptions({ w }, connection);
     const parts = w === undefined ? {} : { level: respellAs(String(w), levelWords) };
+    noteUnrecordedWrite(connection);
     return inTurn(() => session.write(op, { at: respellPlace(at), withinMs, parts }));
   };
   return {
@@ -109,6 +112,7 @@ async function runSql(
   const reads = onlyReads(statements);
   const policy = read === undefined ? {} : { policy: policyFor(read, connection) };
   const op = { kind: 'sql', ...text, ...(holdMs > 0 && { holdMs }) } as const;
+  if (!reads) noteUnrecordedWrite(connection);
   const answered = reads
     ? await session.read({ kind: 'query', ...text }, { withinMs, ...policy })
     : await session.write(op, { at: respellPlace(at), withinMs: withinMs + holdMs });
@@ -118,6 +122,11 @@ async function runSql(
 
 function respellPlace(typed: string | null = null): string | null {
   return typed === null ? null : respellWords(typed);
+}
+
+/** `lost` reads the disks of the built-in nodes, so it sees all their writes. */
+function noteUnrecordedWrite({ spec, dir }: Connection): void {
+  if (isOnRealEngine(spec)) endClientFact(dir, 'writes-are-recorded');
 }
 
 function policyFor(text: string, connection: Connection): ReadPolicy {
