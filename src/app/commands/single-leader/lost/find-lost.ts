@@ -35,10 +35,13 @@ export async function findLostWrites(
     shardsOf(cluster.spec.shards).map((shard) => readDisks(cluster, snapshot.nodes, shard)),
   );
   progress('reading the histories');
-  const recorded = await findRecordedWrites(cluster, (shard, at) => disks[shard]?.isLost(at) === true);
+  const { found: recorded, damage } = await findRecordedWrites(
+    cluster,
+    (shard, at) => disks[shard]?.isLost(at) === true,
+  );
   const events = await readEventsSinceReset(cluster);
   const hasKept = disks.some(({ copies }) => copies.some(({ kept }) => kept));
-  const deleting = hasKept ? await findRecordedWrites(cluster, () => true, mayDelete) : [];
+  const deleting = hasKept ? (await findRecordedWrites(cluster, () => true, mayDelete)).found : [];
   const shards = disks.map((found, shard) =>
     judgeShard(
       snapshot,
@@ -52,6 +55,7 @@ export async function findLostWrites(
   const { unseen, former } = snapshot.lost;
   const unknown = [
     ...new Set(shards.flatMap((one) => one.unknown)),
+    ...damage,
     ...listSkippedByLeaders(events),
     ...unseen
       .filter((disk) => former.includes(disk))

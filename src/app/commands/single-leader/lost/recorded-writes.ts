@@ -19,6 +19,8 @@ export interface RecordedWrite {
 export interface RecordedLine {
   readonly load?: { readonly workload: string };
   readonly life?: string;
+  /** The line cannot be read, and has no other fields. */
+  readonly isDamaged?: true;
   readonly type?: string;
   readonly at?: string;
   /** Nanoseconds since the history began. */
@@ -30,16 +32,22 @@ export interface RecordedLine {
   readonly value?: unknown;
 }
 
+export function describeDamagedHistory(history: string): string {
+  return `the history ${history} has lines that cannot be read`;
+}
+
 /** Finds writes in the histories since the last `reset`. It reads line by line, because they can be large. */
 export async function findRecordedWrites(
   cluster: ClusterConnection,
   isChosen: (shard: number, at: Position) => boolean,
   isWanted = (text: string): boolean => text.includes('"at":'),
-): Promise<readonly RecordedWrite[]> {
+): Promise<{ readonly found: readonly RecordedWrite[]; readonly damage: readonly string[] }> {
+  const damage = new Set<string>();
   const found: RecordedWrite[] = [];
   for (const history of historiesOf(cluster.dir)) {
     const file = paths.history(cluster.dir, history);
     for await (const line of readHistoryLines(file, cluster.life(), isWanted)) {
+      if (line.isDamaged) damage.add(describeDamagedHistory(history));
       if (line.type !== 'ok') continue;
       const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
       if (at === undefined || !isChosen(Number(shard), at)) continue;
@@ -54,7 +62,7 @@ export async function findRecordedWrites(
       });
     }
   }
-  return found;
+  return { found, damage: [...damage] };
 }
 
 /** Yields nothing for a history of other data. `isWanted` saves the time to parse a line. */
@@ -65,22 +73,27 @@ export async function* readHistoryLines(
 ): AsyncGenerator<RecordedLine> {
   const input = createReadStream(file);
   try {
-    let isHeader = true;
+    let [isHeader, wasDamaged] = [true, false];
     for await (const text of createInterface({ input })) {
-      if (isHeader && parseLine(text).life !== life) return;
-      isHeader = false;
-      if (isWanted(text)) yield parseLine(text);
+      // The last line is torn while a load writes it, so damage counts only once another line follows.
+      if (wasDamaged) yield { isDamaged: true };
+      const line = isHeader || isWanted(text) ? parseLine(text) : undefined;
+      if (isHeader && line?.life !== life) {
+        if (line === null) yield { isDamaged: true };
+        return;
+      }
+      [isHeader, wasDamaged] = [false, line === null && text.trim() !== ''];
+      if (line) yield line;
     }
   } finally {
     input.destroy();
   }
 }
 
-/** The last line is torn while a load writes it. */
-function parseLine(text: string): RecordedLine {
+function parseLine(text: string): RecordedLine | null {
   try {
     return JSON.parse(text) as RecordedLine;
   } catch {
-    return {};
+    return null;
   }
 }

@@ -22,7 +22,7 @@ import {
 import type { LogPlace } from '../../../../replication/single-leader/engines/status.ts';
 import { workloads, type WorkloadName } from '../../../../verify/workloads/workloads.ts';
 import { historiesOf } from '../../histories.ts';
-import { readHistoryLines, type RecordedLine } from './recorded-writes.ts';
+import { describeDamagedHistory, readHistoryLines, type RecordedLine } from './recorded-writes.ts';
 
 /** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
 interface Attempted {
@@ -73,11 +73,12 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
     return { ...none, complete: true, unknown: [] };
   const judged = [];
   for (const history of historiesOf(cluster.dir)) judged.push(await judgeHistory(cluster, history, leader));
-  const writes = judged.flat();
+  const writes = judged.flatMap((one) => one.writes);
   const count = writes.filter(({ state }) => state === 'missing').length;
   const perhaps = writes.length - count;
   const unseen = explainUnseenWrites(cluster);
   const unknown = unseen === null ? [] : [`${unseen}, and replab does not see their writes`];
+  unknown.push(...judged.flatMap(({ damage }) => damage));
   const complete = perhaps === 0 && unknown.length === 0;
   return { count, perhaps, complete, writes, unlisted: [], unknown, onlyRecorded: true };
 }
@@ -90,7 +91,7 @@ function explainUnseenWrites({ attached, spec, dir }: ClusterConnection): string
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
   const file = paths.history(cluster.dir, history);
-  const { attempts, workload } = await readAttempts(file, cluster.life());
+  const { attempts, workload, isDamaged } = await readAttempts(file, cluster.life());
   // The times of the manual history count from the creation of its file.
   const beganMs = history === manualHistory ? statSync(file).birthtimeMs : null;
   const byKey = Map.groupBy(attempts, ({ line }) => line.key ?? null);
@@ -101,7 +102,7 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
     return values.get(key);
   };
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
-  return acknowledged.flatMap((write): LostChange[] => {
+  const writes = acknowledged.flatMap((write): LostChange[] => {
     const { session, process, f = '', key = null, value = null, at = '' } = write.line;
     let fate = judgeByPlace(write, leader);
     if (fate === 'unknown' && key !== null)
@@ -117,14 +118,17 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
     const own = { shard: 0, at, key, value: text, operation: f, client };
     return [{ ...own, ...unread, acknowledged: true, state, nodes: [leader.id] }];
   });
+  return { writes, damage: isDamaged ? [describeDamagedHistory(history)] : [] };
 }
 
 async function readAttempts(file: string, life: string) {
   const open = new Map<number | undefined, Attempted>();
   const attempts = new Set<Attempted>();
   let [number, floor, workload]: [number, string | undefined, string | undefined] = [0, undefined, undefined];
+  let isDamaged = false;
   for await (const line of readHistoryLines(file, life, () => true)) {
     number += 1;
+    isDamaged ||= line.isDamaged === true;
     workload ??= line.load?.workload;
     if (line.f === 'read' || typeof line.process !== 'number') continue;
     const write = open.get(line.process);
@@ -138,7 +142,7 @@ async function readAttempts(file: string, life: string) {
       floor = line.at;
     }
   }
-  return { attempts: [...attempts], workload };
+  return { attempts: [...attempts], workload, isDamaged };
 }
 
 /** A write is lost for certain if its branch had already gone past the fork when the write began. */
