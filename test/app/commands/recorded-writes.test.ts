@@ -12,6 +12,7 @@ test.for([
 ] as const)('a history with %s gives %i reports of damage', async ([, reports, text]) => {
   const file = join(tempDir(), 'history.ndjson');
   writeFileSync(file, text);
-  const lines = await Array.fromAsync(readHistoryLines(file, 'a', () => true));
-  expect(lines.filter(({ isDamaged }) => isDamaged)).toHaveLength(reports);
+  let damaged = 0;
+  for await (const { isDamaged } of readHistoryLines(file, 'a', () => true)) if (isDamaged) damaged += 1;
+  expect(damaged).toBe(reports);
 });
