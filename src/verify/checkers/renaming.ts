@@ -30,7 +30,7 @@ const tooMany =
 /**
  * Decides a claim whose checker needs unique values. Writes of equal values get different names, and the claim holds if
  * the reads can show these names so that it does. Reads without a choice so far are left out: that never makes a violation.
- * `inRealTime`: a read shows no write that began after its end.
+ * `inRealTime`, for sets and lists: a read shows no write that began after its end.
  */
 export function checkRenamed(
   subject: Subject,
@@ -40,14 +40,16 @@ export function checkRenamed(
 ): Finding {
   const names = renameWrites(subject);
   if (names === null) return check(subject);
-  const { open, steps, size, sources } = names;
-  if (open.length > openMax && !inRealTime) return unknown(tooMany);
+  const { open, steps, size, added, sources } = names;
+  const others = inRealTime ? check(withoutRepeated(subject, sources)) : null;
+  if (others !== null && others.verdict !== 'valid') return others;
+  if (added > workMax || (open.length > openMax && !inRealTime)) return unknown(tooMany);
   const chosen = new Map<OpenRead, KeyStep>();
   const choicesOf = ({ operation, place }: OpenRead): Generator<KeyStep> =>
     renameRead(subject, operation, steps[operation.id]![place]!, sources, inRealTime);
   let work = 0;
   const checkWith = (choice: (read: OpenRead) => KeyStep | undefined): Finding => {
-    work += size;
+    work += size + added;
     const all = [...steps];
     for (const read of open.toReversed()) {
       const own = all[read.operation.id]!;
@@ -101,12 +103,24 @@ export function checkRenamed(
   );
 }
 
+/** Sets or lists with only their unique elements. A violation among these needs no search. */
+function withoutRepeated(subject: Subject, sources: Renamed['sources']): Subject {
+  const keep = (step: KeyStep): readonly KeyStep[] => {
+    const isUnique = (value: Value): boolean => sources(step.key, value) === undefined;
+    if (step.kind === 'read') return [{ ...step, value: elementsOf(step.value).filter(isUnique) }];
+    return isUnique(step.value) ? [step] : [];
+  };
+  return { ...subject, steps: subject.steps.map((own) => own.flatMap(keep)) };
+}
+
 interface Renamed {
   /** The steps of the history, with the new names in its writes. */
   readonly steps: Subject['steps'];
   readonly open: readonly OpenRead[];
   /** The work of one check. */
   readonly size: number;
+  /** The work to choose names for all open reads once. */
+  readonly added: number;
   /** The sources of a value in the order in which they began, if it has several. */
   sources(key: string, value: Value): readonly Source[] | undefined;
 }
@@ -136,11 +150,12 @@ function renameWrites(subject: Subject): Renamed | null {
     repeated.get(key)?.get(formatValue(value));
   const steps = [...subject.steps];
   const open: OpenRead[] = [];
-  let size = 0;
+  let [size, added] = [0, 0];
   for (const operation of happened) {
     steps[operation.id] = steps[operation.id]!.map((step, place) => {
       const seen = operation.outcome === 'ok' ? valuesSeen(step, kind) : [];
       size += Math.max(1, seen.length);
+      for (const value of isCollection(kind) ? seen : []) added += sources(step.key, value)?.length ?? 0;
       if (seen.some((value) => sources(step.key, value) !== undefined)) open.push({ operation, place });
       const others = step.kind === 'read' ? undefined : sources(step.key, step.value);
       if (others === undefined) return step;
@@ -150,7 +165,7 @@ function renameWrites(subject: Subject): Renamed | null {
       return { ...step, value: name };
     });
   }
-  return { steps, open, size, sources };
+  return { steps, open, size, added, sources };
 }
 
 /** Each way in which a step can show the new names, the most likely one first. */

@@ -2,6 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { KeyStep } from '../history/steps.ts';
 import { formatValue } from '../history/value.ts';
 import { alikeMax, type Checker, type OutOfTime, type Witness } from './checker.ts';
+import { copyName } from './copies.ts';
 import { isCollection, valuesSeen } from './provenance.ts';
 import { dropChunks } from './shrink.ts';
 import { elementsOf, withoutRead, type Subject } from './subject.ts';
@@ -141,7 +142,7 @@ class HistoryParts {
     if (rivals.length <= triedMax) {
       const needed = withOnly([]) === null ? this.#fewest(rest, (some) => withOnly(some) !== null) : [];
       // With the writes of equal values, the contradiction can rest on more values than without them.
-      const more = rivals.length === 0 ? [] : this.#findSources(few, naming(needed));
+      const more = this.#findSources(few, naming(needed));
       const whole = needed.length <= triedMax ? withOnly([...needed, ...more]) : null;
       if (whole !== null) return whole;
     }
@@ -164,7 +165,9 @@ class HistoryParts {
       return this.#witnessOf(few, { ...around, hidden }) !== null;
     });
     const sources = needed.slice(this.isOver() ? -alikeMax : 0).flatMap(({ text, reader }) => {
-      const writers = (this.#writers.get(text) ?? []).filter((one) => !few.includes(one));
+      const writers = (this.#writers.get(text) ?? []).filter(
+        (one) => !few.includes(one) && around.writers?.includes(one) !== true,
+      );
       return writers.findLast(({ start }) => start < reader.end) ?? writers.slice(0, 1);
     });
     return [...new Set(sources)];
@@ -257,8 +260,9 @@ class HistoryParts {
         if (!isCollection(kind) && formatValue(version.value) === formatValue(initial)) continue;
         const [own, all] = [writers.get(version.text) ?? [], this.#writers.get(version.text) ?? []];
         const isInTime = (one: Operation): boolean => one.start < reader.end && (!isCas || one !== reader);
-        if (own.length === 0 || (!own.some(isInTime) && all.some(isInTime)))
-          entry(missing, version.text, () => ({ ...version, reader }));
+        const lacksCopy = own.length < version.copy && (version.copy === 1 || version.copy <= all.length);
+        if (lacksCopy || (version.copy === 1 && !own.some(isInTime) && all.some(isInTime)))
+          entry(missing, copyName(version.text, version.copy), () => ({ ...version, reader }));
       }
     }
     return [...missing.values()];
@@ -281,9 +285,17 @@ class HistoryParts {
   }
 
   /** The versions that an operation saw, or that it had to find if it happened. */
-  #shown({ id }: Operation): readonly Version[] {
+  #shown({ id }: Operation): readonly (Version & { readonly copy: number })[] {
     const { kind, steps } = this.#subject;
-    return steps[id]!.flatMap((step) => valuesSeen(step, kind).map((value) => versionOf(step.key, value)));
+    return steps[id]!.flatMap((step) => {
+      const copies = new Map<string, number>();
+      return valuesSeen(step, kind).map((value) => {
+        const { key, text } = versionOf(step.key, value);
+        const copy = kind === 'list' ? (copies.get(text) ?? 0) + 1 : 1;
+        copies.set(text, copy);
+        return { key, value, text, copy };
+      });
+    });
   }
 }
 

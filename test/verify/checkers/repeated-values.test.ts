@@ -104,3 +104,8 @@ test('the witness of a long fork has both writers, and not those of older elemen
   const finding = judgeHistory(snapshotIsolation, subjectOf(history), never);
   expect(witnessIn(finding)).toEqual(history.operations.slice(1).map(labelOf));
 });
+
+test('one repeated element does not hide a violation in a long history', () => {
+  const script = `a1 a1 ${'r[1,1] '.repeat(500)}a2 a3 r[1,1,3]`;
+  expect(judge('consistent-prefix', script).verdict).toBe('violated');
+});

@@ -1,7 +1,7 @@
 import type { Subject } from '../../../../src/verify/checkers/subject.ts';
 import type { Operation } from '../../../../src/verify/history/operation.ts';
 import type { KeyStep } from '../../../../src/verify/history/steps.ts';
-import type { Value } from '../../../../src/verify/history/value.ts';
+import { isList, type Value } from '../../../../src/verify/history/value.ts';
 
 /**
  * What a claim means if values repeat: had every write written a value of its own, the reads could have shown these
@@ -24,20 +24,27 @@ export function someSources(
   return choose(0);
 }
 
-/** The number of choices that `someSources` may have to try. */
+/** An upper bound of the choices that `someSources` has to try. */
 export function countSources(subject: Subject, inRealTime: boolean): number {
-  return listWays(subject, inRealTime)
-    .flat()
-    .reduce((all, { length }) => all * length, 1);
+  const sourcesOf = findSources(subject, inRealTime);
+  let all = 1;
+  for (const operation of subject.operations) {
+    subject.steps[operation.id]!.forEach((step, place) => {
+      if (operation.outcome !== 'ok' || (step.kind !== 'read' && step.kind !== 'cas')) return;
+      const shown = step.kind === 'cas' ? step.from : step.value;
+      for (const value of isList(shown) ? shown : [shown]) {
+        const { length } = sourcesOf(operation, place, step.key, value);
+        all *= subject.kind === 'set' ? 2 ** length - 1 : length;
+      }
+    });
+  }
+  return all;
 }
 
-/** For each step of each operation, all that it may have been. */
-function listWays(
-  { kind, operations, steps, initial }: Subject,
-  inRealTime: boolean,
-): readonly (readonly (readonly KeyStep[])[])[] {
-  const nameOf = ({ id }: Operation, place: number): number => 1000 + 10 * id + place;
-  const sourcesOf = (read: Operation, at: number, key: string, value: Value): readonly Value[] => {
+const nameOf = ({ id }: Operation, place: number): number => 1000 + 10 * id + place;
+
+function findSources({ operations, steps, initial }: Subject, inRealTime: boolean) {
+  return (read: Operation, at: number, key: string, value: Value): readonly Value[] => {
     const names: Value[] = value === initial ? [initial] : [];
     for (const write of operations) {
       steps[write.id]!.forEach((step, place) => {
@@ -49,6 +56,12 @@ function listWays(
     }
     return names;
   };
+}
+
+/** For each step of each operation, all that it may have been. */
+function listWays(subject: Subject, inRealTime: boolean): readonly (readonly (readonly KeyStep[])[])[] {
+  const { kind, operations, steps } = subject;
+  const sourcesOf = findSources(subject, inRealTime);
   return operations.map((operation) =>
     steps[operation.id]!.map((step, place): readonly KeyStep[] => {
       const sources = (value: Value): readonly Value[] => sourcesOf(operation, place, step.key, value);
