@@ -71,9 +71,7 @@ class SessionChains {
       if (operation.outcome !== 'ok') continue;
       // An answer counts from the start of its operation: with a pipeline, the history records its end a little late.
       const value = step.kind !== 'read' && isSiblings(operation.output) ? operation.output : step.value;
-      // The session knows its own write, whoever else wrote the same value.
-      const isOwn = step.kind !== 'read' && value === step.value && value !== null;
-      const writers = isOwn ? [operation] : this.#writersOf(value, operation);
+      const writers = this.#writersOf(value, operation);
       if (writers === null) known.horizons.fill(Infinity);
       else known.shown.push(...writers);
     }

@@ -10,6 +10,8 @@ import { listed } from './words.ts';
 /** One of several sources of a value, under a name of its own. The initial value has no write, and keeps its name. */
 interface Source {
   readonly write: Operation | null;
+  /** The index of the step in its operation. */
+  readonly place: number;
   readonly name: Value;
 }
 
@@ -46,7 +48,7 @@ export function checkRenamed(
   if (added > workMax || (open.length > openMax && !inRealTime)) return unknown(tooMany);
   const chosen = new Map<OpenRead, KeyStep>();
   const choicesOf = ({ operation, place }: OpenRead): Generator<KeyStep> =>
-    renameRead(subject, operation, steps[operation.id]![place]!, sources, inRealTime);
+    renameRead(subject, { operation, place }, steps[operation.id]![place]!, sources, inRealTime);
   let work = 0;
   const checkWith = (choice: (read: OpenRead) => KeyStep | undefined): Finding => {
     work += size + added;
@@ -141,7 +143,7 @@ function renameWrites(subject: Subject): Renamed | null {
       if (known.size < known.add(text).size) continue;
       entry(repeated, key, () => new Map<string, Source[]>()).set(
         text,
-        initials.has(text) ? [{ write: null, name: value }] : [],
+        initials.has(text) ? [{ write: null, place: 0, name: value }] : [],
       );
     }
   }
@@ -161,7 +163,7 @@ function renameWrites(subject: Subject): Renamed | null {
       if (others === undefined) return step;
       let name = `${printValue(step.value)} (source ${others.length + 1})`;
       while (written.get(step.key)!.has(formatValue(name))) name += "'";
-      others.push({ write: operation, name });
+      others.push({ write: operation, place, name });
       return { ...step, value: name };
     });
   }
@@ -171,16 +173,18 @@ function renameWrites(subject: Subject): Renamed | null {
 /** Each way in which a step can show the new names, the most likely one first. */
 function* renameRead(
   { kind }: Subject,
-  read: Operation,
+  { operation: read, place }: OpenRead,
   step: KeyStep,
   sources: Renamed['sources'],
   inRealTime: boolean,
 ): Generator<KeyStep> {
   const namesOf = (value: Value, least: number): readonly Value[] => {
     const all = sources(step.key, value)!;
-    const begun = all.filter(({ write }) => write === null || write.start < read.end).length;
-    const names = all.slice(0, inRealTime ? Math.max(begun, least) : undefined).map(({ name }) => name);
-    return isCollection(kind) ? names : [...names.slice(0, begun).toReversed(), ...names.slice(begun)];
+    const { begun = [], later = [] } = Object.groupBy(all, ({ write, place: at }) =>
+      (write === read ? at < place : write === null || write.start < read.end) ? 'begun' : 'later',
+    );
+    const names = [...(isCollection(kind) ? begun : begun.toReversed()), ...later].map(({ name }) => name);
+    return inRealTime ? names.slice(0, Math.max(begun.length, least)) : names;
   };
   if (!isCollection(kind)) {
     for (const name of namesOf(step.kind === 'cas' ? step.from : step.value, 1)) {

@@ -157,19 +157,26 @@ class HistoryParts {
 
   /** For each value that a part needs to see and does not write, the last write that began in time. */
   #findSources(few: readonly Operation[], around: Surroundings): readonly Operation[] {
-    const missing = this.#findMissing(few, around.writers ?? []);
+    const { writers: named = [] } = around;
+    const written = new Set([...few, ...named].flatMap((one) => this.#written(one)).map(({ text }) => text));
+    // To hide an element that the part itself wrote would make a new contradiction.
+    const { missing = [], copies = [] } = Object.groupBy(this.#findMissing(few, named), ({ text }) =>
+      isCollection(this.#subject.kind) && written.has(text) ? 'copies' : 'missing',
+    );
     const needed = this.#fewest(missing, (some) => {
       const hidden = new Set(missing.map(({ text }) => text)).difference(
         new Set(some.map(({ text }) => text)),
       );
       return this.#witnessOf(few, { ...around, hidden }) !== null;
     });
-    const sources = needed.slice(this.isOver() ? -alikeMax : 0).flatMap(({ text, reader }) => {
-      const writers = (this.#writers.get(text) ?? []).filter(
-        (one) => !few.includes(one) && around.writers?.includes(one) !== true,
-      );
-      return writers.findLast(({ start }) => start < reader.end) ?? writers.slice(0, 1);
-    });
+    const sources = [...copies, ...needed]
+      .slice(this.isOver() ? -alikeMax : 0)
+      .flatMap(({ text, reader }) => {
+        const writers = (this.#writers.get(text) ?? []).filter(
+          (one) => !few.includes(one) && !named.includes(one),
+        );
+        return writers.findLast(({ start }) => start < reader.end) ?? writers.slice(0, 1);
+      });
     return [...new Set(sources)];
   }
 

@@ -20,7 +20,7 @@ export function pair(events: readonly HistoryEvent[]): readonly Operation[] {
       if (begun !== undefined) {
         throw new HistoryMistake(
           line,
-          `process ${process} invokes ${event.f} while its ${begun.invoked.f} of line ${begun.invoked.line} is open; expected that one's completion`,
+          `${clientOf(event)} invokes ${event.f} while its ${begun.invoked.f} of line ${begun.invoked.line} is open; expected that one's completion`,
         );
       }
       open.set(process, { id: operations.length, invoked: event, start: at });
@@ -30,14 +30,14 @@ export function pair(events: readonly HistoryEvent[]): readonly Operation[] {
     if (begun === undefined) {
       throw new HistoryMistake(
         line,
-        `process ${process} completes ${event.f} (${type}) without having invoked it; expected an invocation before`,
+        `${clientOf(event)} completes ${event.f} (${type}) without having invoked it; expected an invocation before`,
       );
     }
     const { id, invoked, start } = begun;
     if (invoked.f !== event.f || (event.key !== null && invoked.key !== null && event.key !== invoked.key)) {
       throw new HistoryMistake(
         line,
-        `process ${process} completes ${nameOf(event)}; expected ${nameOf(invoked)}, which it invoked on line ${invoked.line}`,
+        `${clientOf(event)} completes ${nameOf(event)}; expected ${nameOf(invoked)}, which it invoked on line ${invoked.line}`,
       );
     }
     open.delete(process);
@@ -72,6 +72,11 @@ function operation(id: number, invoked: HistoryEvent, start: number, completion?
     ...(outcome === 'ok' && completion!.event.at !== null ? { at: completion!.event.at } : {}),
     line: invoked.line,
   };
+}
+
+/** A process with a name has a number that is not in the file. */
+function clientOf({ process, session }: HistoryEvent): string {
+  return session === null || session === String(process) ? `process ${process}` : `the process of ${session}`;
 }
 
 function nameOf({ f, key }: HistoryEvent): string {

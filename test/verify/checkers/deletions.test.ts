@@ -8,6 +8,8 @@ import { readYourWrites } from '../../../src/verify/checkers/read-your-writes.ts
 import { staleness } from '../../../src/verify/checkers/staleness.ts';
 import { subjectOf } from '../../../src/verify/checkers/subject.ts';
 import type { History } from '../../../src/verify/history/operation.ts';
+import { entry } from '../../../src/verify/checkers/sweep.ts';
+import { registerValue, valuesIn, type Value } from '../../../src/verify/history/value.ts';
 import { writeHistory } from '../../../src/verify/history/write-history.ts';
 import { lanes } from './lanes.ts';
 import { playGame, type Game } from './replica-game.ts';
@@ -123,6 +125,29 @@ test.for([
   const none = { staleness: 0, 'lost-writes': 0, 'read-your-writes': 0 };
   expect(violationsIn(game)).toMatchObject(none);
   expect(violationsIn({ ...game, r: 3, w: 1 })).toEqual({ ...none, 'monotonic-reads': 0 });
+});
+
+test('nor do they if values repeat', () => {
+  for (let seed = 0; seed < 200; seed += 1) {
+    const rng = createRng(seed);
+    const history = playGame({ ...load, r: 3, isLoad: seed % 4 > 0, deletions: rng.pick([0, 0.3]) }, rng, 40);
+    const names = new Map<Value, Value>([[null, null]]);
+    const rename = (value: Value): Value =>
+      registerValue([
+        ...new Set(valuesIn(value).map((one) => entry(names, one, () => rng.below(3 + (seed % 7))))),
+      ]);
+    const operations = history.operations.map((one) => ({
+      ...one,
+      input: rename(one.input),
+      output: rename(one.output),
+    }));
+    const subject = subjectOf({ ...history, operations }, { kind: 'multi-value-register' });
+    const alarms = claims.filter((checker) => checker.check(subject, never).verdict === 'violated');
+    expect(
+      alarms.map(({ name }) => name),
+      `seed ${seed}`,
+    ).toEqual([]);
+  }
 });
 
 test.for([
