@@ -1,5 +1,5 @@
 import type { Operation } from '../history/operation.ts';
-import { alike, Timeline, type RegisterRead, type SourceRule, type Trail } from './source-search.ts';
+import { alike, ReadsByEnd, type RegisterRead, type SourceRule, type Trail } from './source-search.ts';
 import type { Subject } from './subject.ts';
 import { entry, lastBegunByEnd } from './sweep.ts';
 import { keyIs, describeOperation } from './words.ts';
@@ -15,7 +15,7 @@ type GroupOf = (write: Operation) => string | null;
 export class ShownAtNodes {
   readonly #groupOf: GroupOf;
   /** By node, key (null: all keys) and group. */
-  readonly #newest = new Map<string, Map<string | null, Map<string | null, Timeline>>>();
+  readonly #newest = new Map<string, Map<string | null, Map<string | null, ReadsByEnd>>>();
   readonly #reads: RegisterRead[] = [];
 
   constructor(groupOf: GroupOf) {
@@ -26,10 +26,10 @@ export class ShownAtNodes {
     this.#reads[read.index] = read;
     const { node } = read.operation;
     if (node === null || read.version.from < 0) return;
-    const byKey = entry(this.#newest, node, () => new Map<string | null, Map<string | null, Timeline>>());
+    const byKey = entry(this.#newest, node, () => new Map<string | null, Map<string | null, ReadsByEnd>>());
     for (const key of [null, read.version.key]) {
-      const groups = entry(byKey, key, () => new Map<string | null, Timeline>());
-      entry(groups, this.#groupOf(writerOf(read)), () => new Timeline()).addIfNewer(read, trail);
+      const groups = entry(byKey, key, () => new Map<string | null, ReadsByEnd>());
+      entry(groups, this.#groupOf(writerOf(read)), () => new ReadsByEnd()).addIfNewer(read, trail);
     }
   }
 

@@ -65,7 +65,7 @@ export function violated(
 /** A witness names at most so many writes that play the same part in it. */
 export const alikeMax = 8;
 
-/** The writes to name if an argument needs that all of them had ended. Of many, the last one stands for all. */
+/** The writes to name if an argument needs that all of them had ended. The last one stands for many. */
 export function nameAlike(writes: readonly Operation[]): readonly Operation[] {
   return writes.length <= alikeMax ? writes : [writes.reduce((a, b) => (b.end > a.end ? b : a))];
 }

@@ -24,3 +24,8 @@ export function copiesIn(value: Value, kind: SubjectKind): ReadonlySet<string> {
   const texts = new Set(elements.map(formatValue));
   return texts.size === elements.length ? texts : new Set(elements.map(countCopies(kind)));
 }
+
+export function findAbsent(due: Iterable<string>, shown: ReadonlySet<string>): string | null {
+  for (const copy of due) if (!shown.has(copy)) return copy;
+  return null;
+}

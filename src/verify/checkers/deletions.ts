@@ -90,7 +90,7 @@ class DeletionsOfKey {
     const known = this.#removable(deletion, finds);
     if ((known.since.get(text) ?? Infinity) > deletion.start || !this.#isAlone(deletion)) return false;
     const puts = this.#puts.get(text)!.filter(({ operation }) => operation.start < read.end);
-    // Of several writes of one value, a session is only known to have seen its own.
+    // If a value has several writes, a session is only known to have seen its own.
     return (
       puts.length === 1 ||
       puts.every(

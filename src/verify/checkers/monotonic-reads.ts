@@ -2,11 +2,11 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
-import { copiesIn } from './copies.ts';
+import { copiesIn, findAbsent } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import { SessionReads } from './session-reads.ts';
-import { alike, searchSources, Timeline, type RegisterRead, type SourceRule } from './source-search.ts';
+import { alike, searchSources, ReadsByEnd, type RegisterRead, type SourceRule } from './source-search.ts';
 import type { Subject } from './subject.ts';
 import { entry, sessionsOf, sweep } from './sweep.ts';
 import { isOlder, ValueVersions, type ValueVersion } from './versions.ts';
@@ -108,9 +108,9 @@ function registerRule(versions: ValueVersions): Rule {
 function sourceRule(): SourceRule {
   const known = new SessionReads();
   /** By session and key. `last`: the read that began last, and the last one of another source. */
-  const recent = new Map<string, Timeline<RegisterRead & { readonly last: readonly RegisterRead[] }>>();
+  const recent = new Map<string, ReadsByEnd<RegisterRead & { readonly last: readonly RegisterRead[] }>>();
   const recentOf = ({ operation, version }: Read) =>
-    entry(recent, JSON.stringify([operation.session, version.key]), () => new Timeline());
+    entry(recent, JSON.stringify([operation.session, version.key]), () => new ReadsByEnd());
   return {
     learn(read, trail) {
       known.learn(read, trail);
@@ -305,17 +305,17 @@ function collectionRule({ steps, kind: model }: Subject): Rule {
         const before = known.get(key);
         if (kind !== 'read' || before === undefined) continue;
         const shown = copiesIn(value, model);
-        for (const [element, read] of before) {
-          if (shown.has(element)) continue;
-          return () =>
-            violated(
-              null,
-              [
-                `${describeOperation(operation)} does not show ${element}, which ${describeOperation(read)} of the same session had shown before`,
-              ],
-              [read, operation],
-            );
-        }
+        const element = findAbsent(before.keys(), shown);
+        if (element === null) continue;
+        const read = before.get(element)!;
+        return () =>
+          violated(
+            null,
+            [
+              `${describeOperation(operation)} does not show ${element}, which ${describeOperation(read)} of the same session had shown before`,
+            ],
+            [read, operation],
+          );
       }
       return null;
     },

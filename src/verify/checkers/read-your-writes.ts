@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
-import { copiesIn, countCopies } from './copies.ts';
+import { copiesIn, countCopies, findAbsent } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import type { Subject } from './subject.ts';
@@ -112,17 +112,17 @@ function collectionRule({ steps, kind: model }: Subject): Rule {
         const added = own.get(key);
         if (kind !== 'read' || added === undefined) continue;
         const shown = copiesIn(value, model);
-        for (const [element, write] of added) {
-          if (shown.has(element)) continue;
-          return () =>
-            violated(
-              null,
-              [
-                `${describeOperation(operation)} does not show ${element}, which ${describeOperation(write)} of the same session had added before`,
-              ],
-              [write, operation],
-            );
-        }
+        const element = findAbsent(added.keys(), shown);
+        if (element === null) continue;
+        const write = added.get(element)!;
+        return () =>
+          violated(
+            null,
+            [
+              `${describeOperation(operation)} does not show ${element}, which ${describeOperation(write)} of the same session had added before`,
+            ],
+            [write, operation],
+          );
       }
       return null;
     },

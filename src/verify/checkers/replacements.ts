@@ -71,7 +71,7 @@ class SessionWrites {
     const open = this.#open;
     const place = countBefore(open.length, (i) => open[i]!.start > this.#asked.get(text)!);
     const first = open[open[place] === writer ? place + 1 : place];
-    // What the session saw before this write began came from another write of the same value.
+    // If the session saw the value before this write began, it saw another write.
     const seen = Math.max(this.seen.get(text)!, writer.start);
     return Math.min(this.#ended.firstStart(seen, writer), first?.start ?? Infinity);
   }

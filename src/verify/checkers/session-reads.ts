@@ -1,20 +1,20 @@
-import { Timeline, type RegisterRead, type Trail } from './source-search.ts';
+import { ReadsByEnd, type RegisterRead, type Trail } from './source-search.ts';
 import { entry } from './sweep.ts';
 import type { ValueVersion } from './versions.ts';
 
-/** What each session has read of each register. */
+/** The reads of each session, for each register. */
 export class SessionReads {
   /** By key or by source, and then by session. */
-  readonly #timelines = new Map<string | ValueVersion, Map<string, Timeline>>();
+  readonly #timelines = new Map<string | ValueVersion, Map<string, ReadsByEnd>>();
 
   learn(read: RegisterRead, trail: Trail): void {
     for (const about of [read.version.key, read.version]) {
-      const bySession = entry(this.#timelines, about, () => new Map<string, Timeline>());
-      entry(bySession, read.operation.session, () => new Timeline()).addIfNewer(read, trail);
+      const bySession = entry(this.#timelines, about, () => new Map<string, ReadsByEnd>());
+      entry(bySession, read.operation.session, () => new ReadsByEnd()).addIfNewer(read, trail);
     }
   }
 
-  /** Of the reads that had ended before a moment, the one whose source began last. */
+  /** The read whose source began last, among those that had ended before a moment. */
   newest(session: string, key: string, moment: number): RegisterRead | undefined {
     return this.#timelines.get(key)?.get(session)?.before(moment);
   }

@@ -110,8 +110,8 @@ class HistoryParts {
   finish(few: readonly Operation[]): Witness {
     this.#work = Math.min(this.#work, workMax * 0.9);
     let best = this.#complete(few);
-    const isWorthIt = best.operations.length > few.length && best.operations.length <= triedMax;
-    for (let i = 0; isWorthIt && i < best.operations.length; i += 1) {
+    if (best.operations.length === few.length || best.operations.length > triedMax) return best;
+    for (let i = 0; i < best.operations.length; i += 1) {
       const some = best.operations.toSpliced(i, 1);
       const other = this.contradict(some) ? this.#complete(some) : best;
       if (other.operations.length < best.operations.length && !this.isOver()) [best, i] = [other, -1];
@@ -306,7 +306,7 @@ class HistoryParts {
   }
 }
 
-/** What is checked together with a part of a history. */
+/** The operations that are checked together with a part of a history. */
 interface Surroundings {
   /** Operations of which only the writes count. */
   readonly writers?: readonly Operation[];

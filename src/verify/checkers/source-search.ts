@@ -26,7 +26,7 @@ export interface Objection {
   why(): readonly string[];
 }
 
-/** What earlier reads demand of the source of a read. */
+/** The demands of earlier reads on the source of a read. */
 export interface SourceLimits {
   /** The source must not have ended before this moment. */
   readonly floor: number;
@@ -35,7 +35,7 @@ export interface SourceLimits {
   replaced?(source: ValueVersion): Objection | null;
 }
 
-/** A session guarantee. It keeps all that it learns in `Timeline`s, so that the search can take it back. */
+/** A session guarantee. It keeps all that it learns in `ReadsByEnd`, so that the search can take it back. */
 export interface SourceRule {
   /** Null: this read could not show a violation. */
   limitsOf(read: RegisterRead): SourceLimits | null;
@@ -47,7 +47,7 @@ export interface SourceRule {
 export type Trail = { removeLast(): void }[];
 
 /** Reads in the order in which they ended. */
-export class Timeline<T extends RegisterRead = RegisterRead> {
+export class ReadsByEnd<T extends RegisterRead = RegisterRead> {
   readonly #reads: T[] = [];
 
   /** The last one that had ended before a moment. */
@@ -73,7 +73,7 @@ export class Timeline<T extends RegisterRead = RegisterRead> {
   }
 }
 
-/** What the search has learnt about a read to which it came back. */
+/** The state of a read to which the search came back. */
 interface Retry {
   /** The first source that is left to try. */
   next: number;
@@ -118,7 +118,7 @@ export function searchSources(
       retry = null;
       continue;
     }
-    const blamed: Map<number, number> = retry?.blamed ?? new Map();
+    const blamed: Map<number, number> = retry?.blamed ?? new Map<number, number>();
     if (why === null) for (const write of read.version.writers) involved.add(write);
     involved.add(read.operation);
     for (const objection of listObjections(read.version, limits)) {

@@ -184,7 +184,7 @@ export function byKey(subject: Subject): ReadonlyMap<string, readonly TakenStep[
   return keys;
 }
 
-/** What is left of a step if nobody knows what it saw. */
+/** Keeps only the write of a step, if it has one. */
 export function withoutRead(step: KeyStep): readonly KeyStep[] {
   if (step.kind === 'read') return [];
   return [step.kind === 'cas' ? { kind: 'write', key: step.key, value: step.value } : step];

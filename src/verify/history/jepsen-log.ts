@@ -9,7 +9,7 @@ const withTabs = /(?:^|\s)(\S+) *\t+:(invoke|ok|fail|info) *\t+([^\t]+)\t+([^\t]
 /** The same after a terminal or an editor has turned the tabs into spaces. */
 const withSpaces =
   /(?:^|[-:]\s)\s*(\d+|:nemesis|"?[a-z][\w-]*"?)\s+:(invoke|ok|fail|info)\s+(:\S+)\s+(\S.*)/i;
-/** What is left of an operation that was cut or garbled. */
+/** The remains of an operation that was cut or garbled. */
 const damaged =
   /(?:^|\s)\d+(?:\t:|\s+:(?:invoke|ok|fail|info)\b(?!-))|(?:^|\t):(?:invoke|ok|fail|info)(?:\t|$)|\t(?:invoke|ok|fail)\t/i;
 
