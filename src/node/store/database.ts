@@ -67,8 +67,8 @@ export function hasSchema(sql: DatabaseSync): boolean {
 
 function isFresh(sql: DatabaseSync, file: string, cluster: string): boolean {
   if (!hasSchema(sql)) return true;
-  const id = readHeader(sql, 'application_id');
-  const version = readHeader(sql, 'user_version');
+  const id = readHeaderField(sql, 'application_id');
+  const version = readHeaderField(sql, 'user_version');
   if (id !== applicationId) throw foreignStore(file, 'is a database of another program');
   if (version !== schemaVersion) throw otherSchema(file, version);
   const owner = sql.prepare('select cluster from replab_owner').get() as
@@ -83,6 +83,6 @@ export function otherSchema(file: string, version: number): StoreError {
   return new StoreError(version > schemaVersion ? 'newer-schema' : 'older-schema', says);
 }
 
-export function readHeader(sql: DatabaseSync, field: 'application_id' | 'user_version'): number {
+export function readHeaderField(sql: DatabaseSync, field: 'application_id' | 'user_version'): number {
   return (sql.prepare(`pragma ${field}`).get() as Record<typeof field, number>)[field];
 }

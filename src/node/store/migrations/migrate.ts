@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { applicationId, otherSchema, readHeader, schemaVersion } from '../database.ts';
+import { applicationId, otherSchema, readHeaderField, schemaVersion } from '../database.ts';
 import { isDataFileName, nodeFileName } from '../disk-names.ts';
 import { corruptStore, toStoreError } from '../store-error.ts';
 import { readFirstPages } from '../wal-file.ts';
@@ -53,7 +53,7 @@ export function* migrateFile(file: string): Generator<void> {
     sql = new DatabaseSync(file, { timeout: 5000 });
     sql.exec('pragma synchronous = full; begin immediate');
     for (const step of migrationSteps) {
-      if (readHeader(sql, 'user_version') !== step.from) continue;
+      if (readHeaderField(sql, 'user_version') !== step.from) continue;
       yield* basename(file) === nodeFileName ? step.nodeFile(sql) : step.dataFile(sql);
       sql.exec(`pragma user_version = ${step.to}`);
     }
