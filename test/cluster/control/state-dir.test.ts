@@ -124,7 +124,7 @@ describe('cluster.json', () => {
     writeFileSync(join(dir, 'cluster.json'), '\0'.repeat(500));
     expect(readRecord(dir).type).toBe('corrupt');
     writeFileSync(join(dir, 'cluster.json'), '{"schema":"replab.cluster/2"}');
-    expect(readRecord(dir)).toEqual({ type: 'newer', schema: 'replab.cluster/2' });
+    expect(readRecord(dir)).toEqual({ type: 'newer', schema: 'replab.cluster/2', version: null });
   });
 
   test('a pid that means a group, or every process, is none', () => {

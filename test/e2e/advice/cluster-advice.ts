@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { clusterErrors } from '../../../src/cluster/control/cluster-errors.ts';
@@ -28,6 +29,12 @@ async function damageStore(user: User): Promise<void> {
   const { disk } = recordIn(user.shell.env, 'c1').nodes[1]!;
   const dir = paths.nodeData(clusterDirIn(user.shell.env, 'c1'), 'n2', disk);
   for (const name of readdirSync(dir)) writeFileSync(join(dir, name), 'scratched');
+}
+
+/** The record of a cluster that f0f1354 runs. */
+function ageRecord({ shell }: User): Promise<void> {
+  const record = { ...recordIn(shell.env, 'c1'), life: undefined, recording: undefined };
+  return writeFile(join(clusterDirIn(shell.env, 'c1'), 'cluster.json'), JSON.stringify(record));
 }
 
 /** As an earlier replab left it. */
@@ -120,6 +127,7 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'state-foreign': { forPeople: 'files that are not ours' },
   'disk-full': { forPeople: 'which files to remove' },
   'state-older': [{ up: oneNode, before: ageStore, line: 'up' }],
+  'runs-older': [{ up: oneNode, before: ageRecord, line: 'status' }],
   'state-newer': { forPeople: 'which version to install' },
   'not-written': { forPeople: 'which files to remove' },
   'not-saved': { notMade: 'a disk that fails between a command and its end' },
