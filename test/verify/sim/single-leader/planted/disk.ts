@@ -126,13 +126,7 @@ export const disk: readonly Planted[] = [
   },
   {
     bug: 'a digest is of the log, not of what was applied',
-    edits: [
-      [
-        state,
-        'digest: () => ({ kind: digestKind, at: applied(), value',
-        'digest: () => ({ kind: digestKind, at: log.base(), value',
-      ],
-    ],
+    edits: [[state, '{ kind: digestKind, at: applied(), value', '{ kind: digestKind, at: log.base(), value']],
     caughtBy: ['a digest is of what was applied'],
   },
   {
