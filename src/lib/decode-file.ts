@@ -12,6 +12,12 @@ export type DecodedFile = { readonly text: string } | { readonly wrong: string }
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
+/** Every runtime has this class, and it is pure. Only its type comes with those of the platform. */
+declare const TextDecoder: new (
+  encoding: Encoding,
+  options: { fatal: true },
+) => { decode(bytes: Uint8Array): string };
+
 const saveAsText = 'Save it as plain text in UTF-8';
 
 /** The first bytes of files that people mistake for plain text. */

@@ -28,7 +28,7 @@ const amounts = new RegExp(String.raw`(?<=(?:^|[=:])[-+]?)${term}(?:\s?${term}){
  * Writes durations, sizes, rates and percentages as their parsers read them: `2 Sec` becomes `2s`. An amount stands at
  * the start of the text, or after `=` or `:`. Everything else stays. `isSize`: `10M` means megabytes, and not minutes.
  */
-export function respellAmounts(text: string, isSize = false): string {
+function respellAmounts(text: string, isSize = false): string {
   return text.replaceAll(amounts, (typed) => {
     if (parseSize(typed) !== null) return typed;
     const parts = Array.from(typed.matchAll(terms), ([, digits, unit]) =>

@@ -12,7 +12,7 @@ import { ReplabError } from '../../cluster/control/errors.ts';
 import { endClientFact } from '../../cluster/control/unseen-clients.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';
-import { editVerbs } from '../../replication/edit.ts';
+import { editVerbs, type ValueEdit } from '../../replication/edit.ts';
 import { maxHoldMs } from '../../replication/limits.ts';
 import { positionView } from '../../replication/position-view.ts';
 import type { WriteOp } from '../../replication/request.ts';
@@ -23,6 +23,12 @@ import type { Client, ClientOptions, Done, PutOptions, SqlDone, SqlOptions, Writ
 import { lowerAscii, respellWords } from '../../lib/spelling.ts';
 import { respellAs } from '../commands/spellings.ts';
 import { levelWords } from '../../replication/levels.ts';
+
+function checkEdit(typed: ValueEdit): ValueEdit {
+  const verb = lowerAscii(typeof typed?.verb === 'string' ? typed.verb : '');
+  if (Object.hasOwn(editVerbs, verb)) return { ...typed, verb } as ValueEdit;
+  throw new ReplabError('usage', { message: "An edit is an object such as { verb: 'add', name: 'milk' }." });
+}
 
 export function createClient(connection: Connection, options: ClientOptions): Client {
   const withinMs = waitable(options.timeoutMs ?? 10_000);
@@ -68,14 +74,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       return { ...writeDoneOf(answered), value: resultAs('integer', answered).value };
     },
     async edit(key, typed, how) {
-      const edit = {
-        ...typed,
-        verb: lowerAscii(typeof typed?.verb === 'string' ? typed.verb : ''),
-      } as typeof typed;
-      if (!Object.hasOwn(editVerbs, edit.verb))
-        throw new ReplabError('usage', {
-          message: "An edit is an object such as { verb: 'add', name: 'milk' }.",
-        });
+      const edit = checkEdit(typed);
       const answered = await write({ kind: 'edit', key: checkWord(key, 'key'), edit }, how);
       return { ...writeDoneOf(answered), value: valueIn(answered) };
     },

@@ -50,6 +50,7 @@ const sometimes: readonly (string | symbol)[] = [
   'message',
   'detail',
   'because',
+  'advice',
   'remedy',
   'fix',
   'candidate',

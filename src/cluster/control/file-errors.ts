@@ -45,9 +45,10 @@ export const fileErrors = {
   ),
   'state-older': row(
     refused,
-    (f) => `The data of ${f.cluster} were written by an earlier build of replab that is not a release.`,
+    (f) => `The data of ${f.cluster} were written by an earlier replab.`,
     (f) => detail(f, 'This one cannot read them.'),
-    (f) => `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build.`,
+    (f) =>
+      `Remove the cluster with its data: \`replab down${c(f)}\`. To keep the data, use that build: it was not a release, so there is no migration.`,
   ),
   'runs-older': row(
     refused,
