@@ -13,7 +13,7 @@ import type { Backing } from './backing.ts';
 import type { Core } from './core.ts';
 import type { Peers } from './peers.ts';
 import { PendingWrites, type PendingWrite } from './pending.ts';
-import { MissedDeletions } from './missed-deletions.ts';
+import { UnloggedDeletions } from './unlogged-deletions.ts';
 
 interface CopiesWait {
   readonly id: RequestId;
@@ -33,7 +33,7 @@ export class Answers {
   readonly #core: Core;
   readonly #peers: Peers;
   readonly #backing: Backing;
-  readonly #missed: MissedDeletions;
+  readonly #unlogged: UnloggedDeletions;
   readonly #pending = new PendingWrites();
   /** In the order of arrival, so neither their positions nor their heartbeat numbers fall. */
   readonly #reads: PendingRead[] = [];
@@ -43,7 +43,7 @@ export class Answers {
     this.#core = core;
     this.#peers = peers;
     this.#backing = backing;
-    this.#missed = new MissedDeletions(core);
+    this.#unlogged = new UnloggedDeletions(core);
   }
 
   get pendingCount(): number {
@@ -134,7 +134,7 @@ export class Answers {
       this.#wait(id, repeated.at, repeated.result);
       return true;
     }
-    this.#missed.note(op);
+    this.#unlogged.note(op);
     const executed = state.execute(op);
     if (!executed.ok) {
       this.#core.refuse(id, executed);

@@ -10,7 +10,7 @@ const mostKeys = 200;
  * A client may delete a key that only a lost write has created. The log does not show that, because nothing changes.
  * So a leader reports it as an event, and `lost --restore` does not bring the key back.
  */
-export class MissedDeletions {
+export class UnloggedDeletions {
   readonly #core: Core;
   readonly #reported = new Set<number>();
 
