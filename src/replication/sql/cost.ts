@@ -1,6 +1,7 @@
 /** Tells from its text whether SQL needs only a few passes over its tables. In doubt, it may run long. */
 import { isKeyword, tokenizeSql, type SqlToken } from './sql-tokens.ts';
 import { changesSchema, splitStatements, writesRows } from './statements.ts';
+import type { SqlText } from './tables.ts';
 
 /** The names, in lower case, behind which the schema hides work. */
 export interface CostlyNames {
@@ -13,6 +14,8 @@ export interface CostlyNames {
 /** In all statements of a request that walk a table. */
 const mostScans = 8;
 const mostScanTokens = 400;
+/** In a request with its parameters. A scan may work on each of them once for every row. */
+const mostScanCharacters = 4096;
 
 /** Joins, windows, common tables, patterns and `||`. */
 const costlyWords = ['join', 'over', 'with', 'like', 'glob', '|'];
@@ -44,7 +47,7 @@ export function findCostlyNames(
   return { always: tablesOf(costly), inWrites: tablesOf(triggers.filter(isCostlyTrigger)) };
 }
 
-export function mayRunLong(sql: string, { always, inWrites }: CostlyNames): boolean {
+export function mayRunLong({ sql, params = [] }: SqlText, { always, inWrites }: CostlyNames): boolean {
   const statements = splitStatements(sql);
   let [scans, scanTokens] = [0, 0];
   return statements.some((statement, i) => {
@@ -56,8 +59,11 @@ export function mayRunLong(sql: string, { always, inWrites }: CostlyNames): bool
     const names = (set: ReadonlySet<string>): boolean =>
       set.size > 0 && tokens.some(({ text }) => set.has(dropQuotes(text)));
     if (hasCostlyStep(tokens) || names(always) || (writes && names(inWrites))) return true;
-    const loops = tokens.filter((token) =>
-      isKeyword(token, 'from', 'update', 'alter', 'index', 'reindex', 'pragma'),
+    const loops = tokens.filter(
+      (token, at) =>
+        isKeyword(token, 'from', 'update', 'alter', 'index', 'reindex', 'pragma') ||
+        // `IN table` is a subquery.
+        (isKeyword(token, 'in') && !isKeyword(tokens[at + 1], '(')),
     );
     if (loops.length === 0) return false;
     scans += 1;
@@ -69,6 +75,7 @@ export function mayRunLong(sql: string, { always, inWrites }: CostlyNames): bool
       copiesRows ||
       scans > mostScans ||
       scanTokens > mostScanTokens ||
+      sql.length + JSON.stringify(params).length > mostScanCharacters ||
       hasSeveralSources(tokens)
     );
   });

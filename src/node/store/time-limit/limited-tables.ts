@@ -20,8 +20,8 @@ export class LimitedTables implements SqlTables {
     this.#setting = setting;
   }
 
-  needsTrial({ sql }: SqlText): boolean {
-    return this.#setting.timeLimitMs !== undefined && mayRunLong(sql, this.#tables.findCostlyNames());
+  needsTrial(text: SqlText): boolean {
+    return this.#setting.timeLimitMs !== undefined && mayRunLong(text, this.#tables.findCostlyNames());
   }
 
   execute(op: SqlWriteOp): ReturnType<SqlTables['execute']> {

@@ -31,6 +31,7 @@ describe('the cost of a request', () => {
     'select 1 from (select 1 where true), t',
     'select (select count(*) from t b where b.a < t.a) from t',
     'select group_concat(a) over (order by a) from t',
+    'select count(*) from t where (a, b + 0.5) not in t',
     'update t set a = 1 from t other',
     'insert into t select * from t',
     'create table u as select * from t',
@@ -43,7 +44,17 @@ describe('the cost of a request', () => {
     'select 1 from t where a like b',
     'select max("randomblob"(8000000)) from t',
     'update t set a = a + 1;'.repeat(9),
-  ])('may be high for %s', (sql) => expect(mayRunLong(sql, names)).toBe(true));
+  ])('may be high for %s', (sql) => expect(mayRunLong({ sql }, names)).toBe(true));
+
+  it('may be high for a scan with a long text or parameter', () => {
+    const [sql, long] = ['select count(upper(iif(a, ?, 1))) from t', 'x'.repeat(5000)];
+    const requests = [
+      { sql, params: ['x'] },
+      { sql, params: [long] },
+      { sql: sql.replace('?', `'${long}'`) },
+    ];
+    expect(requests.map((one) => mayRunLong(one, names))).toEqual([false, true, true]);
+  });
 
   it.each([
     fill,
@@ -52,7 +63,7 @@ describe('the cost of a request', () => {
     'select a, count(*) from watched where a in (1, 2) group by a, b',
     'update t set a = a + 1, b = now() where a = ?; delete from t',
     `create table u (a, b); create view v as ${runaway}`,
-  ])('is low for request %#', (sql) => expect(mayRunLong(sql, names)).toBe(false));
+  ])('is low for request %#', (sql) => expect(mayRunLong({ sql }, names)).toBe(false));
 });
 
 describe('the time limit of SQL', () => {
