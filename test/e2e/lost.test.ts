@@ -118,7 +118,12 @@ test('--restore respects newer writes that changed nothing, and those of a lower
   await ok('heal');
   await ok('wait', 'caught-up');
   const conflicts = ['same', 'early', 'recorded', 'plain'].map((key) => ({ key }));
-  expect((await say(['lost', '--restore'])).document).toMatchObject({ restored: 1, conflicts });
+  // A Redis client could have deleted it at n1 before n1 led again.
+  expect(await say(['lost', '--restore'])).toMatchObject({
+    exit: 8,
+    stderr: expect.stringContaining('deletion of "free".'),
+  });
+  expect((await say(['lost', '--restore', '--force'])).document).toMatchObject({ restored: 1, conflicts });
 });
 
 test.for(['the log', 'a snapshot'])(

@@ -22,7 +22,7 @@ export const lostCommand = defineCommand({
     'So after a failover of a real engine, the list is complete only if no other client can have written: `url` has never printed the password, `sql` and the library have not written, and the cluster is not attached. A switchover by replab and an election of etcd lose no write of any client.',
     'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
     '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it refuses with exit 8 and writes nothing; with `--force` it writes each such key that has the same value as before the lost write. It exits with 1 if it skips anything.',
-    'Stop other writers during `--restore`: it does not notice a write that leaves the same value while it runs. It can also miss the deletion of an absent key at an old leader that later led again.',
+    'Stop other writers during `--restore`: it does not notice a write that leaves the same value while it runs.',
     'A lost SQL transaction, and an entry of pages under `--log wal`, counts as one write, and is listed as `replab log` shows it. `--restore` writes only keys back, and says why it leaves out the rest: SQL, pages, and an `incr` under `--log statement`.',
   ],
   args: {},

@@ -66,7 +66,9 @@ export function markLaterWrites(
         ?.some((one) => comparePositions(parsePosition(one.at)!, at) > 0);
       if (hasLostSuccessor === true || wasDeleted(hash48(write.key!)))
         return { ...write, since: 'overwritten' };
-      const isKnown = fork.isExact && base.index <= fork.index && !(write.was === null && wasDeleted(null));
+      // If the whole epoch is lost, an earlier leader has served beside it, and not all its deletions are known.
+      const mayBeDeleted = wasDeleted(null) || !log.epochs.some(({ epoch }) => sameEpoch(epoch, at.epoch));
+      const isKnown = fork.isExact && base.index <= fork.index && !(write.was === null && mayBeDeleted);
       return { ...write, since: isKnown ? 'untouched' : null };
     }
     const isRestored =

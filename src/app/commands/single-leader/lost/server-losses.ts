@@ -86,7 +86,8 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
 function explainUnseenWrites({ attached, spec, dir }: ClusterConnection): string | null {
   if (attached !== undefined) return 'an attached cluster has other clients';
   const { title, nameHost } = findRealEngine(spec.engine)!;
-  return nameHost === undefined ? explainUnseenClients(dir) : `other clients of ${title} need no password`;
+  const needsPassword = nameHost === undefined;
+  return needsPassword ? explainUnseenClients(dir) : `other clients of ${title} need no password`;
 }
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
