@@ -25,6 +25,15 @@ export function describePasted(text: string): string | null {
   return `${JSON.stringify(shown)} has ${names.join(' and ')}, perhaps pasted from a slide.`;
 }
 
+/** The code of such a character in a text that looks like a space, or like nothing. */
+export function findInvisible(text: string): number | undefined {
+  if (/^[ -~]*$/.test(text)) return undefined;
+  return lookAlikes
+    .filter(([, , plain]) => plain.trim() === '')
+    .map(([pattern]) => text.codePointAt(text.search(pattern)))
+    .find((code) => code !== undefined);
+}
+
 /** Adds that sentence to the reason why a line was refused. */
 export function withPasted(reason: string, line: string): string {
   const pasted = describePasted(line);

@@ -134,6 +134,7 @@ test.for([
   ['postgres', 'COPY t (a) FROM stdin;\n1\n\\.', '8 COPY FROM stdin needs psql'],
   ['postgres', "select $$\\d$$, E'a''\\'\\d' /* /* */ \\d */", 'accepted'],
   ['postgres', 'select\u00A01', '8 the invisible character U+00A0'],
+  ['replab', 'select\u30001', '8 the invisible character U+3000'],
   ['postgres', "select '\u00A0'", 'accepted'],
   ['mariadb', 'DELIMITER //', '8 DELIMITER is a command of the mariadb client'],
   ['mariadb', "select 'it\\'s \\n', \\N # \\c", 'accepted'],

@@ -19,6 +19,7 @@ import {
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { identitiesIn } from '../../cluster/control/state-dir.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
+import { hasControls } from '../../lib/controls.ts';
 import { count } from '../../lib/text.ts';
 import { namedVersions } from '../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from './command.ts';
@@ -153,7 +154,7 @@ function contextsText({ contexts, counts, indeterminate }: SessionState): string
   return [
     ...keys.map(
       ([key, context]) =>
-        `seen    ${/\p{Cc}/u.test(key) ? JSON.stringify(key) : key}: ${versionsText(key, context)}`,
+        `seen    ${hasControls(key) ? JSON.stringify(key) : key}: ${versionsText(key, context)}`,
     ),
     ...(more === 0 ? [] : [`seen    ${count(more, 'other key')}: \`--json\` shows all`]),
     writesText(counts, indeterminate),

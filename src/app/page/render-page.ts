@@ -1,3 +1,4 @@
+import { escapeInLines } from '../../lib/controls.ts';
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { tag, type Markup } from './markup.ts';
@@ -62,14 +63,7 @@ function hashSource(text: string): string {
 
 /** Shortens long strings, and makes characters visible that control a terminal or the direction of text. */
 function cleanStrings(value: unknown, limit: number): unknown {
-  if (typeof value === 'string') {
-    return clipText(value, limit)
-      .toWellFormed()
-      .replaceAll(
-        /(?![\n\t])[\p{Cc}\p{Bidi_Control}]/gu,
-        (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
-      );
-  }
+  if (typeof value === 'string') return escapeInLines(clipText(value, limit).toWellFormed());
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map((item) => cleanStrings(item, limit));
   const clean: Record<string, unknown> = {};

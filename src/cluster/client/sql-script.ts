@@ -1,5 +1,6 @@
 /** Checks a text of SQL before it is sent, for what a server would refuse without naming the cause. */
 import { inputLimits } from '../../lib/input-limits.ts';
+import { findInvisible } from '../../lib/pasted.ts';
 import { ReplabError } from '../control/errors.ts';
 import { tooDeep } from '../control/user-files.ts';
 
@@ -50,7 +51,8 @@ export function checkSqlScript(sql: string, engine: string): void {
 
 /** Web pages and slides have such spaces. A database takes them for a part of a name, and its error cannot show them. */
 function describeInvisible(word: string): string | null {
-  const code = /[\u00A0\u2000-\u200B\u202F]/.exec(word)?.[0].codePointAt(0);
+  // SQLite skips a byte order mark before a word, as in files that were joined.
+  const code = findInvisible(word.replace(/^\uFEFF/, ''));
   if (code === undefined) return null;
   return `the invisible character U+${code.toString(16).toUpperCase().padStart(4, '0')} is not a space in SQL`;
 }
