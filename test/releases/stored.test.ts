@@ -44,6 +44,8 @@ describe('a migration', () => {
     async (round) => {
       const data = await open('f0f1354');
       const { own, cluster } = data;
+      const full = await own.run(['up', '-c', 'keys'], { under: ['prlimit', '--fsize=4000'] });
+      expect(full.stderr).toContain('Free some space');
       const failed = await own.run(['up', '-c', 'keys'], { under: ['prlimit', '--fsize=40000'] });
       expect(failed).toMatchObject({
         exit: 8,

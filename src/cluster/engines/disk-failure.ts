@@ -9,8 +9,8 @@ interface DiskFacts {
   readonly path: string;
 }
 
-/** The error code SQLITE_FULL. */
-const sqliteFull = 13;
+/** SQLITE_FULL, and SQLITE_IOERR_SHMSIZE: with no space at all, even the index of a WAL cannot be made. */
+const sqliteFull: readonly unknown[] = [13, 4874];
 
 export function codeOfStoreError(
   code: StoreErrorCode,
@@ -23,7 +23,7 @@ export function codeOfStoreError(
 export function toDiskError(error: unknown, { path, ...facts }: DiskFacts): unknown {
   if (error instanceof StoreError) {
     const { errcode } = (error.cause ?? {}) as { readonly errcode?: number };
-    const code = errcode === sqliteFull ? 'disk-full' : codeOfStoreError(error.code);
+    const code = sqliteFull.includes(errcode) ? 'disk-full' : codeOfStoreError(error.code);
     return new ReplabError(code, { ...facts, path, detail: error.message }, { cause: error });
   }
   const isFromSystem = error instanceof Error && 'syscall' in error;
