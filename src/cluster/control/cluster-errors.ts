@@ -269,7 +269,7 @@ export const clusterErrors = {
     refused,
     (f) => `This machine has no free port${f.node ? ` for ${f.node}` : ''}.`,
     'Each node needs ports on 127.0.0.1, and so does each link between two nodes.',
-    'Use fewer nodes, or end another cluster: `replab ls` lists them.',
+    'Use fewer nodes, or end another cluster with `replab down -c NAME`.',
   ),
   'limit-too-low': row(
     refused,
