@@ -91,7 +91,10 @@ describe('lab run, in a terminal', () => {
     await terminal.shows('And now?');
     terminal.type('q');
     await expectEnd(watching, 0, /left the lab one at question 2 of 2. Right predictions: 0 of 1/);
-    expect(progress(own)).toEqual({ one: { chapter: 1, answers: [false] } });
+    expect(progress(own)).toEqual({
+      $schema: 'replab.lab-progress/1',
+      one: { chapter: 1, answers: [false] },
+    });
     const story =
       /Yes\.<\/p>\s*<span[^>]*>. this happened.*?No\.<\/p>\s*<span[^>]*>your prediction.*?It was 1@n1\/4/s;
     expect(story.test(readFileSync(page, 'utf8'))).toBe(true);
