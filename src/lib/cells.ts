@@ -53,6 +53,14 @@ export function takeCells(text: string, width: number): string {
   return taken;
 }
 
+/** Cuts a text into pieces of at most `width` cells. Only a character that is wider by itself exceeds that. */
+export function splitByCells(text: string, width: number): readonly string[] {
+  const pieces: string[] = [];
+  for (let at = 0; at < text.length; at += pieces.at(-1)!.length)
+    pieces.push(takeCells(text.slice(at), width) || String.fromCodePoint(text.codePointAt(at)!));
+  return pieces;
+}
+
 /** The first `width` cells of a text, and `…` if there are more. */
 export function shortenToCells(text: string, width: number): string {
   const start = takeCells(text, width);

@@ -86,7 +86,8 @@ export function fit(text: string, width: number, mark: string, right = false): s
  * ASCII.
  */
 export function safe(text: string, ascii: boolean): string {
-  const odd = ascii ? /[^ -~]/gu : /[\p{C}\p{Zl}\p{Zp}]/gu;
+  // A joiner before an emoji makes one picture of several.
+  const odd = ascii ? /[^ -~]/gu : /(?!\u200D\p{ExtPict})[\p{C}\p{Zl}\p{Zp}]/gu;
   return text.replaceAll(odd, (char) => escapes.get(char) ?? `\\u{${char.codePointAt(0)!.toString(16)}}`);
 }
 

@@ -1,3 +1,4 @@
+import { splitByCells } from '../../../lib/cells.ts';
 import { textWords } from '../../../lib/fold.ts';
 import { widthOf } from '../line.ts';
 
@@ -13,8 +14,6 @@ export function wordsWithin(text: string, width: number): readonly string[] {
     .flatMap((word) => (widthOf(word) <= width ? [word] : word.split(' ')))
     .flatMap((word) => {
       if (widthOf(word) <= width || width < leastWidth) return [word];
-      return Array.from({ length: Math.ceil(word.length / width) }, (_, i) =>
-        word.slice(i * width, (i + 1) * width),
-      );
+      return splitByCells(word, width);
     });
 }
