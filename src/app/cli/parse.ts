@@ -19,10 +19,17 @@ export interface ParsedCommand {
 /** Parses the words after the command's name. Throws ReplabError `usage`, which says what was expected. */
 export function parseWords(command: Command, words: readonly string[]): ParsedCommand {
   const parsed = tryParse(command, words);
-  if (!(parsed instanceof ReplabError)) return parsed;
+  const options = [...optionsOf(command), ...shortOptionsOf(command)];
+  if (!(parsed instanceof ReplabError)) {
+    // A list takes any number of words, so `del x –at n1` would parse, and delete the key n1.
+    const takesList = 'keys' in command.args || 'urls' in command.args;
+    const swallowed = takesList ? explainPastedOption(words, options) : null;
+    if (swallowed === null) return parsed;
+    throw usageError(command.name, `${swallowed} To keep it as it is, put -- before it.`);
+  }
   // Any other guess would build on the pasted character.
   const pasted =
-    explainPastedOption(words, [...optionsOf(command), ...shortOptionsOf(command)]) ??
+    explainPastedOption(words, options) ??
     explainPastedSplit(
       [command.name, ...words],
       ([, ...meant]) => !(tryParse(command, meant) instanceof ReplabError),

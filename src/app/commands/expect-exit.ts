@@ -1,6 +1,8 @@
+import { usageError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { tooDeep } from '../../cluster/control/user-files.ts';
 import { commandLimits } from '../../lib/input-limits.ts';
+import { describePasted, retypePasted } from '../../lib/pasted.ts';
 import { defineCommand, type Invoked } from './command.ts';
 import { completesCommandLine } from './completes.ts';
 import { completing, required, UsageError, verbatim } from './params.ts';
@@ -25,6 +27,8 @@ export const expectExitCommand = defineCommand({
   ofOthers: true,
   unwindMs: 17_000,
   async run(context, { args: { codes, words: line } }) {
+    const pasted = /^-+$/.test(retypePasted(line[0] ?? '')) ? describePasted(line[0]!) : null;
+    if (pasted !== null) throw usageError('expect-exit', `${pasted} Did you mean --?`);
     const command = line[0] === '--' ? line.slice(1) : line;
     const { depth } = commandLimits;
     if (command.filter((word) => word.toLowerCase() === 'expect-exit').length >= depth)

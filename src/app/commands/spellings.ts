@@ -41,11 +41,14 @@ function listKnownWords({ placeholder, completes }: Valued): readonly string[] {
 
 const asTyped: Spelling = (typed) => typed;
 
-const ownWords: Spelling = (typed, { of }) =>
-  respellWords(typed, of.placeholder === 'SIZE')
+const ownWords: Spelling = (typed, { of }) => {
+  // In a count, 1k is no size and 1M no time. The error must quote it as it was typed.
+  if (/^(?:N|K|BY|RATE)$/.test(of.placeholder ?? '') && /^[\d.]+[kmg](?:\/s)?$/i.test(typed)) return typed;
+  return respellWords(typed, of.placeholder === 'SIZE')
     .split(',')
     .map((word) => (/\d/.test(word) ? word : respellAs(word, listKnownWords(of))))
     .join(',');
+};
 
 /** A file keeps its name, also if that looks like a word of replab. */
 function wordOrFile(words: RegExp): Spelling {

@@ -104,6 +104,7 @@ test.each([
   'put x --file --JSON',
   "put '“a”' '—json'",
   'cas K 2 s',
+  "del -- x '–at'",
   'up --publish Users.Name --log-keep 1500kB --latency Far.txt',
   'expect-exit 4 put --AT N1',
   "kill n1 ' --wipe'",
@@ -114,6 +115,8 @@ test.each([
 test.each([
   ['link n1:n2 –delay 1ms', 'an en dash (U+2013)', '--delay'],
   ['put color blue –-at n1', 'an en dash', '--at'],
+  ['del color –at n1', 'an en dash', '--at'],
+  ['attach redis://127.0.0.1:1 –write', 'an en dash', '--write'],
   ['kill n1 —wipe', 'an em dash', '--wipe'],
   ['status –c t1', 'an en dash', '-c'],
   ['get x –r 2', 'an en dash', '--r'],
@@ -131,6 +134,13 @@ test.each([
   await expect(canonical(line)).rejects.toThrow(name);
   await expect(canonical(line)).rejects.toThrow(`Did you mean ${meant}?`);
 });
+
+test.each(['--keys 1k', '--ops 1M', '--rate 1k'])(
+  'the error of %s quotes the count as typed',
+  async (option) => {
+    await expect(canonical(`load register ${option}`)).rejects.toThrow(option.slice(-2));
+  },
+);
 
 test('a note names pasted quotes around a value, but not the punctuation of a sentence, and no password', () => {
   expect(notePasted(['color', '“blue”'], false)).toContain('a typographic quote');
