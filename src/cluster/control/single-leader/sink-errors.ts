@@ -19,7 +19,7 @@ export const sinkErrors = {
     refused,
     (f) => `The store ${f.target} cannot be opened, so nothing was written to it.`,
     (f) => detail(f, 'It did not answer.'),
-    'Check the address, and that the store works. Then repeat the command.',
+    'Check the address and the login, and that the store works. A password goes into the URL, PGPASSWORD or REDISCLI_AUTH. Then repeat the command.',
   ),
   'no-such-store': row(
     notFound,

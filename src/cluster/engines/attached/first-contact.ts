@@ -141,7 +141,7 @@ async function visitServer(
     if (error instanceof ReplabError) throw error;
     const { endpoint } = server;
     const reason = late.aborted
-      ? 'it does not answer in the time that `--timeout` leaves'
+      ? `it does not answer in the time that \`--timeout\` leaves${endpoint.tls ? '; a server without TLS may stay silent' : ''}`
       : describeServerError(error, server);
     const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason}`;
     return { id, endpoint, failure: { isAbsent: late.aborted || absences.test(reason), text } };

@@ -25,7 +25,7 @@ export async function readPgLog(
     "select extnamespace::regnamespace as schema from pg_extension where extname = 'pg_walinspect'",
   );
   if (extension === undefined)
-    return 'The database lacks the extension pg_walinspect, which decodes the WAL. It comes with PostgreSQL 15 and newer.';
+    return 'The database lacks the extension pg_walinspect, which decodes the WAL. From PostgreSQL 15 on, a superuser adds it with CREATE EXTENSION pg_walinspect.';
   try {
     return await readRange(connection, extension['schema']!, range);
   } catch (error) {

@@ -126,7 +126,10 @@ class PostgresDriver implements Driver {
     for (;;) {
       const end = await this.#commit(`begin isolation level read committed; ${sql}`, timeoutMs, (error) =>
         error.code === missingTable
-          ? refuse('unsupported', `the database has no table ${pgKeyTableName} for keys`)
+          ? refuse(
+              'unsupported',
+              `the database has no table ${pgKeyTableName} for keys; \`attach --write\` creates it`,
+            )
           : refuse(keyRefusals[error.code ?? ''] ?? 'sql-error', error.message),
       );
       if (end.type !== 'ok') return end;
