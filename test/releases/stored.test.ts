@@ -70,7 +70,7 @@ describe('a migration', () => {
   test('leaves out a damaged saved disk; old tokens count until the first reset', async () => {
     const { own, cluster, dir } = await open('f0f1354');
     change(join(cluster, 'nodes/n3/saved/Before/node.db'), 'drop table promise');
-    await own.ok('up', '-c', 'keys');
+    expect(await own.ok('up', '-c', 'keys')).toContain('has migrated');
     const { exit, stderr } = await own.say(['disk', 'n3', 'restore', 'Before']);
     expect([exit, stderr]).toEqual([8, expect.stringContaining('node.db is damaged')]);
     expect(await own.ok('load', 'stop', 'l1')).toContain('20 ok');

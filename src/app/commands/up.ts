@@ -226,12 +226,13 @@ async function withSettings(
   }
 }
 
-function jsonOf({ dir, kept, reaped, spec, event, verified }: Up, snapshot: Snapshot) {
+function jsonOf({ dir, kept, migrated, reaped, spec, event, verified }: Up, snapshot: Snapshot) {
   return {
     schema: 'replab.up/1',
     cluster: spec.name,
     event,
     kept,
+    migrated,
     reaped,
     dir,
     verified,
@@ -239,7 +240,7 @@ function jsonOf({ dir, kept, reaped, spec, event, verified }: Up, snapshot: Snap
   };
 }
 
-function upText({ kept, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
+function upText({ kept, migrated, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
   const warnings = findModeOf(snapshot)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
   const { warning } = findRealEngine(snapshot.engine) ?? {};
   const notes = [
@@ -247,6 +248,9 @@ function upText({ kept, reaped, verified }: Up, snapshot: Snapshot, style: Style
     ...(warning === undefined ? [] : [style.caution(warning)]),
     ...warnings.map((line) => style.caution(line)),
     ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
+    ...(migrated
+      ? [style.caution('replab has migrated them, so their earlier release cannot open them.')]
+      : []),
     ...(reaped > 0
       ? [style.caution(`replab ended ${count(reaped, 'process')} that an old supervisor had left.`)]
       : []),

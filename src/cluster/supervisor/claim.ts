@@ -44,6 +44,8 @@ export interface Claim {
   readonly record: RecordFile;
   /** The cluster had data before this start. */
   readonly kept: boolean;
+  /** This start has brought the data to a newer schema. */
+  readonly migrated: boolean;
   /** The number of processes that a dead supervisor had left, and that the claim has ended. */
   readonly reaped: number;
 }
@@ -77,14 +79,14 @@ export async function claimCluster(
     if (existing?.reaper !== undefined) await sweepServers(dir);
     const next = existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec);
     // This comes before the first write, so that data which it refuses stay as they are.
-    if (existing !== null) await migrateCluster(dir, existing, watch);
+    const migrated = existing !== null && (await migrateCluster(dir, existing, watch));
     const record = openRecordFile(dir, next, lock);
     for (const node of record.now.nodes) {
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));
       await removeOtherDisks(dir, node.id, node.disk);
     }
     for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
-    return { lock, record, kept: existing !== null, reaped };
+    return { lock, record, kept: existing !== null, migrated, reaped };
   } catch (error) {
     // The directory has no data of a cluster, so this claim has created it.
     if (lock.isOurs() && readRecord(dir).type === 'missing' && isBare(dir)) await removeClusterDir(dir, null);

@@ -26,6 +26,7 @@ export type FromSupervisor =
       readonly socket: string;
       readonly token: string;
       readonly kept: boolean;
+      readonly migrated: boolean;
       readonly reaped: number;
       /** The number of the event `up`. */
       readonly event: number;

@@ -46,6 +46,8 @@ export interface Launched {
   readonly snapshot: Snapshot;
   /** The cluster had data before this start. */
   readonly kept: boolean;
+  /** This start has brought the data to a newer schema. */
+  readonly migrated: boolean;
   /** The number of processes that a dead supervisor had left, and that have been ended. */
   readonly reaped: number;
   /** The number of the event `up`. */
@@ -71,7 +73,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
   let client: ControlClient | null = null;
   try {
     const listening = await Promise.race([greet(child, dir, options, installation), abort.promise]);
-    const { spec, kept, reaped, event } = listening;
+    const { spec, kept, migrated, reaped, event } = listening;
     client = await connectControl({
       socketPath: listening.socket,
       token: listening.token,
@@ -82,7 +84,7 @@ export async function launchCluster(options: LaunchOptions): Promise<Launched> {
     if (options.bound !== true) child.disconnect();
     child.channel?.unref();
     child.unref();
-    return { client, dir, spec, snapshot, kept, reaped, event };
+    return { client, dir, spec, snapshot, kept, migrated, reaped, event };
   } catch (error) {
     client?.close();
     // When the channel closes, the supervisor takes down what it has started, and exits.

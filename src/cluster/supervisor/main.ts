@@ -55,14 +55,14 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
     await tell({ type: 'failed', code, facts });
     process.exit(exitCodes.internal);
   }
-  const { kept, reaped, record } = supervisor.claim;
+  const { kept, migrated, reaped, record } = supervisor.claim;
   const { spec, socket, token } = record.now;
   const end = (keep: boolean): void => {
     supervisor.down(keep, () => {}).catch((error: unknown) => console.error(error));
   };
   process.on('SIGTERM', () => end(true));
   void launcherGone.then(() => (message.bound || supervisor.phase() === 'starting' ? end(kept) : undefined));
-  await tell({ type: 'listening', spec, socket, token, kept, reaped, event: supervisor.event });
+  await tell({ type: 'listening', spec, socket, token, kept, migrated, reaped, event: supervisor.event });
   await supervisor.ended();
   process.exit(exitCodes.ok);
 }

@@ -25,25 +25,29 @@ const sliceMs = 20;
 /**
  * Brings the disks and saved disks of a kept cluster to today's schema. It checks all files before it changes one, so
  * `state-newer` and `state-older` leave the cluster untouched. After any other end, the next call does the rest.
+ * Returns whether a file has changed.
  */
 export async function migrateCluster(
   dir: string,
   record: ClusterRecord,
   watch: MigrationWatch,
-): Promise<void> {
+): Promise<boolean> {
   const schema = findNewerObserverFormat(dir);
   if (schema !== null) throw new ReplabError('state-newer', { ...factsOf(record), schema });
   const files = listOlderFiles(dir, record);
+  let migrated = false;
   for (const [done, { node, path, isSaved }] of files.entries()) {
     watch.onProgress?.(`migrating the data of an earlier release: file ${done + 1} of ${files.length}`);
     try {
       await runInSlices(migrateFile(path), record.spec.name, watch);
+      migrated = true;
     } catch (cause) {
       const error = toDiskError(cause, { ...factsOf(record), node, path });
       // A damaged copy must not keep the cluster down. `disk restore` tries it again, and reports the damage.
       if (!(isSaved && error instanceof ReplabError && error.code === 'store-unusable')) throw error;
     }
   }
+  return migrated;
 }
 
 function factsOf({ spec, recording }: ClusterRecord): {
