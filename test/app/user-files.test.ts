@@ -102,8 +102,9 @@ test.for([
   expect(decodeFile(bytes)).toEqual({ wrong: expect.stringContaining(cause) });
 });
 
-test('a value loses only its byte order mark', () => {
-  for (const bytes of [Buffer.from('é \r\n'), Buffer.from('\uFEFFé \r\n'), utf16('\uFEFFé \r\n')])
+test('a value keeps each byte of UTF-8, and UTF-16 loses only its byte order mark', () => {
+  expect(valueOfBytes(Buffer.from('\uFEFFé'), 'f')).toBe('\uFEFFé');
+  for (const bytes of [Buffer.from('é \r\n'), utf16('\uFEFFé \r\n')])
     expect(valueOfBytes(bytes, 'f')).toBe('é \r\n');
 });
 

@@ -14,11 +14,11 @@ export function checkWord(word: string, what: 'key' | 'value'): string {
 }
 
 /**
- * Returns the value in a file or in standard input. Its line ends and spaces belong to the value. A byte order mark does
- * not: it names the encoding. Without one, the bytes are UTF-8, because a guess could turn binary data into text.
+ * Returns the value in a file or in standard input. In UTF-8, each byte belongs to the value. UTF-16 needs its byte
+ * order mark, because a guess could turn binary data into text.
  */
 export function valueOfBytes(bytes: Buffer, source: string): string {
-  if (/^(?:efbbbf|fffe|feff)/.test(bytes.toString('hex', 0, 3)))
+  if (/^(?:fffe|feff)/.test(bytes.toString('hex', 0, 2)))
     return checkSize(decodeUserText(bytes, source, { keepLineEnds: true }), 'value');
   if (!isUtf8(bytes))
     throw new ReplabError('usage', { message: `${source} is not valid UTF-8; values are text.` });
