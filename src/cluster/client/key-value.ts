@@ -143,8 +143,8 @@ class LinkedClient implements KeyValueClient {
     let failure = this.#notTaken(shard, { reads: true });
     for await (const target of targets) {
       // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
-      if (['not-seen-yet', 'no-quorum'].includes(failure.code) && failure.facts['node'] === target.node)
-        break;
+      const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error', 'sql-time-limit'].includes(failure.code);
+      if (isFinal && failure.facts['node'] === target.node) break;
       const exchange = await this.#ask(target, op, { ...parts, shard }, attempt.end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
       failure = errorOfRead(

@@ -265,6 +265,23 @@ describe('reads', () => {
     expect(other.asked).toEqual([]);
   });
 
+  test.for(['sql-time-limit', 'sql-error'] as const)(
+    'a query that ends with %s runs only once',
+    async (code) => {
+      const n1 = await scriptedNode(() => ({ type: 'refused', code }), {}, undefined, {
+        role: 'leader',
+        leader: 'n1',
+        epoch: { number: 1, disk: 1 },
+      });
+      const read = client({ n1: n1.clientPort }, 'n1').read(
+        { kind: 'query', sql: 'select 1' },
+        { at: 'writer', withinMs: 5000 },
+      );
+      await expect(read).rejects.toMatchObject({ code });
+      expect(n1.asked).toHaveLength(1);
+    },
+  );
+
   test('a leader that is gone is looked for; a silent one is not replaced', async () => {
     const leader = await lonelyLeader();
     const keys = client({ n1: leader.clientPort, n2: await deadPort() }, 'n2');

@@ -81,6 +81,7 @@ export async function scriptedNode(
   script: Script,
   changes: Partial<NodeInit> = {},
   { keepsOrder }: Pick<Mode, 'keepsOrder'> = singleLeader,
+  status: Partial<SingleLeaderStatus> = {},
 ) {
   const asked: Asked[] = [];
   const inputs: Input[] = [];
@@ -99,7 +100,7 @@ export async function scriptedNode(
         const outcome = script(input);
         return outcome === 'hold' ? effects : [...effects, { type: 'reply', id: input.id, outcome }];
       },
-      status: () => idleStatus,
+      status: () => ({ ...idleStatus, ...status }),
     }),
   };
   const started = await startNode(mode, changes);

@@ -66,7 +66,7 @@ export async function readInOrder(
         options,
       );
     } catch (error) {
-      if (!(error instanceof ReplabError)) throw error;
+      if (!(error instanceof ReplabError) || error.code === 'sql-time-limit') throw error;
       if (!movable.includes(error.code) && failures.length === 0) throw error;
       failures.push(error);
       if (node !== 'writer') options.moved.push({ node, why: error.code });
