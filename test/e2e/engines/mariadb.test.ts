@@ -53,7 +53,7 @@ async function expectOnlyDataToCount(shell: Shell): Promise<void> {
   const { ok, say } = shell;
   await ok(
     'sql',
-    "create table kinds (at timestamp default '2026-02-01', c char(3) default 'é', v int); insert into kinds values (), ()",
+    "create table kinds (at timestamp default '2026-02-01', c char(3) default 'é', g geometry default point(1, 2), v int); insert into kinds values (), ()",
   );
   await ok('wait', 'caught-up');
   const { hostname: host, port, password } = new URL((await ok('url', 'n2')).trim());
@@ -73,7 +73,9 @@ async function expectOnlyDataToCount(shell: Shell): Promise<void> {
   });
   await admin.ask(`set ${settings.map(([name, value]) => `global ${name} = ${value}`).join()}`);
   await ok('diff');
-  await admin.ask('set sql_log_bin = 0; alter table kinds modify v bigint');
+  await admin.ask("set sql_log_bin = 0; update kinds set g = st_geomfromtext('point(1 2)', 4326)");
+  expect((await say(['diff'])).exit).toBe(1);
+  await admin.ask('update kinds set g = default; alter table kinds modify v bigint');
   expect(await say(['diff'])).toMatchObject({
     exit: 1,
     stdout: expect.stringMatching(/kinds .* v +int\S* +bigint/),

@@ -60,6 +60,12 @@ async function expectOnlyDataToCount(replab: Shell): Promise<void> {
   for (const app of [second, first])
     await app.query(String.raw`create schema s; create table s.kinds (at timestamptz default '2026-02-01 12:00Z',
       i interval default '1 day', f float8 default pi(), b bytea default '\x00ff', r regclass default 's.kinds', v int)`);
+  // The second text is the first after pg_dump.
+  await first.query(
+    "create table s.dumped (a varchar(9), check (a between 'a' and 'z' and a in ('x', 'y''s')))",
+  );
+  await second.query(`create table s.dumped (a varchar(9), check (((a::text >= 'a') and (a::text <= 'z'))
+    and a::text = any ((array['x'::varchar, 'y''s'::varchar])::text[])))`);
   await first.query('insert into s.kinds default values');
   await second.query(otherSettings.map((setting) => `alter role postgres set ${setting}`).join(';'));
   await ok('wait', 'caught-up');
@@ -78,10 +84,17 @@ async function expectOnlyDataToCount(replab: Shell): Promise<void> {
     stdout: expect.stringMatching(/n2 .*`--timeout`/),
   });
   await second.query('alter table s.kinds alter v type bigint, add check (v > 0); commit');
-  expect((await say(['diff'])).stdout).toMatch(
-    /v +integer +bigint\n.*no such definition +CHECK \(\(v > 0\)\)/,
-  );
+  expect((await say(['diff'])).stdout).toMatch(/v +integer +bigint\n.*no such definition +CHECK \(v > 0\)/);
   await second.query('alter role postgres reset all');
+  const trigger =
+    'create trigger quiet before update on s.kinds for each row execute function suppress_redundant_updates_trigger()';
+  await first.query(`create type s.pair as (a int); create domain s.word text; create table s.parent ();
+    create table s.child (); ${trigger}`);
+  await second.query(`create type s.pair as (a text); create domain s.word text collate "C"; create table s.parent ();
+    create table s.child () inherits (s.parent); ${trigger}; alter table s.kinds disable trigger quiet`);
+  const { stdout } = await say(['diff', '--json']);
+  for (const part of ['type pair', 'type word', 'INHERITS s.parent', 'trigger quiet'])
+    expect(stdout).toContain(part);
   for (const app of [first, second]) await app.query('drop schema s cascade');
 }
 

@@ -100,19 +100,24 @@ export async function listMariaTables(connection: MariaConnection): Promise<Tabl
   return { kind: 'tables', tables, objects };
 }
 
-/** Returns a function that lists the columns of a table for a query. The server rounds a FLOAT to six digits. */
+/**
+ * Returns a function that lists the columns of a table for a query. The server rounds a FLOAT to six digits, and the
+ * driver drops the kind and the SRID of a geometry.
+ */
 async function selectExactly(
   connection: MariaConnection,
 ): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
-  const floats = await connection.readRows(
-    "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'replab' AND data_type = 'float'",
+  const casts = await connection.readRows(
+    `SELECT table_name, column_name, IF(data_type = 'float', 'DOUBLE', 'BINARY') FROM information_schema.columns
+      WHERE table_schema = 'replab' AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
   );
   return ({ name, columns }) =>
-    columns.map((column) =>
-      floats.some(([table, float]) => table === name && float === column)
-        ? `CAST(${quoteMariaName(column)} AS DOUBLE)`
-        : quoteMariaName(column),
-    );
+    columns.map((column) => {
+      const cast = casts.find(([table, inexact]) => table === name && inexact === column);
+      return cast === undefined
+        ? quoteMariaName(column)
+        : `CAST(${quoteMariaName(column)} AS ${String(cast[2])})`;
+    });
 }
 
 /** Without this, a global setting could cut off the result of any query of a connection. */
