@@ -21,7 +21,7 @@ interface OpenRead {
   readonly place: number;
 }
 
-/** The most steps and elements to check in one search, which takes about a second. */
+/** The most steps and elements to check in one search, which takes one to a few seconds. */
 const workMax = 500_000;
 /** With more open reads, one check for each of them is too much work already. */
 const openMax = 300;

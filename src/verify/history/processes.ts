@@ -16,7 +16,9 @@ export function numberProcesses(forms: readonly Form[]): readonly Form[] {
     if (typeof process !== 'string' || clients.has(process)) continue;
     const isInfo = typeof type === 'string' && type.toLowerCase() === 'info';
     const actsAsClient = typeof f === 'string' ? isClientAction(canonicalName(f)) : !isInfo;
-    if (/nemesis/i.test(process) ? actsAsClient && !isInfo : actsAsClient || !isInfo) clients.add(process);
+    // A nemesis may add nodes.
+    if (/nemesis/i.test(process) ? actsAsClient && !isInfo && f !== 'add' : actsAsClient || !isInfo)
+      clients.add(process);
   }
   if (clients.size === 0) return forms;
   const numbers = new Map(

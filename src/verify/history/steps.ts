@@ -68,7 +68,7 @@ export function stepsOf(operation: Operation): readonly KeyStep[] {
     case undefined:
       throw new HistoryMistake(
         line,
-        `f is ${shortText(f)}; expected ${Object.keys(kinds).join(', ')}, delete or txn`,
+        `f is ${shortText(f)}; expected ${Object.keys(kinds).join(', ')}, delete or txn. A process that makes faults needs "nemesis" in its name`,
       );
     case 'read':
       return outcome === 'ok' ? [{ kind, key, value: output }] : [];

@@ -55,6 +55,13 @@ test.for(formats)('%s: a process with a name is a client', ([, write]) => {
   }
 });
 
+test('a nemesis may add a node, and the error for a fault of another process says how to mark it', () => {
+  const withFault = (process: string, f: string) =>
+    ndjson([...stale(), { type: 'invoke', process, f, value: 4 }]);
+  expect(check(withFault('nemesis', 'add')).skipped).toEqual([{ kind: 'fault', count: 1, line: 9 }]);
+  expect(() => check(withFault('chaos', 'kill'))).toThrow('"nemesis" in its name');
+});
+
 test.for(formats)('%s: comments and lines about faults are counted', ([, write]) => {
   const fault = { type: 'info', process: 'nemesis', f: 'start', value: 1 };
   for (const mark of ['#', '//', ';', '--']) {
