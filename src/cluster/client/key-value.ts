@@ -143,7 +143,7 @@ class LinkedClient implements KeyValueClient {
     let failure = this.#notTaken(shard, { reads: true });
     for await (const target of targets) {
       // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
-      const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error', 'sql-time-limit'].includes(failure.code);
+      const isFinal = ['not-seen-yet', 'no-quorum', 'sql-error'].includes(failure.code);
       if (isFinal && failure.facts['node'] === target.node) break;
       const exchange = await this.#ask(target, op, { ...parts, shard }, attempt.end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
@@ -154,6 +154,8 @@ class LinkedClient implements KeyValueClient {
       );
       // A silent leader still leads. Another node could answer with older data.
       if (failure.code === 'timeout') break;
+      // The query may have cost this node its leadership, and would block the next leader too.
+      if (failure.code === 'sql-time-limit') break;
     }
     throw failure;
   }
