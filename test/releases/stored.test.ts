@@ -67,6 +67,20 @@ describe('a migration', () => {
     },
   );
 
+  test('ends with down, which keeps the data', async () => {
+    const { own, cluster } = await open('f0f1354');
+    // This lock holds the migration at its second file.
+    using sql = new DatabaseSync(join(cluster, 'nodes/n1/disk-1/data.db'));
+    sql.exec('begin immediate');
+    const { ended } = own.start(['up', '-c', 'keys']);
+    await until('the start', () =>
+      readFileSync(join(cluster, 'cluster.json'), 'utf8').includes('"starting"'),
+    );
+    await own.ok('down', '--keep', '-c', 'keys', '--timeout', '6s');
+    expect((await ended).exit).not.toBe(0);
+    expect(await own.json('ls')).toMatchObject({ clusters: [{ state: 'kept' }] });
+  });
+
   test('leaves out a damaged saved disk; old tokens count until the first reset', async () => {
     const { own, cluster, dir } = await open('f0f1354');
     change(join(cluster, 'nodes/n3/saved/Before/node.db'), 'drop table promise');

@@ -50,7 +50,8 @@ export async function attach(root: string, name: string, deadlineMs = helloMs): 
     }
     const client = await connect(name, record, Math.max(1, end - performance.now()));
     const { spec, life, unnamedLife, attached } = record;
-    const isOutdated = unnamedLife !== undefined && record.recording === undefined;
+    const isOutdated =
+      unnamedLife !== undefined && record.recording === undefined && record.phase === 'ready';
     if (client !== null) return { client, dir, spec, life, unnamedLife, attached, isOutdated };
     if (performance.now() > end) throw unresponsiveError(name, record, deadlineMs);
     // The supervisor does not listen yet, or no longer. Look again.

@@ -180,8 +180,12 @@ function parseRecord(value: unknown): ReadRecord {
   const newer = schema === recordSchema ? findNewerFormat(record.formats) : schema;
   if (newer !== undefined)
     return { type: 'newer', schema: newer, version: record.recording?.version ?? null };
-  // The release f0f1354 has another name for this field.
-  if ('highestBallot' in record && !Object.hasOwn(record, 'highestEpoch'))
+  // The release f0f1354 has another name for this field. It may have gone on after a migration that failed.
+  if (
+    'highestBallot' in record &&
+    isCount(record.highestBallot) &&
+    record.highestBallot > (record.highestEpoch ?? -1)
+  )
     return parseRecord({ ...record, highestEpoch: record.highestBallot });
   const missing = Object.entries(fieldChecks).find(
     ([field, fits]) => !fits(record[field as keyof ClusterRecord]),

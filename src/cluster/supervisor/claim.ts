@@ -79,7 +79,7 @@ export async function claimCluster(
     if (existing?.reaper !== undefined) await sweepServers(dir);
     const next = existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec);
     // This comes before the first write, so that data which it refuses stay as they are.
-    const migrated = existing !== null && (await migrateCluster(dir, existing, watch));
+    const migrated = existing !== null && (await migrateCluster(dir, existing, next, watch));
     const record = openRecordFile(dir, next, lock);
     for (const node of record.now.nodes) {
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ClusterRecord } from '../control/cluster-record.ts';
+import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
 import { ReplabError } from '../control/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
 import { toDiskError } from '../engines/disk-failure.ts';
@@ -30,11 +30,28 @@ const sliceMs = 20;
 export async function migrateCluster(
   dir: string,
   record: ClusterRecord,
+  { supervisor, socket }: Pick<ClusterRecord, 'supervisor' | 'socket'>,
   watch: MigrationWatch,
 ): Promise<boolean> {
   const schema = findNewerObserverFormat(dir);
   if (schema !== null) throw new ReplabError('state-newer', { ...factsOf(record), schema });
   const files = listOlderFiles(dir, record);
+  if (files.length === 0) return false;
+  // A migration can take minutes. Other commands must see that the cluster starts, and `down` must find this process.
+  writeRecord(dir, { ...record, phase: 'starting', supervisor, socket });
+  try {
+    return await migrateFiles(files, record, watch);
+  } catch (error) {
+    writeRecord(dir, { ...record, phase: 'kept' });
+    throw error;
+  }
+}
+
+async function migrateFiles(
+  files: readonly OlderFile[],
+  record: ClusterRecord,
+  watch: MigrationWatch,
+): Promise<boolean> {
   let migrated = false;
   for (const [done, { node, path, isSaved }] of files.entries()) {
     watch.onProgress?.(`migrating the data of an earlier release: file ${done + 1} of ${files.length}`);
