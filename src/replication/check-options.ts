@@ -55,3 +55,12 @@ export function completeOptions(
   const pairs = singles.flatMap((first) => singles.map((second) => ({ ...first, ...second })));
   return [...singles, ...pairs].find((one) => checkOptions(mode, one, members, inForce) === null) ?? null;
 }
+
+/** The options of kept data, with those of `given` that may change at a start. */
+export function renewKeptOptions(mode: ModeFace, kept: ModeOptions, given: ModeOptions): ModeOptions {
+  const changed = mode.options.filter(
+    ({ name, changesAtStart }) => changesAtStart && Object.hasOwn(given, name),
+  );
+  if (changed.length === 0) return kept;
+  return { ...kept, ...Object.fromEntries(changed.map(({ name }) => [name, given[name]!])) };
+}

@@ -14,6 +14,8 @@ export interface OptionSpec {
   fallbackFor?(members: readonly NodeId[]): string;
   /** True if `set NAME=VALUE` can change it on a running cluster. */
   readonly live: boolean;
+  /** It is not live, but no data depend on it. So `up` can change it for kept data. */
+  readonly changesAtStart?: true;
   /** The values of a live option that only `up` can choose. A cluster that has one of them keeps it. */
   readonly fixedValues?: readonly string[];
   /** In a value that begins with this, the path of a file follows. Nodes get it as an absolute path. */

@@ -37,6 +37,7 @@ export const sqlTimeLimit: OptionSpec = {
   summary: 'after how long a node ends a request of SQL',
   fallback: '10s',
   live: false,
+  changesAtStart: true,
   check: durationFrom(100),
 };
 

@@ -108,11 +108,14 @@ describe('a migration', () => {
   });
 });
 
-test('a copy of kept data can be removed while the original runs', async () => {
+test('kept data take another time limit of SQL, and a copy can be removed while they run', async () => {
   const [original, copy] = [await open('56eacdda', 'wal'), await open('56eacdda', 'wal')];
-  await original.own.ok('up', '-c', 'wal');
+  await original.own.ok('up', '-c', 'wal', '--sql-time-limit', '200ms');
   await copy.own.ok('down', '-c', 'wal');
   expect(await original.own.json('diff')).toMatchObject({ state: 'equal' });
+  const runaway = await original.own.say(['sql', `select count(*) from t${', t'.repeat(50)}`]);
+  expect(runaway.stderr).toContain('The limit is 200ms.');
+  expect((await original.own.say(['set', 'sql-time-limit=1m'])).stderr).toContain('down --keep');
 });
 
 test.for<[string, (cluster: string) => void]>([

@@ -126,6 +126,7 @@ function parseSetting(
   if (expected !== null) throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${expected}` });
   const isFixed = option.fixedValues?.some((one) => (one === value) !== (one === options[name])) === true;
   if (option.live && !isFixed) return [name, value];
+  if (option.changesAtStart) throw new ReplabError('setting-fixed', { ...facts, keepsData: true });
   // The advice removes the data, so it must lead to a cluster that can start.
   const detail = findModeOf(spec)!.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);

@@ -10,6 +10,7 @@ import { findModeOf, findRealEngine, type EngineAndMode } from '../../cluster/en
 import { replicationModes } from '../../replication/modes.ts';
 import { maxShards } from '../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../cluster/supervisor/launch.ts';
+import { renewKeptOptions } from '../../replication/check-options.ts';
 import { defineCommand, type Context, type Option, type CommandResult, type StreamItem } from './command.ts';
 import { count } from '../../lib/text.ts';
 import { eventLine } from './event-text.ts';
@@ -61,7 +62,7 @@ export const upCommand = defineCommand({
     'With --regions, a message between two regions takes half a round trip. Without --latency, the regions us, eu, ap, au and sa are as far apart as these continents, and other regions 100 ms; within a region there is no distance. A file for --latency has one round trip per line, such as `eu:us=80ms` (or `eu:eu=1ms` within a region), or JSON: `{"eu:us": "80ms"}`.',
     presetsNote,
     ...modePresetNotes,
-    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists.',
+    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, and `--sql-time-limit`.',
   ],
   args: {},
   options: withModeFlags({
@@ -184,11 +185,9 @@ async function specOf(
   const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
   const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, defaultNodes);
   const nodes = counted ?? dealt?.nodes ?? nodesUpTo(defaultNodes);
-  checkGivenOptions(
-    { cluster: name, engine: chosen.engine, mode, nodes, kept: kept?.spec.options ?? null },
-    given,
-  );
-  if (kept !== null && Object.values(asked).every((one) => one === null)) return null;
+  const options = kept === null ? given : renewKeptOptions(mode, kept.spec.options, given);
+  checkGivenOptions({ cluster: name, engine: chosen.engine, mode, nodes, kept: kept && options }, given);
+  if (options === kept?.spec.options && Object.values(asked).every((one) => one === null)) return null;
   const regions = await regionsFor(context, dealt, asked.latency, kept?.spec.regions);
   const durability = asked.durability ?? kept?.spec.durability ?? defaultDurability;
   return {
@@ -196,7 +195,7 @@ async function specOf(
     ...chosen,
     nodes,
     shards: asked.shards ?? kept?.spec.shards ?? defaultShards,
-    options: kept === null ? given : kept.spec.options,
+    options,
     durability,
     ...(regions === undefined ? {} : { regions }),
   };

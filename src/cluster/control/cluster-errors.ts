@@ -61,7 +61,9 @@ export const clusterErrors = {
     (f) => `${f.name} cannot change on a running cluster.`,
     'Nodes read this setting only when they start.',
     (f) =>
-      `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)}${f.engine ? ` --engine ${f.engine}` : ''} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
+      f.keepsData === true
+        ? `Start the cluster again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)} --${f.name} ${f.value}\`.`
+        : `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)}${f.engine ? ` --engine ${f.engine}` : ''} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
   ),
   'settings-conflict': row(
     refused,

@@ -115,7 +115,7 @@ export const nodeErrors = {
     refused,
     'The node has ended the statement at its time limit.',
     (f) => `${detail(f, 'It ran too long.')} No statement of the request has changed anything.`,
-    'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. A new cluster can have a higher `--sql-time-limit`.',
+    'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. Or stop the cluster with its data kept, and start it with a higher `--sql-time-limit`.',
   ),
   'not-an-integer': row(
     refused,

@@ -28,6 +28,8 @@ import {
   removeClusterDir,
 } from '../control/state-dir.ts';
 import { assert } from '../../lib/assert.ts';
+import { findModeOf } from '../engines/engines.ts';
+import { renewKeptOptions } from '../../replication/check-options.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
 import { openRecordFile, type RecordFile } from './record-file.ts';
@@ -136,8 +138,13 @@ function freshRecord(dir: string, spec: ClusterSpec, attached: Attachment | unde
  */
 function takenOver(dir: string, record: ClusterRecord, spec: ClusterSpec | null): ClusterRecord {
   if (spec !== null) refuseIfDifferent(record.spec, completeSpec(spec));
+  const kept = record.spec;
   return {
     ...record,
+    spec:
+      spec === null
+        ? kept
+        : { ...kept, options: renewKeptOptions(findModeOf(kept)!, kept.options, spec.options) },
     formats: lineFormats,
     mark: newMark(),
     phase: 'starting',
