@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { waitable } from '../../lib/duration.ts';
 import { connectControl, type ControlClient } from './client.ts';
-import { readRecord, type ClusterRecord, type ReadRecord } from './cluster-record.ts';
+import { isRunByFirstRelease, readRecord, type ClusterRecord, type ReadRecord } from './cluster-record.ts';
 import { ReplabError } from './errors.ts';
 import { labRoots } from './lab-cluster.ts';
 import { isAlive, processStateOf } from './process-identity.ts';
@@ -50,8 +50,7 @@ export async function attach(root: string, name: string, deadlineMs = helloMs): 
     }
     const client = await connect(name, record, Math.max(1, end - performance.now()));
     const { spec, life, unnamedLife, attached } = record;
-    const isOutdated =
-      unnamedLife !== undefined && record.recording === undefined && record.phase === 'ready';
+    const isOutdated = isRunByFirstRelease(record);
     if (client !== null) return { client, dir, spec, life, unnamedLife, attached, isOutdated };
     if (performance.now() > end) throw unresponsiveError(name, record, deadlineMs);
     // The supervisor does not listen yet, or no longer. Look again.

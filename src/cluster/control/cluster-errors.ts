@@ -173,7 +173,9 @@ export const clusterErrors = {
     (f) =>
       `${f.mode ? `It ${f.database ? `runs ${f.database} in` : 'has'} the mode ${f.mode}. ` : ''}A name belongs to one cluster at a time.`,
     (f) =>
-      `Use it, or end it first: \`replab down${c(f)}\`. Or start another cluster: \`replab up -c ${f.cluster}-2\`.`,
+      f.isOutdated === true
+        ? `An earlier release runs it. Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
+        : `Use it, or end it first: \`replab down${c(f)}\`. Or start another cluster: \`replab up -c ${f.cluster}-2\`.`,
   ),
   'kept-differs': row(
     refused,

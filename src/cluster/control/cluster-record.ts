@@ -120,6 +120,11 @@ function hashToken(token: string): string {
   return createHash('sha256').update(`replab mark ${token}`).digest('hex').slice(0, 16);
 }
 
+/** Each later release writes `recording` when it starts a cluster. */
+export function isRunByFirstRelease({ unnamedLife, recording, phase }: ClusterRecord): boolean {
+  return unnamedLife !== undefined && recording === undefined && phase === 'ready';
+}
+
 export function readRecord(dir: string): ReadRecord {
   let text: string;
   try {

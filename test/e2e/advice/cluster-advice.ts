@@ -96,7 +96,10 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   ],
   'selector-empty': [{ before: ['kill n1'], line: 'put x 1 --at @leader' }],
   'no-such-fault': [{ before: ['isolate n2'], line: 'heal f99', then: ['heal all', 'status'] }],
-  'cluster-exists': [{ up: oneNode, line: 'up', then: [undefined, 'status -c c1-2'] }],
+  'cluster-exists': [
+    { up: oneNode, line: 'up', then: [undefined, 'status -c c1-2'] },
+    { up: oneNode, before: ageRecord, line: 'up', then: ['status'] },
+  ],
   'kept-differs': [
     { up: oneNode, before: ['down --keep'], line: 'up --nodes 2', then: ['status', undefined] },
   ],
