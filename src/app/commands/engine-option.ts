@@ -29,12 +29,13 @@ function parseEngine(given: string): string {
 }
 
 /** The error names the mode and the engine, because the user may have asked for others. */
-export function refuseRunning({ name, spec }: ClusterSummary): ReplabError {
+export function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
   const database = findRealEngine(spec?.engine ?? builtInEngine)?.title;
   return new ReplabError('cluster-exists', {
     cluster: name,
     mode: spec?.mode ?? null,
     ...(database && { database }),
+    ...(isOutdated && { isOutdated }),
   });
 }
 

@@ -1,4 +1,4 @@
-import { readRecord, type ClusterRecord } from '../../cluster/control/cluster-record.ts';
+import { isRunByFirstRelease, readRecord, type ClusterRecord } from '../../cluster/control/cluster-record.ts';
 import { summarizeClusters } from '../../cluster/control/attach.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
@@ -119,10 +119,10 @@ export const upCommand = defineCommand({
   async run(context, { options }): Promise<CommandResult> {
     const name = context.cluster ?? defaultName;
     const running = summarizeClusters(context.root).find((one) => one.name === name && one.state === 'up');
-    // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
-    if (running !== undefined) throw refuseRunning(running);
     const read = readRecord(clusterDir(context.root, name));
     const kept = read.type === 'record' ? read.record : null;
+    // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
+    if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
     const chosen = await chooseEngineAndMode(name, options, kept?.spec ?? null);
     const preset = expandPreset(options.preset, chosen, 'up');
     const given = { ...preset, ...pickModeOptions(options) };

@@ -5,7 +5,6 @@ import { formatRegions } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { recordOrThrow } from '../control/attach.ts';
 import {
-  isRunByFirstRelease,
   lineFormats,
   newLife,
   newMark,
@@ -66,11 +65,7 @@ export async function claimCluster(
 ): Promise<Claim> {
   refuseForeignDirectory(dir);
   const lock = await lockMade(dir);
-  if (lock === null) {
-    const read = readRecord(dir);
-    const isOutdated = read.type === 'record' && isRunByFirstRelease(read.record);
-    throw new ReplabError('cluster-exists', { cluster: name, ...(isOutdated && { isOutdated }) });
-  }
+  if (lock === null) throw new ReplabError('cluster-exists', { cluster: name });
   try {
     finishRemoval(dir);
     // An unfinished `down` may have removed the directory of the log.
