@@ -48,7 +48,7 @@ describe('(e) 5: results that are kept', () => {
   });
 
   test('--from: a document from a file or standard input, with a cluster and without one', async () => {
-    const { ok, say } = await cluster('--nodes', '1');
+    const { ok, run, say } = await cluster('--nodes', '1');
     await ok('put', 'x', '1');
     const got = await ok('get', 'x', '--json');
     const file = join(tempDir(), 'got.json');
@@ -65,6 +65,10 @@ describe('(e) 5: results that are kept', () => {
     expect(await say(['expect', '--from', '-', 'last.x'], { input: '{}\n{}\n' })).toMatchObject({
       exit: 3,
       stderr: expect.stringContaining('not one JSON document'),
+    });
+    expect(await run(['expect', '--from', '-', 'last.x = 2'], { input: '{"x":1,"x":2}' })).toMatchObject({
+      exit: 0,
+      stderr: expect.stringContaining('has a field twice'),
     });
     expect((await say(['expect', '--from', 'no/such/file', 'true'])).exit).toBe(3);
   });

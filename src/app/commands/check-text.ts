@@ -86,13 +86,14 @@ const skippedNouns = {
   fault: (lines: number) => `${count(lines, 'line')} about faults`,
   comment: (lines: number) => count(lines, 'comment'),
   text: (lines: number) => `${count(lines, 'other line')} of the log`,
+  repeat: (places: number) => `earlier values of a repeated field in ${count(places, 'place')}`,
 };
 
 function listSkipped({ skipped }: CheckReport): readonly string[] {
   const parts = skipped.map(
     (one) => `${skippedNouns[one.kind](one.count)} (${one.count > 1 ? 'from ' : ''}line ${one.line})`,
   );
-  return parts.length === 0 ? [] : [`not operations, and left out: ${parts.join(', ')}`];
+  return parts.length === 0 ? [] : [`left out: ${parts.join(', ')}`];
 }
 
 /** One cause often allows many violations. Rows that follow each other name it once. */

@@ -18,7 +18,7 @@ import { checkInThread } from './check-thread.ts';
 import { defineCommand, type Context } from './command.ts';
 import { listOf } from './completes.ts';
 import { historyFile, historyWords } from './histories.ts';
-import { nameInput, readInput } from './input.ts';
+import { nameInput, readInput, warnOfRepeatedField } from './input.ts';
 import { withLogsNow } from './logs-now.ts';
 import { completing, duration, oneOf, optional, text, UsageError } from './params.ts';
 
@@ -87,12 +87,14 @@ export const checkCommand = defineCommand({
     const given = args.history === '-' ? '-' : historyFile(context, args.history);
     const file = given === '-' ? 'standard input' : given;
     const recorded = await textOf(context, given);
+    const initial = options.initial === null ? undefined : (JSON.parse(options.initial) as Value);
+    warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
     const { report, exported } = await checkInThread(context, {
       file,
       text: given === args.history ? recorded : await withLogsNow(context, given, recorded),
       format: options.format === 'guess' ? null : options.format,
       kind: options.model === 'guess' ? null : options.model,
-      initial: options.initial === null ? undefined : (JSON.parse(options.initial) as Value),
+      initial,
       claims: options.as === null ? null : namesIn(options.as),
       budgetMs: options.budget,
       exported: options.export !== null,

@@ -5,7 +5,7 @@ import { readSaved } from '../../cluster/control/saved-results.ts';
 import { checkJsonDepth } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import type { Context } from './command.ts';
-import { nameInput, readText } from './input.ts';
+import { nameInput, readText, warnOfRepeatedField } from './input.ts';
 import { opening } from './opening.ts';
 
 /** The inputs of an expectation: a cluster, its saved results, and the document `last`. */
@@ -17,7 +17,7 @@ export interface Inputs {
 
 /** `from`: a file, `-` for standard input, or null. An expectation can use the document in it as `last`. */
 export async function openInputs(context: Context, from: string | null): Promise<Inputs> {
-  const given = from === null ? null : documentIn(await readText(context, from, inputLimits.document), from);
+  const given = from === null ? null : await readDocument(context, from);
   const cluster = given === null ? await openCluster(opening(context)) : await openOrNull(context);
   const last = given ?? context.last;
   const saved = cluster === null ? {} : readSaved(cluster.dir);
@@ -38,7 +38,8 @@ async function openOrNull(context: Context): Promise<ClusterConnection | null> {
 }
 
 /** A document without an exit code comes from a command that succeeded. */
-function documentIn(text: string, from: string): object {
+async function readDocument(context: Context, from: string): Promise<object> {
+  const text = await readText(context, from, inputLimits.document);
   const source = nameInput(from);
   checkJsonDepth(text, source);
   let value: unknown;
@@ -51,6 +52,7 @@ function documentIn(text: string, from: string): object {
     throw usage(
       `${source} does not contain a JSON object; --from reads the output of a command with --json.`,
     );
+  warnOfRepeatedField(context, source, text, value);
   return { exit: 0, outcome: 'ok', ...value };
 }
 

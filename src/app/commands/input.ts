@@ -6,6 +6,7 @@ import { explainReadError, ReplabError } from '../../cluster/control/errors.ts';
 import { decodeUserText, tooLarge } from '../../cluster/control/user-files.ts';
 import type { DecodeOptions } from '../../lib/decode-file.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
+import { describeRepeatedField, hasRepeatedField } from '../../lib/repeated-fields.ts';
 import type { Context } from './command.ts';
 
 type Reader = Pick<Context, 'signal' | 'stdin'>;
@@ -100,4 +101,14 @@ function openInput(path: string, limit: InputLimit): Readable {
     closeSync(fd);
     throw error;
   }
+}
+
+/** `value` is the parsed `json`. The releases accept a repeated field, so it is no error. */
+export function warnOfRepeatedField(
+  context: Pick<Context, 'announce'>,
+  subject: string,
+  json: string,
+  value: unknown,
+): void {
+  if (hasRepeatedField(json, value)) context.announce(describeRepeatedField(subject));
 }

@@ -14,7 +14,7 @@ import { clientRules } from '../../cluster/client/modes.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import { files, guaranteesToComplete, identityWords } from './completes.ts';
 import type { Context } from './command.ts';
-import { readTextFile } from './input.ts';
+import { readTextFile, warnOfRepeatedField } from './input.ts';
 import { completing, duration, flag, text, UsageError } from './params.ts';
 
 /** The options of all commands on keys that set the user and the guarantees. */
@@ -104,11 +104,14 @@ export async function tokenIn(
       shards: Object.fromEntries(texts.map(([shard, seen]) => [shard, { wrote: seen, read: seen }])),
     };
   }
-  if (word.trimStart().startsWith('{'))
-    return parseToken(checkJsonDepth(word, 'The token', inputLimits.token), 'the token');
+  const parse = (json: string, source: string, subject = source): ReturnType<typeof parseToken> => {
+    const token = parseToken(checkJsonDepth(json, subject, inputLimits.token), source);
+    warnOfRepeatedField(context, subject, json, JSON.parse(json));
+    return token;
+  };
+  if (word.trimStart().startsWith('{')) return parse(word, 'the token', 'The token');
   try {
-    const json = await readTextFile(context, word, inputLimits.token);
-    return parseToken(checkJsonDepth(json, word, inputLimits.token), word);
+    return parse(await readTextFile(context, word, inputLimits.token), word);
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     throw badToken(

@@ -8,6 +8,9 @@ export interface Form {
   readonly line: number;
 }
 
+/** Gets the line of a map that has a key twice. */
+type OnRepeat = (line: number) => void;
+
 /**
  * The part of EDN that Jepsen writes: nil, booleans, numbers, strings, characters, keywords, symbols, vectors, lists,
  * maps, sets, tags (skipped: `#jepsen.history.Op{…}` is its map), `#_` and comments. The reader is strict: a bracket
@@ -15,8 +18,8 @@ export interface Form {
  *
  * Operations follow one another, or are in one vector or list. Comments may come before either.
  */
-export function readEdn(text: string): readonly Form[] {
-  const reader = new EdnReader(text);
+export function readEdn(text: string, onRepeat: OnRepeat): readonly Form[] {
+  const reader = new EdnReader(text, onRepeat);
   if (reader.enterVector()) return reader.restOfVector();
   const forms: Form[] = [];
   for (;;) {
@@ -28,8 +31,8 @@ export function readEdn(text: string): readonly Form[] {
 }
 
 /** Reads a single value. `mayGoOn`: other text may follow it. */
-export function readEdnValue(text: string, mayGoOn = false): Value {
-  const reader = new EdnReader(text);
+export function readEdnValue(text: string, onRepeat: OnRepeat, mayGoOn = false): Value {
+  const reader = new EdnReader(text, onRepeat);
   const value = reader.read();
   if (mayGoOn) return value;
   reader.skip();
@@ -44,6 +47,7 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b
 
 class EdnReader {
   readonly #text: string;
+  readonly #onRepeat: OnRepeat;
   readonly #blank = /[\s,]*(?:;[^\n]*[\s,]*)*/y;
   readonly #token = /[^\s,;"()[\]{}]+/y;
   readonly #tag = /#[^\s,;"()[\]{}]+[\s,]*(?=[[(])/y;
@@ -53,8 +57,9 @@ class EdnReader {
   #lineEnd: number;
   #depth = 0;
 
-  constructor(text: string) {
+  constructor(text: string, onRepeat: OnRepeat) {
     this.#text = text;
+    this.#onRepeat = onRepeat;
     this.#lineEnd = text.indexOf('\n');
   }
 
@@ -151,6 +156,7 @@ class EdnReader {
       }
       fields.set(text, items[i + 1]!);
     }
+    if (fields.size < items.length / 2) this.#onRepeat(line);
     return Object.fromEntries(fields);
   }
 

@@ -24,7 +24,7 @@ export function isJepsenLog(text: string): boolean {
 export function readJepsenLog(text: string, skipped: SkipCounter): readonly Form[] {
   return text.split('\n').flatMap((source, i): readonly Form[] => {
     try {
-      const value = readOperation(source);
+      const value = readOperation(source, () => skipped.add('repeat', i + 1));
       if (value === null && source.trim() !== '') skipped.add('text', i + 1);
       return value === null ? [] : [{ value, line: i + 1 }];
     } catch (error) {
@@ -35,7 +35,7 @@ export function readJepsenLog(text: string, skipped: SkipCounter): readonly Form
 }
 
 /** Null: the line is about something else. */
-function readOperation(source: string): Value {
+function readOperation(source: string, onRepeat: () => void): Value {
   const tabbed = withTabs.exec(source);
   const [, who, type = '', f = '', value = ''] = tabbed ?? withSpaces.exec(source) ?? [];
   if (who === undefined) {
@@ -50,5 +50,10 @@ function readOperation(source: string): Value {
   const isFault = process.endsWith('nemesis') && type === 'info';
   // Without tabs, nothing separates the value from the error of an operation that is not ok.
   const mayHaveError = tabbed === null && /fail|info/i.test(type);
-  return { type, process, f: readEdnValue(f), value: isFault ? null : readEdnValue(value, mayHaveError) };
+  return {
+    type,
+    process,
+    f: readEdnValue(f, onRepeat),
+    value: isFault ? null : readEdnValue(value, onRepeat, mayHaveError),
+  };
 }

@@ -1,5 +1,6 @@
 import { inputLimits } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
+import { hasRepeatedField } from '../../lib/repeated-fields.ts';
 import { type Form, readEdn } from './edn.ts';
 import { eventsOf, isFields, shortText } from './events.ts';
 import { isJepsenLog, readJepsenLog } from './jepsen-log.ts';
@@ -103,10 +104,10 @@ export function readHeader(text: string): Header | null {
 
 function formsOf(text: string, format: HistoryFormat, skipped: SkipCounter): readonly Form[] {
   if (format === 'ndjson') return readNdjson(text, skipped);
-  if (format === 'json') return readJsonArray(requireStart(text, '['));
+  if (format === 'json') return readJsonArray(requireStart(text, '['), skipped);
   if (format === 'log') return readJepsenLog(text, skipped);
   const at = text.search(/\S/);
-  if (at < 0 || '{[(#,'.includes(text[at]!)) return readEdn(text);
+  if (at < 0 || '{[(#,'.includes(text[at]!)) return readEdn(text, (line) => skipped.add('repeat', line));
   throw new HistoryMistake(
     text.slice(0, at).split('\n').length,
     `the file begins with ${shortText(text.slice(at).split('\n', 1)[0]!.trim())}; expected an operation, or a comment that begins with #, // or ;`,
@@ -158,13 +159,13 @@ function readNdjson(text: string, skipped: SkipCounter): readonly Form[] {
   const forms: Form[] = [];
   text.split('\n').forEach((source, i) => {
     if (comment.test(source)) skipped.add('comment', i + 1);
-    else if (source.trim() !== '') forms.push({ value: parse(source, i + 1), line: i + 1 });
+    else if (source.trim() !== '') forms.push({ value: parse(source, i + 1, skipped), line: i + 1 });
   });
   return forms;
 }
 
 /** Reads the elements of an array, each with the line on which it begins. */
-function readJsonArray(text: string): readonly Form[] {
+function readJsonArray(text: string, skipped: SkipCounter): readonly Form[] {
   const forms: Form[] = [];
   const end = /[\s,]*/y;
   const token = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]|[\s,]+|[^\s,"[\]{}]+/gsy;
@@ -173,7 +174,7 @@ function readJsonArray(text: string): readonly Form[] {
   let from = -1;
   let fromLine = 1;
   const take = (until: number): void => {
-    if (from >= 0) forms.push({ value: parse(text.slice(from, until), fromLine), line: fromLine });
+    if (from >= 0) forms.push({ value: parse(text.slice(from, until), fromLine, skipped), line: fromLine });
     from = -1;
   };
   for (let at = 0; at < text.length; at = token.lastIndex) {
@@ -209,11 +210,13 @@ function keepDigits(name: string, value: unknown, context?: { readonly source?: 
   return isRounded && /^-?\d+$/.test(context?.source ?? '') ? context?.source : value;
 }
 
-function parse(source: string, line: number): Value {
+function parse(source: string, line: number, skipped: SkipCounter): Value {
   const { depth } = inputLimits.history;
   if (source.length > depth && isJsonDeeperThan(source, depth)) throw nestedTooDeep(line);
   try {
-    return JSON.parse(source, longInteger.test(source) ? keepDigits : undefined) as Value;
+    const value = JSON.parse(source, longInteger.test(source) ? keepDigits : undefined) as Value;
+    if (hasRepeatedField(source, value)) skipped.add('repeat', line);
+    return value;
   } catch (error) {
     const half = source.trim().length > 60 ? `${source.trim().slice(0, 60)}…` : source.trim();
     throw new HistoryMistake(line, `${half} is no JSON (${(error as Error).message}); expected an operation`);

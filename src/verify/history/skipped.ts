@@ -1,7 +1,7 @@
-/** Lines of one kind that are no operations of clients. `line`: the first of them. */
+/** Lines of one kind that a reader leaves out, whole or in part. `line`: the first of them. */
 export interface SkippedLines {
-  /** `fault`: of a nemesis. `text`: other messages in a log. */
-  readonly kind: 'fault' | 'comment' | 'text';
+  /** `fault`: of a nemesis. `text`: other messages in a log. `repeat`: a field is there twice, and its last value counts. */
+  readonly kind: 'fault' | 'comment' | 'text' | 'repeat';
   readonly count: number;
   readonly line: number;
 }

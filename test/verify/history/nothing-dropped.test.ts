@@ -75,6 +75,14 @@ test.for(formats)('%s: comments and lines about faults are counted', ([, write])
   }
 });
 
+test.for(formats)('%s: a repeated field is counted', ([name, write]) => {
+  const twice = name.endsWith('json') ? String.raw`{"a":":\"","\u0061":[{"a":2}]}` : '{:a 1 :a [{:a 2}]}';
+  const withValue = (value: string) => check(write(stale()).replaceAll('8', value));
+  expect(withValue(twice).skipped).toEqual([{ kind: 'repeat', count: 4, line: 3 }]);
+  expect(checkText(withValue(twice), plain)).toContain('a repeated field in 4 places (from line 3)');
+  expect(withValue(twice.replace('a', 'b')).skipped).toEqual([]);
+});
+
 test('other messages in a log are counted', () => {
   expect(check(`Setting up n1\n${log(stale())}\n{:type :ok, :f :read}\n`).skipped).toEqual([
     { kind: 'text', count: 2, line: 1 },

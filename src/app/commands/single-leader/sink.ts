@@ -2,7 +2,8 @@ import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts
 import { usageError } from '../../../cluster/control/errors.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
-import { defineCommand } from '../command.ts';
+import { defineCommand, type Context } from '../command.ts';
+import { warnOfRepeatedField } from '../input.ts';
 import { files, fixed, nodeWords } from '../completes.ts';
 import { completing, flag, oneOf, required, several, text } from '../params.ts';
 import { shardOption } from '../shards.ts';
@@ -89,15 +90,22 @@ export const sinkCommand = defineCommand({
       !fields.every((field) => /^[^=]+=/.test(field))
     )
       throw usageError('sink', '`edit` needs a document and its new fields, such as users/1 note=checked.');
-    return editDocument(context, target, { collection, id }, Object.fromEntries(fields.map(parseField)));
+    return editDocument(
+      context,
+      target,
+      { collection, id },
+      Object.fromEntries(fields.map((word) => parseField(context, word))),
+    );
   },
 });
 
-function parseField(word: string): readonly [string, unknown] {
+function parseField(context: Context, word: string): readonly [string, unknown] {
   const [field, value] = [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)];
   checkJsonDepth(value, `The field ${field}`);
   try {
-    return [field, JSON.parse(value)];
+    const parsed: unknown = JSON.parse(value);
+    warnOfRepeatedField(context, `The value of ${field}`, value, parsed);
+    return [field, parsed];
   } catch {
     return [field, value];
   }
