@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, truncateSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Readable } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { splitScript } from '../../src/app/cli/shell/script.ts';
 import { readTypedLines } from '../../src/app/cli/typed-lines.ts';
@@ -13,7 +13,7 @@ import { digestLab, isDigestOf } from '../../src/app/lab/exercises/handout.ts';
 import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
 import { readLab } from '../../src/app/lab/read-lab.ts';
 import { skeleton } from '../../src/app/lab/skeleton.ts';
-import { noteSkippedBlocks, noteSkippedFiles } from '../../src/app/lab/skipped.ts';
+import { noteSkippedParts, noteSkippedFiles, warnOfUnreadAnswers } from '../../src/app/lab/skipped.ts';
 import { loadSinkRule } from '../../src/cluster/client/single-leader/sink/rule.ts';
 import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
 import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors.ts';
@@ -190,9 +190,42 @@ describe('input that is left out is named', () => {
     save('two.md.txt', skeleton, dir);
     save('notes.txt', 'no lab', dir);
     expect(noteSkippedFiles(dir)).toEqual([expect.stringContaining('two.md.txt is left out')]);
-    expect(noteSkippedBlocks(openLab(dir, 'one'))).toEqual([
+    expect(noteSkippedParts(openLab(dir, 'one'))).toEqual([
       expect.stringContaining(`one.md:${skeleton.split('\n').length + 1}:`),
     ]);
+  });
+
+  test('another edition of the book', () => {
+    const text = skeleton.replace('---\n', '---\nddia: { first: 5, second: 6, third: 7 }\n');
+    expect(noteSkippedParts(readLab('one', 'one.md', text))).toEqual([
+      'one.md:2: replab does not read the field ddia.third.',
+    ]);
+  });
+
+  test('unknown and repeated fields within an answer', () => {
+    const text = readFileSync(join(import.meta.dirname, '../example-course/handed-in/ada.json'), 'utf8');
+    const notes: string[] = [];
+    for (const one of [text, text.replaceAll('"verdict"', '"why": 1, "verdict": "wrong", "verdict"')])
+      readAnswerFile(save('a.json', one), (note) => notes.push(note));
+    expect(notes).toEqual([
+      expect.stringContaining('a field twice'),
+      'It has 2 fields that replab does not read.',
+    ]);
+  });
+
+  test.for([
+    ['a\n\nb\n', 1],
+    ['a\n# b\n', 0],
+    ['a\nQuit\nb\n', 0],
+  ] as const)('answers after the last one, in a pipe that stays open: %j', async ([text, expected]) => {
+    const pipe = new PassThrough();
+    pipe.write(text);
+    const typed = readTypedLines(pipe, signal);
+    await typed.next();
+    const warnings: string[] = [];
+    await warnOfUnreadAnswers(typed, { warn: (one) => void warnings.push(one) });
+    typed.close();
+    expect(warnings).toHaveLength(expected);
   });
 
   test('latencies of another region, or of a pair that JSON has twice', () => {

@@ -76,9 +76,12 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
       'cut n1:n2',
       'put a 1',
       'incr b',
+      'done',
+      'put c 1',
     ];
     const words = ['lab', 'solve', 'behind', '--dir', labs, '--student', 'Cy', '--out', out, '--seed', '7'];
-    const { exit, stdout } = await own.run(words, { input: typed.join('\n') });
+    const { exit, stdout, stderr } = await own.run(words, { input: typed.join('\n') });
+    expect(stderr).toContain('leaves out the remaining answers');
     expect(readJson(out)).toMatchObject({
       student: 'Cy',
       seed: 7,

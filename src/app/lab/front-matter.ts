@@ -3,7 +3,7 @@ import { builtInEngine, engineNames } from '../../cluster/engines/engines.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { checkYamlDepth } from './lab-syntax.ts';
-import type { FrontMatter, LabMeasure } from './lab.ts';
+import type { FrontMatter, Lab, LabMeasure } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { respellAs } from '../commands/spellings.ts';
 
@@ -11,8 +11,7 @@ const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'measures
 
 const listWords = [...engineNames, ...replicationModes.map(({ name }) => name)];
 
-export interface Front {
-  readonly front: FrontMatter;
+export interface Front extends Pick<Lab, 'front' | 'unreadFields'> {
   /** The text after the front matter, and the line on which it begins. */
   readonly body: string;
   readonly bodyLine: number;
@@ -28,11 +27,18 @@ export function readFront(file: string, source: string): Front {
   // Empty lines above the front matter count in the numbers of its lines.
   const yaml = above.replaceAll(/[^\n]/g, '') + inner;
   checkYamlDepth(file, 2, yaml);
-  const front = new FrontReader(file, yaml).read();
-  return { front, body: source.slice(whole.length), bodyLine: whole.split('\n').length };
+  const reader = new FrontReader(file, yaml);
+  const front = reader.read();
+  return {
+    front,
+    unreadFields: reader.unreadFields,
+    body: source.slice(whole.length),
+    bodyLine: whole.split('\n').length,
+  };
 }
 
 class FrontReader {
+  readonly unreadFields: Lab['unreadFields'][number][] = [];
   private readonly counter = new LineCounter();
   private readonly file: string;
   private readonly yaml: string;
@@ -125,6 +131,11 @@ class FrontReader {
   private ddia(root: YAMLMap): FrontMatter['ddia'] {
     const node = nodeOf(root, 'ddia');
     if (node === null) return null;
+    for (const { key } of isMap<Node>(node) ? node.items : []) {
+      const name = String(key);
+      if (name !== 'first' && name !== 'second')
+        this.unreadFields.push({ name: `ddia.${name}`, line: this.lineAt(key.range?.[0] ?? 0) });
+    }
     const [first, second] = isMap(node) ? [node.get('first'), node.get('second')] : [];
     if (typeof first === 'number' && typeof second === 'number') return { first, second };
     throw this.wrong(node, '`ddia` names the chapter in both editions: `ddia: { first: 5, second: 6 }`.');

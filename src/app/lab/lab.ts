@@ -9,6 +9,8 @@ export interface Lab {
   /** The engine that `--engine` named; null if there was none. */
   readonly engine: string | null;
   readonly front: FrontMatter;
+  /** Fields of the front matter that mean nothing. The releases accept them, so they cause only a warning. */
+  readonly unreadFields: readonly { readonly name: string; readonly line: number }[];
   readonly sections: readonly Section[];
   readonly tasks: readonly LabTask[];
 }

@@ -25,7 +25,7 @@ import { type LabResult, faultyResult } from './run-lab.ts';
 import { type News, runLabs } from './runs.ts';
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
-import { noteSkippedBlocks, noteSkippedFiles } from './skipped.ts';
+import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
@@ -43,7 +43,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
         : listLabs(dir, context.root, aid.columns, engines);
     case 'show': {
       const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
-      warn(aid, noteSkippedBlocks(lab));
+      warn(aid, noteSkippedParts(lab));
       return asked.handout ? describeHandout(lab) : describeLab(lab, aid);
     }
     case 'solve': {
@@ -65,7 +65,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
         spreadOverEngines(opened, engines, asked.all ? findLabOn : requireLabOn),
         aid.lineFault,
       );
-      warn(aid, checked.labs.flatMap(noteSkippedBlocks));
+      warn(aid, checked.labs.flatMap(noteSkippedParts));
       requireLabs(checked, dir ?? ownLabs());
       await requireLabEngines(checked.labs);
       // Fails before the labs run, and not after them, if the report cannot be written.
@@ -86,7 +86,7 @@ function warn(aid: LabAid, notes: readonly string[]): void {
 /** Opens and checks the one lab that a reader goes through. */
 async function prepareOne({ dir, names, engines }: LabAsked, context: Context, aid: LabAid): Promise<Lab> {
   const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
-  warn(aid, noteSkippedBlocks(lab));
+  warn(aid, noteSkippedParts(lab));
   await checkLines(lab, aid.lineFault);
   await requireLabEngines([lab]);
   await removeAbandonedRuns(context.root);

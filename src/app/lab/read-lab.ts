@@ -27,13 +27,13 @@ const language = 'replab';
 export function readLab(name: string, file: string, text: string, engine: string | null = null): Lab {
   // Some editors begin a file with a byte order mark.
   const source = text.replace(/^\uFEFF/, '').replaceAll(/\r\n?/g, '\n');
-  const { front, body, bodyLine } = readFront(file, source);
+  const { front, unreadFields, body, bodyLine } = readFront(file, source);
   const runsOn = front.engines.find((one) => one === engine) ?? front.engines[0]!;
   const reader = new BodyReader(file, front.engines, runsOn);
   for (const { expression, line } of front.measures) reader.checkExpression(expression, line);
   const { sections, tasks } = readTasks({ name, file, engine: runsOn }, reader.read(body, bodyLine));
   checkWhole(file, sections);
-  return { name, file, source, engine, front, sections, tasks };
+  return { name, file, source, engine, front, unreadFields, sections, tasks };
 }
 
 interface OpenSection {

@@ -1,7 +1,9 @@
-/** Notes about input that looks like a lab, or like its commands, and that replab does not run. */
+/** Notes about input that looks like a lab, a part of one or an answer, and that replab leaves out. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { findLabFile, isLab, labNames } from '../commands/lab-names.ts';
+import type { LabAid, TypedLines } from './aid.ts';
 import type { Lab } from './lab.ts';
 
 /** Such as `quorum.md.txt`, which is how Notepad saves `quorum.md`. Throws `no-labs`. */
@@ -14,7 +16,14 @@ export function noteSkippedFiles(dir: string): readonly string[] {
     .map((path) => `${path} is left out: each lab needs a name of its own that ends in .md.`);
 }
 
-export function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {
+export function noteSkippedParts(lab: Lab): readonly string[] {
+  const fields = lab.unreadFields.map(
+    ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${name}.`,
+  );
+  return [...fields, ...noteSkippedBlocks(lab)];
+}
+
+function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {
   return sections
     .flatMap(({ parts }) => parts)
     .flatMap((part) => {
@@ -29,4 +38,23 @@ export function noteSkippedBlocks({ file, sections }: Lab): readonly string[] {
             `${file}:${part.line + at}: this block is only text. To run it, begin its line with \`\`\`replab, outside of lists and quotations.`,
           ];
     });
+}
+
+/** A program that answers line by line may keep its pipe open, so only lines that arrive within this time count. */
+const arrivalMs = 100;
+
+export async function warnOfUnreadAnswers(typed: TypedLines, aid: Pick<LabAid, 'warn'>): Promise<void> {
+  if (typed.isTerminal) return;
+  // Input that cannot be read is left out too, and must not fail a lab that has ended.
+  const hasMore = hasAnswer(typed).catch(() => true);
+  if (await Promise.race([hasMore, wait(arrivalMs, false, { ref: false })]))
+    aid.warn('The lab has ended, so replab leaves out the remaining answers.');
+}
+
+async function hasAnswer(typed: TypedLines): Promise<boolean> {
+  for (let line = await typed.next(); line !== null; line = await typed.next()) {
+    const text = line.trim().toLowerCase();
+    if (text !== '' && !text.startsWith('#')) return text !== 'quit';
+  }
+  return false;
 }

@@ -2,6 +2,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkJsonDepth, explainUnreadable, readUserFile } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
+import { describeRepeatedField, hasRepeatedField } from '../../../lib/repeated-fields.ts';
+import { count } from '../../../lib/text.ts';
 import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts, type AnswerVerdict } from './task.ts';
@@ -34,13 +36,18 @@ export function writeAnswerFile(path: string, answers: AnswerFile): void {
   replaceUserFile('lab', path, `${JSON.stringify(answers, null, 2)}\n`, 0o600);
 }
 
-/** Reads a file that may be hostile. A string says why it is no answer file, and quotes nothing of it. */
-export function readAnswerFile(path: string): AnswerFile | string {
+/**
+ * Reads a file that may be hostile. A string says why it is no answer file, and quotes nothing of it. `note` gets a
+ * sentence for each kind of content that is left out.
+ */
+export function readAnswerFile(path: string, note: (text: string) => void = () => {}): AnswerFile | string {
   let value: unknown;
   try {
     if (statSync(path).isDirectory())
       return `It is a folder. Name the files in it: ${makePrintable(join(path, '*.json'))}`;
-    value = JSON.parse(checkJsonDepth(readUserFile(path, inputLimits.answers), path, inputLimits.answers));
+    const text = checkJsonDepth(readUserFile(path, inputLimits.answers), path, inputLimits.answers);
+    value = JSON.parse(text);
+    if (hasRepeatedField(text, value)) note(describeRepeatedField('It'));
   } catch (error) {
     if (error instanceof SyntaxError) return 'It is not JSON.';
     return explainUnreadable(error, path);
@@ -49,11 +56,21 @@ export function readAnswerFile(path: string): AnswerFile | string {
     return 'A newer replab has written it.';
   if (!isRecord(value) || value['schema'] !== answerSchema) return '`replab lab solve` did not write it.';
   const wrong = Object.entries(fieldChecks).find(([name, isValid]) => !isValid(value[name]));
-  return wrong === undefined ? (value as unknown as AnswerFile) : `Its field "${wrong[0]}" is not valid.`;
+  if (wrong !== undefined) return `Its field "${wrong[0]}" is not valid.`;
+  const file = value as unknown as AnswerFile;
+  const unknown = listUnknownFields(file).length;
+  if (unknown > 0) note(`It has ${count(unknown, 'field')} that replab does not read.`);
+  return file;
 }
 
-export function countUnknownFields(file: AnswerFile): number {
-  return Object.keys(file).filter((name) => name !== 'schema' && !Object.hasOwn(fieldChecks, name)).length;
+function listUnknownFields(file: AnswerFile): readonly string[] {
+  const listOthers = (one: object, known: readonly string[]): readonly string[] =>
+    Object.keys(one).filter((name) => !known.includes(name));
+  return [
+    ...listOthers(file, ['schema', ...Object.keys(fieldChecks)]),
+    ...file.questions.flatMap((one) => listOthers(one, ['answer', 'verdict'])),
+    ...file.tasks.flatMap((one) => listOthers(one, ['commands', 'verdict'])),
+  ];
 }
 
 const fieldChecks: Readonly<Record<Exclude<keyof AnswerFile, 'schema'>, (value: unknown) => boolean>> = {

@@ -7,7 +7,7 @@ import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
 import type { LabAid } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
-import { makePrintable, readAnswerFile, type AnswerFile, countUnknownFields } from './answer-file.ts';
+import { makePrintable, readAnswerFile, type AnswerFile } from './answer-file.ts';
 import { describeGrades, type GradedAnswer, type GradedFile } from './grade-table.ts';
 import { isDigestOf } from './handout.ts';
 import { judgeTask } from './judge-task.ts';
@@ -72,7 +72,8 @@ class Grader {
 
   async grade(path: string): Promise<GradedFile> {
     const blank = { file: makePrintable(path), student: null, lab: null, seed: null, answers: [], notes: [] };
-    const given = readAnswerFile(path);
+    const unread: string[] = [];
+    const given = readAnswerFile(path, (note) => unread.push(note));
     if (typeof given === 'string') return { ...blank, problem: given };
     const head = { ...blank, student: makePrintable(given.student.trim()), lab: given.lab, seed: given.seed };
     try {
@@ -83,7 +84,7 @@ class Grader {
         const claimed = given.tasks[i]?.verdict ?? 'missing';
         answers.push({ kind: 'task', number: i + 1, claimed, verdict, why: why && makePrintable(why) });
       }
-      return { ...head, problem: null, answers, notes: noteDifferences(lab, given) };
+      return { ...head, problem: null, answers, notes: [...unread, ...noteDifferences(lab, given)] };
     } catch (error) {
       if (!(error instanceof ReplabError) || this.#options.settingsOf().signal.aborted) throw error;
       const { what, why } = describeError(error);
@@ -147,10 +148,8 @@ class Grader {
 function noteDifferences(lab: Lab, given: AnswerFile): readonly string[] {
   const { digest, version, questions, tasks } = given;
   const extra = questions.slice(listQuestions(lab).length).length + tasks.slice(lab.tasks.length).length;
-  const unknown = countUnknownFields(given);
   return [
     ...(extra === 0 ? [] : [`It has ${count(extra, 'answer')} more than the lab asks for.`]),
-    ...(unknown === 0 ? [] : [`It has ${count(unknown, 'field')} that replab does not read.`]),
     ...(isDigestOf(lab, digest) ? [] : [`It answers another text of the lab than ${lab.file}.`]),
     ...(version === packageJson.version
       ? []

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { count } from '../../../lib/text.ts';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../../commands/command.ts';
 import { readText } from '../../commands/input.ts';
 import { table } from '../../commands/table.ts';
@@ -11,6 +10,7 @@ import { exitCodes, outcomeOf, type ExitCode } from '../../../cluster/control/ex
 import type { LabAid, TypedLines } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';
+import { warnOfUnreadAnswers } from '../skipped.ts';
 import {
   answerSchema,
   longestStudentName,
@@ -74,7 +74,7 @@ export async function solveLab(
         commands,
       ).solve();
     }
-    if (script !== null && !talk.isOver) await warnOfRest(script, aid);
+    if (!talk.isOver) await warnOfUnreadAnswers(typed, aid);
   }
   async function* items(): Talking {
     const typed = script ?? aid.typed('> ');
@@ -133,14 +133,6 @@ function hasSameParts(a: AnswerFile, b: AnswerFile): boolean {
 async function readScript(context: Context, path: string): Promise<TypedLines> {
   const lines = (await readText(context, path, inputLimits.answers)).split('\n').values();
   return { isTerminal: false, next: () => Promise.resolve(lines.next().value ?? null), close() {} };
-}
-
-async function warnOfRest(script: TypedLines, aid: LabAid): Promise<void> {
-  let unread = 0;
-  for (let line = await script.next(); line !== null && line.trim() !== 'quit'; line = await script.next())
-    if (/^\s*[^\s#]/.test(line)) unread += 1;
-  if (unread > 0)
-    aid.warn(`The lab has ended, so replab leaves out the last ${count(unread, 'line')} of the answers.`);
 }
 
 function findAnswersExit({ questions, tasks }: AnswerFile): ExitCode {
