@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { describe, expect, test } from 'vitest';
 import packageJson from '../../package.json' with { type: 'json' };
+import { takeDownCluster } from '../../src/cluster/control/take-down.ts';
 import { shell, type Shell } from '../e2e/replab.ts';
 import { tempDir, until } from '../support/until.ts';
 import { answersName, documentsOf, readAnswers, unpack, wordsOf } from './stored/answers.ts';
@@ -76,8 +77,11 @@ describe('a migration', () => {
     await until('the start', () =>
       readFileSync(join(cluster, 'cluster.json'), 'utf8').includes('"starting"'),
     );
-    await own.ok('down', '--keep', '-c', 'keys', '--timeout', '6s');
-    expect((await ended).exit).not.toBe(0);
+    // The call signals the supervisor before it returns.
+    const down = takeDownCluster(dirname(cluster), 'keys', { keep: true });
+    sql.exec('rollback');
+    expect(await down).toMatchObject({ was: 'kept', ended: 1 });
+    expect(await ended).toMatchObject({ exit: 8, stderr: expect.stringContaining('is going down') });
     expect(await own.json('ls')).toMatchObject({ clusters: [{ state: 'kept' }] });
   });
 

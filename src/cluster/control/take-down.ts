@@ -39,6 +39,7 @@ export async function takeDownCluster(
   name: string,
   options: TakeDownOptions,
 ): Promise<TakenDown> {
+  let ended = (await endEarlyStart(root, name, options)) ? 1 : 0;
   try {
     return { was: 'up', ...(await askSupervisor(root, name, options)) };
   } catch (error) {
@@ -48,7 +49,7 @@ export async function takeDownCluster(
     if (!existsSync(dir) && finishRemoval(dir)) return { was: was ?? 'gone', ended: 0, event: null };
     if (was === null) throw withEndingAdvice(error);
     const { reaped } = (error as ReplabError).facts;
-    let ended = typeof reaped === 'number' ? reaped : 0;
+    ended += typeof reaped === 'number' ? reaped : 0;
     if (was === 'silent') {
       options.onProgress?.('its supervisor does not answer: ending everything by identity');
       ended += await killSupervisor(root, name);
@@ -57,6 +58,19 @@ export async function takeDownCluster(
     const settled = options.keep ? await keepCluster(root, name) : await removeCluster(root, name);
     return { was, ended: ended + settled.ended, event: null };
   }
+}
+
+/** A supervisor does not listen while it migrates data, so only a signal reaches it. Returns whether one has ended. */
+async function endEarlyStart(
+  root: string,
+  name: string,
+  { withinMs = defaultMs }: TakeDownOptions,
+): Promise<boolean> {
+  const read = readRecord(clusterDir(root, name));
+  if (read.type !== 'record') return false;
+  const { phase, socket, supervisor } = read.record;
+  if (phase !== 'starting' || existsSync(socket) || !killIdentity(supervisor, 'SIGTERM')) return false;
+  return (await waitGone([supervisor], Math.min(endMs, withinMs / 6))).length === 0;
 }
 
 /** Marks the error, so that its advice does not say how to start a cluster. The user wanted to end one. */

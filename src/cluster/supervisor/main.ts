@@ -4,7 +4,7 @@
  * command ends it. If it is bound to its launcher, it also ends with that.
  */
 import { basename } from 'node:path';
-import { toReplabError } from '../control/errors.ts';
+import { ReplabError, toReplabError } from '../control/errors.ts';
 import { exitCodes } from '../control/exit-codes.ts';
 import { startProxy } from '../proxy/host.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
@@ -35,6 +35,8 @@ function tell(message: FromSupervisor): Promise<void> {
 }
 
 async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promise<void> {
+  const terminated = new AbortController();
+  process.on('SIGTERM', () => terminated.abort());
   let supervisor: Supervisor;
   try {
     const { spec, attached, installation, isRecorded } = message;
@@ -47,8 +49,13 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
       isRecorded,
       proxy,
       onProgress: (line) => void tell({ type: 'progress', line }),
-      isAbandoned: () => !process.connected,
+      isAbandoned: () => !process.connected || terminated.signal.aborted,
     });
+    if (terminated.signal.aborted) {
+      await supervisor.down(true, () => {});
+      await supervisor.ended();
+      throw new ReplabError('stopping', { cluster: basename(dir!) });
+    }
   } catch (error) {
     const { code, facts } = toReplabError(error);
     if (code === 'internal') console.error(error);
@@ -60,7 +67,7 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
   const end = (keep: boolean): void => {
     supervisor.down(keep, () => {}).catch((error: unknown) => console.error(error));
   };
-  process.on('SIGTERM', () => end(true));
+  terminated.signal.addEventListener('abort', () => end(true));
   void launcherGone.then(() => (message.bound || supervisor.phase() === 'starting' ? end(kept) : undefined));
   await tell({ type: 'listening', spec, socket, token, kept, migrated, reaped, event: supervisor.event });
   await supervisor.ended();

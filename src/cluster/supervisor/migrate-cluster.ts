@@ -9,7 +9,7 @@ import { findNewerObserverFormat } from './observer-file.ts';
 
 export interface MigrationWatch {
   readonly onProgress?: (line: string) => void;
-  /** True when no command waits for the cluster any more. */
+  /** True when no command waits for the cluster any more, or `down` ends it. */
   readonly isAbandoned?: () => boolean;
 }
 

@@ -137,7 +137,11 @@ export class Supervisor implements Life {
       await bringUp(this.#cluster, this.claim.kept, (line) => this.#say(line));
     } catch (error) {
       const lost = this.#endIfLost();
-      const why = this.claim.kept ? error : whyNotMade(error, this.#cluster);
+      // A node that `down` ends during its start has not failed.
+      const isEnded =
+        this.#goingDown !== null && error instanceof ReplabError && error.code === 'node-failed';
+      const cause = isEnded ? new ReplabError('stopping', { cluster: this.#cluster.spec.name }) : error;
+      const why = this.claim.kept ? cause : whyNotMade(cause, this.#cluster);
       await this.down(this.claim.kept, () => {});
       throw lost ?? why;
     }
