@@ -196,7 +196,7 @@ describe('input that is left out is named', () => {
   });
 
   test('another edition of the book', () => {
-    const text = skeleton.replace('---\n', '---\nddia: { first: 5, second: 6, third: 7 }\n');
+    const text = skeleton.replace('---\n', '---\nddia: { first: 5, second: &n 6, third: *n }\n');
     expect(noteSkippedParts(readLab('one', 'one.md', text))).toEqual([
       'one.md:2: replab does not read the field ddia.third.',
     ]);

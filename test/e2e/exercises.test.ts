@@ -81,7 +81,7 @@ describe("a teacher's folder", { timeout: 120_000 }, () => {
     ];
     const words = ['lab', 'solve', 'behind', '--dir', labs, '--student', 'Cy', '--out', out, '--seed', '7'];
     const { exit, stdout, stderr } = await own.run(words, { input: typed.join('\n') });
-    expect(stderr).toContain('leaves out the remaining answers');
+    expect(stderr).toContain('leaves out the rest of the input');
     expect(readJson(out)).toMatchObject({
       student: 'Cy',
       seed: 7,

@@ -55,6 +55,8 @@ class FrontReader {
       throw mistake(this.file, this.lineAt(error.pos[0]), `The front matter is no YAML: ${error.message}.`);
     }
     visit(document, {
+      // The releases accept anything in the fields of `ddia` that they do not read.
+      Pair: (_, { key }) => (isScalar(key) && key.value === 'ddia' ? visit.SKIP : undefined),
       Alias: (_, alias) => {
         throw this.wrong(
           alias,

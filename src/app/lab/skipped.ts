@@ -2,6 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { escapeControls } from '../../lib/controls.ts';
 import { findLabFile, isLab, labNames } from '../commands/lab-names.ts';
 import type { LabAid, TypedLines } from './aid.ts';
 import type { Lab } from './lab.ts';
@@ -18,7 +19,7 @@ export function noteSkippedFiles(dir: string): readonly string[] {
 
 export function noteSkippedParts(lab: Lab): readonly string[] {
   const fields = lab.unreadFields.map(
-    ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${name}.`,
+    ({ name, line }) => `${lab.file}:${line}: replab does not read the field ${escapeControls(name)}.`,
   );
   return [...fields, ...noteSkippedBlocks(lab)];
 }
@@ -48,7 +49,7 @@ export async function warnOfUnreadAnswers(typed: TypedLines, aid: Pick<LabAid, '
   // Input that cannot be read is left out too, and must not fail a lab that has ended.
   const hasMore = hasAnswer(typed).catch(() => true);
   if (await Promise.race([hasMore, wait(arrivalMs, false, { ref: false })]))
-    aid.warn('The lab has ended, so replab leaves out the remaining answers.');
+    aid.warn('The lab has ended, so replab leaves out the rest of the input.');
 }
 
 async function hasAnswer(typed: TypedLines): Promise<boolean> {

@@ -1,6 +1,7 @@
 import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
 import { usageError } from '../../../cluster/control/errors.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { describeRepeatedField } from '../../../lib/repeated-fields.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { warnOfRepeatedField } from '../input.ts';
@@ -90,12 +91,9 @@ export const sinkCommand = defineCommand({
       !fields.every((field) => /^[^=]+=/.test(field))
     )
       throw usageError('sink', '`edit` needs a document and its new fields, such as users/1 note=checked.');
-    return editDocument(
-      context,
-      target,
-      { collection, id },
-      Object.fromEntries(fields.map((word) => parseField(context, word))),
-    );
+    const edited = Object.fromEntries(fields.map((word) => parseField(context, word)));
+    if (Object.keys(edited).length < fields.length) context.announce(describeRepeatedField('The edit'));
+    return editDocument(context, target, { collection, id }, edited);
   },
 });
 
