@@ -32,7 +32,9 @@ test('both first releases have stored data', () => {
 
 describe.for(releases)('the data of %s give the answers that this release gave', (release) => {
   test.for(Object.keys(readAnswers(folderOf(release))))('%s', async (recipe) => {
-    await expectWhole(await open(release, recipe), release, recipe);
+    const data = await open(release, recipe);
+    if (recipe === 'leaderless') prolongHints(data.cluster);
+    await expectWhole(data, release, recipe);
   });
 });
 
@@ -149,6 +151,12 @@ test.for<[string, (cluster: string) => void]>([
   expect(stderr).toContain(`This is replab ${packageJson.version}`);
   expect(after).toEqual(before);
 });
+
+/** Hints age in the archive too. `up --hint-ttl` applies after the start, when a node may have dropped them. */
+function prolongHints(cluster: string) {
+  const file = join(cluster, 'cluster.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/(?<="hint-ttl": ")[^"]+/g, '876000h'));
+}
 
 function spinUntil(condition: () => boolean, mostMs: number) {
   const end = performance.now() + mostMs;

@@ -107,8 +107,6 @@ export const recipes: readonly Recipe[] = [
     needs: 'hints',
     make: [
       'up --mode leaderless --n 2 --w 2 --r 2 --sloppy on --tombstones keep --anti-entropy off --read-repair off',
-      // A hint also ages in the archive, so it gets a hundred years in place of three hours.
-      'set hint-ttl=876000h',
       'put cart milk --as ann',
       'put cart eggs --as bob',
       'get cart --as ann',
