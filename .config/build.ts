@@ -26,7 +26,7 @@ const entryPoints: Readonly<Record<string, string>> = {
   execute: 'src/app/cli/execute.ts',
   library: 'src/app/library/index.ts',
   sim: 'src/verify/sim/worker.ts',
-  check: 'src/app/commands/check-worker.ts',
+  check: 'src/app/commands/shared/check-worker.ts',
   reaper: 'src/cluster/supervisor/reaper.ts',
 };
 

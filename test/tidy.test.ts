@@ -11,7 +11,6 @@ import { root } from './support/root.ts';
 
 const source = sourcesIn('src', /\.ts$/);
 const tests = sourcesIn('test', /\.ts$/);
-const modeNames = replicationModes.map(({ name }) => name);
 /** Loads every command, which takes seconds on a busy machine: not inside a test, where time is limited. */
 const fresh = await freshReadmes();
 
@@ -167,8 +166,8 @@ describe('registries', () => {
   const endToEnd = [...tests].filter(([path]) => path.startsWith('test/e2e/')).map(([, text]) => text);
 
   test.for(commandNames)('command %s: a file, and an end-to-end test that runs it', (name) => {
-    const ofMode = modeNames.map((mode) => `src/app/commands/${mode}/${name}.ts`);
-    expect([`src/app/commands/${name}.ts`, ...ofMode].some((path) => source.has(path))).toBe(true);
+    const paths = foldersIn('src/app/commands').map((group) => `src/app/commands/${group}/${name}.ts`);
+    expect(paths.filter((path) => source.has(path))).toHaveLength(1);
     const run = new RegExp(String.raw`(?:\[|\b(?:ok|json|run)(?:<[^>]*>)?\()\s*'${name}'`);
     expect(endToEnd.some((text) => run.test(text))).toBe(true);
   });

@@ -1,4 +1,4 @@
-import { firstLab, ownLabs } from '../../src/app/commands/lab-names.ts';
+import { firstLab, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { listLabEngines, openAll } from '../../src/app/lab/catalogue.ts';
 import type { Lab } from '../../src/app/lab/lab.ts';
 import { inCourseOrder } from '../../src/app/lab/list.ts';

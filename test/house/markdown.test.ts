@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { firstLab, labNames, ownLabs } from '../../src/app/commands/lab-names.ts';
+import { firstLab, labNames, ownLabs } from '../../src/app/commands/shared/lab-names.ts';
 import { root } from '../support/root.ts';
 import { brokenLinks } from './markdown.ts';
 import { read } from './sources.ts';

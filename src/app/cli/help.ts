@@ -1,8 +1,8 @@
 import type { Command } from '../commands/command.ts';
 import { commandNames, commands, groups } from '../commands/commands.ts';
-import { firstLab } from '../commands/lab-names.ts';
+import { firstLab } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
-import { readTopics } from '../commands/topics.ts';
+import { readTopics } from '../commands/shared/topics.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';

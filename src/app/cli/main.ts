@@ -1,6 +1,6 @@
 import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
-import { ownFile } from '../commands/own-files.ts';
+import { ownFile } from '../commands/shared/own-files.ts';
 import { plain } from '../commands/style.ts';
 import { calledAs, calledElsewhere } from './called-as.ts';
 import type { Host } from './host.ts';
@@ -80,7 +80,7 @@ async function executeLine(): Promise<number> {
       return where === undefined ? calledAs(started) : calledElsewhere(started);
     },
     interrupts,
-    stdin: async (limit) => (await import('../commands/input.ts')).readStandardInput(limit),
+    stdin: async (limit) => (await import('../commands/shared/input.ts')).readStandardInput(limit),
     progress: (enabled) => createProgress(process.stderr, enabled),
     show: (screen, output, signal) =>
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),

@@ -1,5 +1,5 @@
-import { firstLab } from '../commands/lab-names.ts';
-import { table } from '../commands/table.ts';
+import { firstLab } from '../commands/shared/lab-names.ts';
+import { table } from '../commands/shared/table.ts';
 import { summarizeClusters, type ClusterSummary } from '../../cluster/control/attach.ts';
 import { labRoots } from '../../cluster/control/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';

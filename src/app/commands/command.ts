@@ -1,9 +1,9 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { ExitCode } from '../../cluster/control/exit-codes.ts';
 import type { Chance } from '../../lib/chance.ts';
-import type { Completes } from './completes.ts';
+import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
-import type { ReplayedRun } from './replayed-run.ts';
+import type { ReplayedRun } from './status/replayed-run.ts';
 import type { Style } from './style.ts';
 
 /**

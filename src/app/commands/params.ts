@@ -1,7 +1,7 @@
 import { longestForMs } from '../../cluster/control/params.ts';
 import { exactDuration, formatDuration, parseDuration, waitable } from '../../lib/duration.ts';
 import type { Arg, Option } from './command.ts';
-import { fixed, type Completes } from './completes.ts';
+import { fixed, type Completes } from './shared/completes.ts';
 
 /** The input cannot be used. The message says what was expected, as a phrase after "expected". */
 export class UsageError extends Error {

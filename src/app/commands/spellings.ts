@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { findSpelled, lowerAscii, respellWords } from '../../lib/spelling.ts';
 import type { Arg, Option } from './command.ts';
-import { wordsOfPlaceholder } from './completes.ts';
+import { wordsOfPlaceholder } from './shared/completes.ts';
 
 /** An argument or an option with a value. */
 export type Valued = Pick<Arg<unknown> | Option<unknown>, 'placeholder' | 'completes'>;

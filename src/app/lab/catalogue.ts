@@ -2,7 +2,7 @@ import { existsSync, lstatSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { explainUnreadable, readUserFile } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
-import { findLabFile, labNames, labsHere, ownLabs, isLab } from '../commands/lab-names.ts';
+import { findLabFile, labNames, labsHere, ownLabs, isLab } from '../commands/shared/lab-names.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';

@@ -13,7 +13,7 @@ export interface LabReport {
 export async function openLabReport(file: string | null, { signal }: Context): Promise<LabReport | null> {
   if (file === null) return null;
   const { describeRecordedRun, describePageFile, requireWritable, writePageFile } =
-    await import('../commands/report-page.ts');
+    await import('../commands/status/report-page.ts');
   requireWritable('lab', file);
   const runs: PageRun[] = [];
   return {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { CommandResult, Context, LabAsked, StreamItem } from '../commands/command.ts';
-import { ownLabs } from '../commands/lab-names.ts';
-import { pushed } from '../commands/streams.ts';
+import { ownLabs } from '../commands/shared/lab-names.ts';
+import { pushed } from '../commands/shared/streams.ts';
 import { ReplabError, userFileError } from '../../cluster/control/errors.ts';
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/exit-codes.ts';
 import { unreachable } from '../../lib/assert.ts';

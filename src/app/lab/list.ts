@@ -1,8 +1,8 @@
 import type { DocumentResult } from '../commands/command.ts';
 import { count } from '../../lib/text.ts';
-import { firstLab, ownLabs } from '../commands/lab-names.ts';
+import { firstLab, ownLabs } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
-import { table, type TableCell } from '../commands/table.ts';
+import { table, type TableCell } from '../commands/shared/table.ts';
 import { fold } from '../../lib/fold.ts';
 import { spreadOverEngines } from './choose-engines.ts';
 import { findLabOn, openAll, openNamed, wordFor, type FaultyLab } from './catalogue.ts';

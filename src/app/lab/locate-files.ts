@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { resolveOptionPath } from '../commands/mode-options.ts';
+import { resolveOptionPath } from '../commands/shared/mode-options.ts';
 
 /** A lab names its handlers and rules by paths that begin in its own folder. */
 export function locateFiles(words: readonly string[], folder: string): readonly string[] {

@@ -1,6 +1,6 @@
 import { fold } from '../../lib/fold.ts';
 import type { Style } from '../commands/style.ts';
-import { table } from '../commands/table.ts';
+import { table } from '../commands/shared/table.ts';
 import { valueText } from './placeholders.ts';
 import { verdictWord } from './report-text.ts';
 import type { LabResult } from './run-lab.ts';

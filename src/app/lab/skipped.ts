@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { escapeControls } from '../../lib/controls.ts';
-import { findLabFile, isLab, labNames } from '../commands/lab-names.ts';
+import { findLabFile, isLab, labNames } from '../commands/shared/lab-names.ts';
 import type { LabAid, TypedLines } from './aid.ts';
 import type { Lab } from './lab.ts';
 

@@ -1,6 +1,6 @@
 import { findModeOf, findRealEngine } from '../../cluster/engines/engines.ts';
-import { screenColumnsOf } from '../commands/replica-columns.ts';
-import { viewNames } from '../commands/watch.ts';
+import { screenColumnsOf } from '../commands/shared/replica-columns.ts';
+import { viewNames } from '../commands/status/watch.ts';
 import { count } from '../../lib/text.ts';
 import { headline } from './headline.ts';
 import { writesPerSecond } from './history.ts';

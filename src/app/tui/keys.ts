@@ -1,5 +1,5 @@
 import { hasOneWriter } from '../../cluster/client/modes.ts';
-import { viewNames, type ViewName } from '../commands/watch.ts';
+import { viewNames, type ViewName } from '../commands/status/watch.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';

@@ -2,7 +2,7 @@ import { forcibleErrors } from '../../cluster/control/single-leader/errors.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { eachShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { ViewName } from '../commands/watch.ts';
+import type { ViewName } from '../commands/status/watch.ts';
 import type { ErrorDescription } from '../../cluster/control/errors.ts';
 import { exitCodes } from '../../cluster/control/exit-codes.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';

@@ -1,8 +1,8 @@
 import { wholeUnits } from '../../lib/duration.ts';
 import { isClientPlace } from '../../model/place.ts';
 import type { LinkView, NodeView } from '../../model/snapshot.ts';
-import { isReplaced, leads } from '../commands/replica-state.ts';
-import { textOfCell, type ReplicaColumn } from '../commands/replica-columns.ts';
+import { isReplaced, leads } from '../commands/shared/replica-state.ts';
+import { textOfCell, type ReplicaColumn } from '../commands/shared/replica-columns.ts';
 import type { Cell } from '../../replication/observer.ts';
 import type { Span } from './line.ts';
 import type { Scene } from './scene.ts';

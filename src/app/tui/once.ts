@@ -1,5 +1,5 @@
 import type { ReplayResult, ScreenResult } from '../commands/command.ts';
-import type { ViewName } from '../commands/watch.ts';
+import type { ViewName } from '../commands/status/watch.ts';
 import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { ScreenModel } from './model.ts';

@@ -2,7 +2,7 @@ import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { HealthView, Snapshot } from '../../model/snapshot.ts';
 import type { Connectivity } from '../../faults/connectivity.ts';
-import type { ReplayedRun } from '../commands/replayed-run.ts';
+import type { ReplayedRun } from '../commands/status/replayed-run.ts';
 import type { Glyphs } from './glyphs.ts';
 import type { ScreenHistory } from './history.ts';
 import type { TimelineMark } from './replay/timeline.ts';

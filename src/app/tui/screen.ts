@@ -1,5 +1,5 @@
 import type { ScreenResult } from '../commands/command.ts';
-import type { ViewName } from '../commands/watch.ts';
+import type { ViewName } from '../commands/status/watch.ts';
 import { ReplabError } from '../../cluster/control/errors.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';

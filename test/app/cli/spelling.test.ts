@@ -5,7 +5,7 @@ import { notePasted } from '../../../src/app/cli/pasted-words.ts';
 import { route } from '../../../src/app/cli/route.ts';
 import { readLine } from '../../../src/app/cli/shell/line.ts';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
-import { wordsOfPlaceholder } from '../../../src/app/commands/completes.ts';
+import { wordsOfPlaceholder } from '../../../src/app/commands/shared/completes.ts';
 import { findSpelling, respell, type Valued } from '../../../src/app/commands/spellings.ts';
 import { readCommandLines } from '../../../src/app/lab/command-lines.ts';
 import { findBrokenLimit, readAnswerLine } from '../../../src/app/lab/exercises/answer-lines.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { labNames, ownLabs } from '../../../src/app/commands/lab-names.ts';
+import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import {
   compareRefs,

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { labNames, ownLabs } from '../../../src/app/commands/lab-names.ts';
+import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
 import { keptNames } from '../../../src/app/lab/saved-names.ts';
 import { blocksOf, chaptersOf } from '../../../src/app/lab/lab.ts';

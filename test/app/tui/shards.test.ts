@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { stateFields } from '../../../src/app/commands/watch-lines.ts';
+import { stateFields } from '../../../src/app/commands/status/watch-lines.ts';
 import { lagging, sharded } from '../../cluster/client/sample.ts';
 import { told } from './story.ts';
 

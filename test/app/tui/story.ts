@@ -3,7 +3,7 @@ import type { NodeObservation } from '../../../src/cluster/supervisor/snapshot.t
 import type { FaultView, LinkView, Snapshot } from '../../../src/model/snapshot.ts';
 import { linksOf } from '../../../src/model/place.ts';
 import { parsePosition } from '../../../src/replication/position.ts';
-import type { ViewName } from '../../../src/app/commands/watch.ts';
+import type { ViewName } from '../../../src/app/commands/status/watch.ts';
 import { plainPainter, type Painter } from '../../../src/app/tui/line.ts';
 import { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { DiffView, Size } from '../../../src/app/tui/scene.ts';

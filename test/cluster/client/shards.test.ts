@@ -3,8 +3,8 @@ import { expandSelectors, selectNodes } from '../../../src/cluster/client/select
 import { conditions } from '../../../src/cluster/client/conditions.ts';
 import { eachShard, ofShard, shardCount } from '../../../src/model/shard-view.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { diffsJson, diffsText } from '../../../src/app/commands/diff-text.ts';
-import { statusText } from '../../../src/app/commands/status-text.ts';
+import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text.ts';
+import { statusText } from '../../../src/app/commands/shared/status-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { createChance } from '../../../src/lib/chance.ts';
 import { lagging as behind, ofSecond, sample, sharded, silent } from './sample.ts';

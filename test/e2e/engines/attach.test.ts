@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { attachCommand } from '../../../src/app/commands/attach.ts';
+import { attachCommand } from '../../../src/app/commands/clusters/attach.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';

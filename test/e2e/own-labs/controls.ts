@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { labNames, ownLabs } from '../../../src/app/commands/lab-names.ts';
+import { labNames, ownLabs } from '../../../src/app/commands/shared/lab-names.ts';
 import { openLab } from '../../../src/app/lab/catalogue.ts';
 import type { ModeName } from '../../../src/replication/modes.ts';
 import { runJson } from '../labs.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
-import { checkText } from '../../../src/app/commands/check-text.ts';
+import { checkText } from '../../../src/app/commands/checks/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { checkers } from '../../../src/verify/checkers/checkers.ts';
 import { endsPromises, promisesOf } from '../../../src/verify/checkers/promises.ts';

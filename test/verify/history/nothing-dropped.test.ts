@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkText } from '../../../src/app/commands/check-text.ts';
+import { checkText } from '../../../src/app/commands/checks/check-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { checkHistory, type CheckReport } from '../../../src/verify/checkers/check-report.ts';
 import { HistoryMistake } from '../../../src/verify/history/mistake.ts';

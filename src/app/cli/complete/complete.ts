@@ -7,8 +7,8 @@ import {
   type Candidate,
   type Completes,
   type Known,
-} from '../../commands/completes.ts';
-import { readTopics } from '../../commands/topics.ts';
+} from '../../commands/shared/completes.ts';
+import { readTopics } from '../../commands/shared/topics.ts';
 import { globalsOfCommand, wordsTaken } from '../global-options.ts';
 import { respellCommand } from '../../commands/line-names.ts';
 import { hasControls } from '../../../lib/controls.ts';

@@ -1,4 +1,4 @@
-import type { Known } from '../../commands/completes.ts';
+import type { Known } from '../../commands/shared/completes.ts';
 import { onlyCluster } from '../../../cluster/control/attach.ts';
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { clusterDir, stateRoot } from '../../../cluster/control/state-dir.ts';

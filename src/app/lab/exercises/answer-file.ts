@@ -8,7 +8,7 @@ import { labNameFault } from '../catalogue.ts';
 import { answerBounds } from './answer-lines.ts';
 import { answerVerdicts, type AnswerVerdict } from './task.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
-import { replaceUserFile } from '../../commands/user-file.ts';
+import { replaceUserFile } from '../../commands/status/user-file.ts';
 
 export const answerSchema = 'replab.answers/1';
 

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { count } from '../../../lib/text.ts';
 import type { DocumentResult, LabAsked } from '../../commands/command.ts';
-import { labNames, ownLabs } from '../../commands/lab-names.ts';
+import { labNames, ownLabs } from '../../commands/shared/lab-names.ts';
 import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
 import type { LabAid } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';

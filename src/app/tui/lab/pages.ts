@@ -1,5 +1,5 @@
-import { columnsOf, textOfCell } from '../../commands/replica-columns.ts';
-import { isReplaced, leads } from '../../commands/replica-state.ts';
+import { columnsOf, textOfCell } from '../../commands/shared/replica-columns.ts';
+import { isReplaced, leads } from '../../commands/shared/replica-state.ts';
 import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
 import { keptNames } from '../../lab/saved-names.ts';
 import { type Section, blocksOf } from '../../lab/lab.ts';

@@ -3,7 +3,7 @@ import { faultKinds } from '../../../faults/faults.ts';
 import { processEndings, type ClusterEvent } from '../../../model/event.ts';
 import { eachShard, ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { countUntil, type ReplayedRun } from '../../commands/replayed-run.ts';
+import { countUntil, type ReplayedRun } from '../../commands/status/replayed-run.ts';
 import { advance, mostEvents, noHistory, remember, type ScreenHistory } from '../history.ts';
 import type { SeenCluster } from '../scene.ts';
 

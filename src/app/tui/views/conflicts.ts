@@ -1,6 +1,6 @@
 import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
-import { conflictPaints, describeWriter, describeWritten } from '../../commands/conflict-words.ts';
-import { quoted } from '../../commands/quoted.ts';
+import { conflictPaints, describeWriter, describeWritten } from '../../commands/status/conflict-words.ts';
+import { quoted } from '../../commands/shared/quoted.ts';
 import { clip, safe, type Line, type Span } from '../line.ts';
 import type { Scene } from '../scene.ts';
 import { padCells } from '../../../lib/cells.ts';

@@ -1,7 +1,7 @@
 import type { EngineAndMode } from '../../../cluster/engines/engines.ts';
 import { fold } from '../../../lib/fold.ts';
 import { hasOneWriter } from '../../../cluster/client/modes.ts';
-import { screenColumnsOf } from '../../commands/replica-columns.ts';
+import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { keyGroups } from '../keys.ts';
 import { safe, type Line } from '../line.ts';

@@ -5,7 +5,7 @@ import type { Glyphs } from '../glyphs.ts';
 import { bucketMs } from '../history.ts';
 import { safe, type Line, type Span } from '../line.ts';
 import { hasOneWriter } from '../../../cluster/client/modes.ts';
-import { shownReplicaOf } from '../../commands/replica-columns.ts';
+import { shownReplicaOf } from '../../commands/shared/replica-columns.ts';
 import { cellOf, roleOf, shortBytes, sinceUp, wireOf } from '../node-words.ts';
 import type { Scene } from '../scene.ts';
 import { selectedView } from '../selection.ts';

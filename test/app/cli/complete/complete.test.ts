@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { replicationModes } from '../../../../src/replication/modes.ts';
 import { complete } from '../../../../src/app/cli/complete/complete.ts';
 import { commandNames } from '../../../../src/app/commands/commands.ts';
-import type { Known } from '../../../../src/app/commands/completes.ts';
+import type { Known } from '../../../../src/app/commands/shared/completes.ts';
 import type { ClusterRecord } from '../../../../src/cluster/control/cluster-record.ts';
 import { clusterDir, paths } from '../../../../src/cluster/control/state-dir.ts';
 import { tempDir } from '../../../support/until.ts';

@@ -1,0 +1,67 @@
+import { greetClusters, type ClusterSummary } from '../../../../cluster/control/attach.ts';
+import { readRecord } from '../../../../cluster/control/cluster-record.ts';
+import { isAlive } from '../../../../cluster/control/process-identity.ts';
+import { keepCluster, processesOf } from '../../../../cluster/control/leftovers.ts';
+import { count } from '../../../../lib/text.ts';
+import type { Check, MachineFinding } from './check.ts';
+
+/** Finds clusters and their states. The check `records` reports damaged records. */
+export const clustersCheck: Check = {
+  title: 'Clusters',
+  async look({ root }) {
+    const all = (await greetClusters(root)).filter(({ state }) => state !== 'unreadable');
+    if (all.length === 0) return [{ level: 'ok', what: 'There are no clusters outside of labs.' }];
+    return all.map((one) => clusterFinding(root, one));
+  },
+};
+
+function clusterFinding(root: string, summary: ClusterSummary): MachineFinding {
+  const { name, state, spec, pid } = summary;
+  switch (state) {
+    case 'kept':
+      return { level: 'ok', ...keptCluster(name) };
+    case 'gone':
+      return goneFinding(root, summary);
+    case 'unresponsive':
+      return {
+        level: 'trouble',
+        what: `${name} does not answer: its supervisor (pid ${pid}) is alive, but stopped or busy.`,
+        fix: `If it still does not answer later, \`replab down -c ${name}\` ends it by force, and \`replab down -c ${name} --keep\` keeps its data.`,
+        up: name,
+      };
+    default:
+      return {
+        level: 'running',
+        what: `${name} is ${state}, with ${count(spec?.nodes.length ?? 0, 'node')}${loadsOf(summary)}.`,
+        fix: `\`replab down -c ${name}\` ends it.`,
+        up: name,
+      };
+  }
+}
+
+/** The number of loads that run in the background. */
+function loadsOf({ dir }: ClusterSummary): string {
+  const read = readRecord(dir);
+  const loads = read.type === 'record' ? (read.record.loads ?? []).filter(isAlive).length : 0;
+  return loads === 0 ? '' : ` and ${count(loads, 'load')}`;
+}
+
+function keptCluster(name: string): { readonly what: string; readonly fix: string } {
+  return {
+    what: `${name} is down and its data are kept.`,
+    fix: `\`replab up -c ${name}\` starts it again, \`replab down -c ${name}\` removes it.`,
+  };
+}
+
+function goneFinding(root: string, { name, dir }: ClusterSummary): MachineFinding {
+  const read = readRecord(dir);
+  const left = read.type === 'record' ? processesOf(read.record).length : 0;
+  return {
+    level: 'left',
+    what: `The supervisor of ${name} does not run any more${left === 0 ? '' : `, and ${count(left, 'process')} ${left === 1 ? 'is' : 'are'} left`}. The data of the cluster are kept.`,
+    fix: `\`replab up -c ${name}\` starts it again, \`replab down -c ${name}\` removes it.`,
+    // This keeps the data, as `down --keep` does.
+    remove: async () => void (await keepCluster(root, name)),
+    kept: keptCluster(name),
+  };
+}

@@ -1,0 +1,179 @@
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { builtInEngine, engineNames, findRealEngine } from '../../../cluster/engines/engines.ts';
+import type { Installation, RealEngine } from '../../../cluster/engines/real/real-engine.ts';
+import { readEnginePath } from '../../../cluster/engines/real/find-program.ts';
+import { engineMisfits } from '../../../faults/on-engines.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
+import type { ModeFace } from '../../../replication/mode.ts';
+import { findMode, replicationModes } from '../../../replication/modes.ts';
+import packageJson from '../../../../package.json' with { type: 'json' };
+import { defineCommand } from '../command.ts';
+import { fixed } from '../shared/completes.ts';
+import { findEngineByAlias } from '../shared/engine-names.ts';
+import { describeSettings, listModeSettings } from './mode-settings.ts';
+import { completing, optional } from '../params.ts';
+import type { Style } from '../style.ts';
+import { table } from '../shared/table.ts';
+
+export const enginesCommand = defineCommand({
+  name: 'engines',
+  summary: 'list the databases that can run on the nodes, their versions, and what each can do',
+  notes: [
+    'replab looks for the programs on the PATH and in the usual folders of servers. If REPLAB_ENGINE_PATH is set, it looks only in the folders that this variable names. `replab help databases` says more.',
+  ],
+  args: {
+    engine: completing(
+      fixed(...engineNames),
+      optional('ENGINE', 'show the modes, settings and limits of this engine'),
+    ),
+  },
+  options: {},
+  examples: [
+    { run: 'replab engines', does: 'list the engines for `replab up --engine`' },
+    { run: 'replab engines etcd', does: 'show what one engine can do' },
+  ],
+  async run(_context, { args: { engine } }) {
+    if (engine !== null && !engineNames.includes(engine)) throw noSuchEngine(engine);
+    const found = await Promise.all((engine === null ? engineNames : [engine]).map(examineEngine));
+    return {
+      kind: 'document',
+      json: { schema: 'replab.engines/1', engines: found.map(jsonOf) },
+      text: (style) => (engine === null ? listEngines(found, style) : describeEngine(found[0]!, style)),
+    };
+  },
+});
+
+interface FoundEngine {
+  readonly name: string;
+  /** Null for the built-in engine. */
+  readonly real: RealEngine | null;
+  readonly installation: Installation | null;
+  readonly faces: readonly ModeFace[];
+}
+
+function noSuchEngine(name: string): ReplabError {
+  const meant = findEngineByAlias(name) ?? closestWord(name, engineNames);
+  const message = `There is no engine ${JSON.stringify(name)}; the engines are: ${engineNames.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
+  return new ReplabError('usage', { command: 'engines', message });
+}
+
+async function examineEngine(name: string): Promise<FoundEngine> {
+  const real = findRealEngine(name);
+  if (real === null) return { name, real, installation: null, faces: replicationModes };
+  const faces = Object.values(real.modes).map(({ face }) => face);
+  return { name, real, installation: await real.find(process.env), faces };
+}
+
+function jsonOf(found: FoundEngine) {
+  const { name, real, installation, faces } = found;
+  return {
+    name,
+    title: real?.title ?? builtInEngine,
+    installed: readVersion(found) !== null,
+    version: readVersion(found),
+    server: installation?.server ?? null,
+    install: real === null ? null : listInstallCommands(real),
+    modes: faces.map((face) => ({
+      name: face.name,
+      summary: face.summary,
+      settings: listModeSettings(face),
+      presets: face.presets,
+      operations: face.accepted.operations,
+      lacks: findLacks(face),
+      misfit: findMisfit(found, face),
+    })),
+    lacks: {
+      modes: listMissingModes(faces),
+      faults: real === null ? [] : Object.entries(engineMisfits).map(([fault, { why }]) => ({ fault, why })),
+    },
+  };
+}
+
+function readVersion({ real, installation }: FoundEngine): string | null {
+  return real === null ? packageJson.version : (installation?.version ?? null);
+}
+
+function listInstallCommands({ packages }: RealEngine): { readonly debian: string; readonly macos: string } {
+  return { debian: `apt-get install ${packages.debian}`, macos: `brew install ${packages.brew}` };
+}
+
+function listMissingModes(faces: readonly ModeFace[]): readonly string[] {
+  return replicationModes.map(({ name }) => name).filter((name) => !faces.some((face) => face.name === name));
+}
+
+/** The parts of the built-in mode that an engine does not have. */
+function findLacks(face: ModeFace) {
+  const builtIn = findMode(face.name)!;
+  return {
+    settings: builtIn.options
+      .map(({ name }) => name)
+      .filter((name) => !face.options.some((own) => own.name === name)),
+    operations: builtIn.accepted.operations.filter((kind) => !face.accepted.operations.includes(kind)),
+    shards: builtIn.hasShards && !face.hasShards,
+  };
+}
+
+/** Why the installed version cannot run the mode with its default settings; null if it can, or is not installed. */
+function findMisfit({ real, installation }: FoundEngine, face: ModeFace): string | null {
+  const mode = Object.values(real?.modes ?? {}).find((one) => one.face === face);
+  const defaults = Object.fromEntries(face.options.map(({ name, fallback }) => [name, fallback]));
+  return installation === null ? null : (mode?.findMisfit?.(installation, defaults) ?? null);
+}
+
+function listEngines(all: readonly FoundEngine[], style: Style): string {
+  const rows = all.map((found) => [
+    found.name,
+    readVersion(found) ?? { text: describeAbsence(process.env), paint: 'caution' as const },
+    found.faces.map(({ name }) => name).join(', '),
+  ]);
+  const missing = all.flatMap(({ real, installation }) =>
+    real !== null && installation === null ? [adviseInstall(real, process.env)] : [],
+  );
+  return [table(['ENGINE', 'VERSION', 'MODES'], rows, style), ...missing].join('\n');
+}
+
+/** With REPLAB_ENGINE_PATH, an engine may be installed in a folder where replab does not look. */
+export function describeAbsence(env: NodeJS.ProcessEnv): string {
+  return readEnginePath(env) === null ? 'not installed' : 'not in REPLAB_ENGINE_PATH';
+}
+
+export function adviseInstall(engine: RealEngine, env: NodeJS.ProcessEnv): string {
+  const only = readEnginePath(env);
+  const { debian, macos } = listInstallCommands(engine);
+  const ways = `with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS`;
+  if (only === null) return `Install ${engine.title} ${ways}.`;
+  return `Add the folder of ${engine.title} to REPLAB_ENGINE_PATH, which is ${only}, or unset the variable. If the machine lacks it, install it ${ways}.`;
+}
+
+function describeEngine(found: FoundEngine, style: Style): string {
+  const { real, installation, faces } = found;
+  const modes = faces.map((face) => describeMode(face, findMisfit(found, face), style));
+  if (real === null)
+    return ['The built-in engine needs no installation, and has every fault.', ...modes].join('\n\n');
+  const head =
+    installation === null
+      ? `${real.title} is ${describeAbsence(process.env)}. ${adviseInstall(real, process.env)}`
+      : `${real.title} ${installation.version} is installed: ${installation.server}`;
+  const limits = [
+    style.bold('Not possible'),
+    ...listMissingModes(faces).map((name) => `  --mode ${name}`),
+    ...Object.entries(engineMisfits).map(([fault, { why }]) => `  ${fault}: ${why}`),
+  ];
+  return [head, ...modes, limits.join('\n')].join('\n\n');
+}
+
+/** Only replab's own commands send these operations, so their names say nothing to a user. */
+const internalOperations: readonly string[] = ['copies', 'scan-versions'];
+
+function describeMode(face: ModeFace, misfit: string | null, style: Style): string {
+  const { settings, operations, shards } = findLacks(face);
+  const missing = operations.filter((kind) => !internalOperations.includes(kind));
+  const lacks = [...(shards ? ['--shards'] : []), ...settings.map((name) => `--${name}`), ...missing];
+  return [
+    `${style.bold(face.name)}: ${face.summary}`,
+    ...(misfit === null ? [] : [`  ${style.caution(misfit)}`]),
+    ...describeSettings(face),
+    `  operations: ${face.accepted.operations.join(', ')}`,
+    ...(lacks.length === 0 ? [] : [`  only on the built-in nodes: ${lacks.join(', ')}`]),
+  ].join('\n');
+}

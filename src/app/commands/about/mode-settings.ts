@@ -1,0 +1,23 @@
+import type { ModeFace } from '../../../replication/mode.ts';
+import { formatPreset } from '../shared/presets.ts';
+
+/** The settings of a mode, for JSON. */
+export function listModeSettings({ options }: ModeFace) {
+  return options.map(({ name, placeholder, summary, fallback, live }) => ({
+    name,
+    placeholder,
+    summary,
+    fallback,
+    live,
+  }));
+}
+
+/** The settings and presets of a mode, for people. */
+export function describeSettings({ options, presets }: ModeFace): readonly string[] {
+  const settings = options.map((option) => {
+    const when = option.live ? `later: \`set ${option.name}=VALUE\`` : 'only for `up`';
+    return `  --${option.name} ${option.placeholder}\n      ${option.summary} (default ${option.fallback}; ${when})`;
+  });
+  const named = presets.map((one) => `  --preset ${one.name}\n      ${formatPreset(one)}: ${one.summary}`);
+  return [...settings, ...named];
+}

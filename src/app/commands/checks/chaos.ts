@@ -1,0 +1,119 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { builtInEngine } from '../../../cluster/engines/engines.ts';
+import { chaosProfiles, planChaos, type ChaosRequest } from '../../../faults/chaos-plan.ts';
+import { exactDuration } from '../../../lib/duration.ts';
+import { maxNodes, type ClusterSpec } from '../../../model/spec.ts';
+import { replicationModes } from '../../../replication/modes.ts';
+import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
+import { runChaos } from './chaos/run-chaos.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { fixed } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { withOwnCluster } from '../shared/own-cluster.ts';
+import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
+
+const modeNames = replicationModes.map(({ name }) => name);
+const exits = { valid: exitCodes.ok, violated: exitCodes.violated, unknown: exitCodes.inconclusive };
+
+type Asked = Pick<ChaosRequest, 'seed' | 'profile' | 'forMs'>;
+
+export const chaosCommand = defineCommand({
+  name: 'chaos',
+  summary:
+    'run random faults under load, heal them, and check the promises: exit 0 held, 1 broken, 2 not decided',
+  notes: [
+    'The command prints a plan of faults, and runs it while clients run each workload that the mode supports. Then it ends all faults, starts all nodes, waits for the recovery, and checks each history. A claim that the settings do not promise may be violated, and is listed as allowed. A node that crashes by itself counts as a broken promise.',
+    'Without --mode, it uses your running cluster, so you choose the settings, and your own program can take part. With --mode, it starts a cluster with default settings and removes it again; the data stay unless the result is valid.',
+    '`gentle` has one fault at a time, on one node or link. `rough` has up to three: also the death of several nodes, partitions, lossy links, wrong clocks, slow disks. It also runs commands of an operator. No profile loses a disk, and no workload deletes a key; `replab sim` does both.',
+    'The same --seed, profile and nodes give the same plan. The timing of real processes differs from run to run; `replab sim` repeats a run exactly.',
+  ],
+  args: {},
+  options: {
+    for: span('how long the faults go on', 20_000),
+    profile: oneOf(chaosProfiles.join('|'), 'the kinds of faults', chaosProfiles, 'gentle'),
+    mode: completing(
+      fixed(...modeNames),
+      text('MODE', 'start a cluster of this mode for the run', parseWordOf(...modeNames)),
+    ),
+    nodes: integer('N', 'with --mode: the number of nodes; the default is 3', 2, maxNodes),
+    plan: flag('only print the plan'),
+  },
+  look: () => 'status',
+  goesOn: 'replab has ended the faults and the loads of the run.',
+  waitMs: ({ options }) => options.for + 300_000,
+  unwindMs: 20_000,
+  examples: [
+    {
+      run: 'replab chaos --seed 7 --for 2s',
+      does: 'break the running cluster for two seconds, and check it',
+    },
+    { run: 'replab chaos --mode leaderless --profile rough --plan', does: 'show the faults of a rough run' },
+  ],
+  async run(context, { options }) {
+    const { mode, profile, for: forMs } = options;
+    if (forMs < 1000 || forMs > 3_600_000) throw usage('--for must be from 1s to 1h.');
+    if (mode === null && options.nodes !== null)
+      throw usage('--nodes needs --mode, which starts a new cluster.');
+    const asked = { seed: context.chance.seed, profile, forMs };
+    if (mode === null)
+      return options.plan
+        ? withCluster(opening(context), async ({ spec }) => showPlan(asked, spec))
+        : runOn(context, asked);
+    const nodes = Array.from({ length: options.nodes ?? 3 }, (_, i) => `n${i + 1}`);
+    if (options.plan) return showPlan(asked, { engine: builtInEngine, mode, nodes });
+    return withOwnCluster(context, {
+      prefix: 'chaos',
+      options: { mode, nodes: String(nodes.length) },
+      use: (own) => runOn(own, asked),
+      keeps: ({ exit }) => exit !== exitCodes.ok,
+    });
+  },
+});
+
+function makePlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>) {
+  const { mode, nodes } = spec;
+  if (nodes.length < 2) throw usage('Faults of the network need a cluster of two nodes or more.');
+  const steps = planChaos({
+    ...asked,
+    nodes,
+    operations: clientRules(spec).chaosCommands,
+    isRealEngine: spec.engine !== builtInEngine,
+  });
+  const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${mode}, ${nodes.length} nodes`;
+  return { steps, title, listing: [title, ...listSteps(steps)].join('\n') };
+}
+
+function showPlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>): DocumentResult {
+  const { steps, listing } = makePlan(asked, spec);
+  const json = { schema: 'replab.chaos-plan/1', ...asked, mode: spec.mode, steps };
+  return { kind: 'document', json, text: () => listing };
+}
+
+function runOn(context: Context, asked: Asked): Promise<DocumentResult> {
+  return withCluster(opening(context), async (cluster) => {
+    const { name, spec } = cluster;
+    const { steps, title, listing } = makePlan(asked, spec);
+    context.announce(listing);
+    const run = await runChaos({ ...context, cluster: name }, cluster, steps, asked.forMs);
+    const judged = judgeChaos(run);
+    const json = { schema: 'replab.chaos/1', cluster: name, mode: spec.mode, ...asked, ...judged, ...run };
+    const doubtful = run.loads.find(({ verdict }) => verdict === judged.verdict) ?? run.loads[0]!;
+    return {
+      kind: 'document',
+      json,
+      text: (style) => [title, ...describeChaos(run, style)].join('\n'),
+      exit: exits[judged.verdict],
+      next:
+        judged.verdict === 'valid'
+          ? []
+          : [`replab check -c ${name} ${doubtful.id}`, `replab events -c ${name}`, `replab down -c ${name}`],
+    };
+  });
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'chaos', message });
+}

@@ -1,0 +1,216 @@
+import { formatDuration } from '../../../lib/duration.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { formatValue } from '../../../verify/history/value.ts';
+import {
+  isUnpromised,
+  standingOf,
+  type CheckedClaim,
+  type CheckReport,
+} from '../../../verify/checkers/check-report.ts';
+import { count } from '../../../lib/text.ts';
+import type { Style } from '../style.ts';
+import { table } from '../shared/table.ts';
+import { listVisibility } from './visibility-text.ts';
+import { countCells, padCells } from '../../../lib/cells.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+const paints = {
+  valid: 'good',
+  violated: 'bad',
+  unknown: 'caution',
+  doubtful: 'caution',
+  allowed: 'dim',
+} as const;
+
+export function checkText(report: CheckReport, style: Style): string {
+  const { ok, fail, info } = report.operations;
+  const how = [`${ok} ok`, ...(fail > 0 ? [`${fail} failed`] : []), ...(info > 0 ? [`${info} unknown`] : [])];
+  const on = report.model === null ? 'keys of several kinds' : `${report.model}s`;
+  const what = `${report.transactions ? 'transactions' : 'operations'} on ${on}`;
+  const keys = `${count(report.keys, 'key')}${report.keyed ? ', from tuples' : ''}`;
+  const head = `${style.bold(escapeControls(report.file))}: ${what}, ${keys}; ${how.join(', ')}`;
+  const width = Math.max(0, ...report.claims.map((claim) => countCells(nameOf(claim))));
+  const claims = shortenReasons(report.claims).flatMap((claim) => claimLines(claim, width, style));
+  const none = ['', 'There is no claim that fits these operations.'];
+  const torn = report.torn
+    ? [style.caution('The last line is incomplete: the process that wrote it was killed.')]
+    : [];
+  const held = report.verdict === 'violated' ? report.heldAtFirst : null;
+  const hint =
+    held === null
+      ? []
+      : [
+          `The first reads returned ${held}, which no operation wrote. If the keys had this value before the history began, add ${style.bold(`--initial ${quoteWord(held)}`)}.`,
+        ];
+  const several =
+    report.model === 'multi-value-register'
+      ? [
+          '',
+          style.dim(
+            'A key can have several values here, so claims about one value, such as linearizable, do not apply.',
+          ),
+        ]
+      : [];
+  const isApart = report.claims.some((claim) => claim.keys !== null);
+  const apart = isApart
+    ? ['', style.dim('Keys in brackets were checked together, but not together with the other keys.')]
+    : [];
+  const isAllowed = report.claims.some(
+    (claim) => claim.verdict === 'violated' && standingOf(claim) === 'allowed',
+  );
+  const allowed = isAllowed
+    ? [
+        '',
+        `${style.dim('allowed: the claim is violated, but the cluster did not promise it.')} --as CLAIM shows the operations.`,
+      ]
+    : [];
+  const unjudged = report.unjudged.map(({ key, why }) =>
+    style.caution(escapeControls(`not checked: ${key}: ${why}`)),
+  );
+  return [
+    head,
+    ...torn,
+    ...listSkipped(report).map((line) => style.dim(line)),
+    ...unjudged,
+    ...(report.claims.length === 0 ? none : ['', ...claims]),
+    ...(report.visibleAt.length === 0 ? [] : ['', ...listVisibility(report.visibleAt, style)]),
+    ...several,
+    ...apart,
+    ...allowed,
+    ...(isUnpromised(report.claims) ? ['', unpromisedText(report)] : explainUndecided(report)),
+    ...hint,
+  ].join('\n');
+}
+
+const skippedNouns = {
+  fault: (lines: number) => `${count(lines, 'line')} about faults`,
+  comment: (lines: number) => count(lines, 'comment'),
+  text: (lines: number) => `${count(lines, 'other line')} of the log`,
+  repeat: (places: number) => `earlier values of a repeated field in ${count(places, 'place')}`,
+};
+
+function listSkipped({ skipped }: CheckReport): readonly string[] {
+  const parts = skipped.map(
+    (one) => `${skippedNouns[one.kind](one.count)} (${one.count > 1 ? 'from ' : ''}line ${one.line})`,
+  );
+  return parts.length === 0 ? [] : [`left out: ${parts.join(', ')}`];
+}
+
+/** One cause often allows many violations. Rows that follow each other name it once. */
+function shortenReasons(claims: readonly CheckedClaim[]): readonly CheckedClaim[] {
+  const reasons = claims.map((claim) =>
+    claim.verdict === 'violated' && standingOf(claim) === 'allowed' ? claim.promise!.why : null,
+  );
+  return claims.map((claim, i) =>
+    reasons[i] !== null && reasons[i] === reasons[i - 1]
+      ? { ...claim, promise: { ...claim.promise!, why: 'for the same reason' } }
+      : claim,
+  );
+}
+
+/** Explains exit 2 of a load whose few promises are all undecided. */
+function explainUndecided({ claims }: CheckReport): readonly string[] {
+  const promised = claims.filter(({ promise }) => promise?.state !== 'allowed');
+  if (promised.length === claims.length || promised.some(({ verdict }) => verdict !== 'unknown')) return [];
+  const names = promised.map(({ name }) => name).join(', ');
+  return [
+    '',
+    `The exit code is 2, because the cluster promised only ${names}, which the history does not decide. Exit 0 needs at least one promise that was seen to hold. To require a claim, name it with --as.`,
+    ...(promised.some(({ name }) => name === 'convergence')
+      ? [
+          'Convergence needs the final reads of all nodes. Next time, run `replab heal` and `replab start all` before the load ends.',
+        ]
+      : []),
+  ];
+}
+
+/** Explains why a load that was promised nothing ends with exit 0 or 2. */
+function unpromisedText({ verdict, claims }: CheckReport): string {
+  const none = 'The cluster promised none of these claims';
+  if (verdict === 'valid') return `${none}. The exit code is 0, because the history violates none of them.`;
+  const why = claims.some((claim) => claim.verdict === 'violated')
+    ? 'violations are allowed then, and nothing else was checked'
+    : 'the history decides none of them';
+  return `${none}. The exit code is 2, because ${why}. To require a claim, name it with --as.`;
+}
+
+/** Explains why a history of single commands ends with exit 1, although the cluster may have done nothing wrong. */
+export function byHandText({ claims }: CheckReport): string {
+  const violated = claims.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
+  return [
+    `Exit 1, because of these claims: ${[...new Set(violated)].join(', ')}.`,
+    'This can be correct: the cluster did not promise these claims for single commands, and a node that is behind',
+    'may return an old value. To check only the claims that you expect, name them with --as.',
+  ].join('\n');
+}
+
+/** The name of a claim, with its keys if not all keys were checked together. */
+function nameOf({ name, keys }: CheckedClaim): string {
+  if (keys === null) return name;
+  const more = keys.length > 3 ? `, … ${keys.length} keys` : '';
+  return `${name} (${escapeControls(keys.slice(0, 3).join(', '))}${more})`;
+}
+
+function claimLines(claim: CheckedClaim, width: number, style: Style): readonly string[] {
+  const { verdict, promise, reason, seen, of, witness, figures, ms } = claim;
+  const standing = verdict === 'violated' ? standingOf(claim) : verdict;
+  const short =
+    standing === 'allowed' || standing === 'doubtful'
+      ? promise!.why
+      : (witness?.anomaly ?? reason ?? (seen === null ? '' : `${seen} ${of}`));
+  const time = ms >= 100 ? style.dim(` (${formatDuration(ms)})`) : '';
+  const first =
+    `${style[paints[standing]](standing.padEnd(8))}  ${padCells(nameOf(claim), width)}  ${escapeControls(short)}`.trimEnd();
+  const lines = [`${first}${time}`];
+  if (figures !== null) lines.push(style.dim(`          ${figuresText(figures, verdict)}`));
+  lines.push(...listLostWrites(claim, style).map((line) => `          ${line}`));
+  if (witness === null || standing === 'allowed') return lines;
+  const all = witness.operations.length;
+  return [
+    ...lines,
+    `          ${style.dim(claim.claim)}`,
+    ...(standing === 'violated' && promise !== null ? [`          This was promised: ${promise.why}.`] : []),
+    ...witness.why
+      .map(escapeControls)
+      .map((sentence) => `          ${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`),
+    '',
+    ...witness.lanes.map((lane) => `            ${lane}`),
+    ...(witness.drawn < all ? ['', `            (the last ${witness.drawn} of ${all})`] : []),
+    '',
+  ];
+}
+
+/** More lines than these would push the verdicts far off the screen. */
+const mostListed = 100;
+
+function listLostWrites({ lost }: CheckedClaim, style: Style): readonly string[] {
+  if (lost === null || lost.length === 0) return [];
+  const rows = lost
+    .slice(0, mostListed)
+    .map(({ key, value, session, endMs, at }) => [
+      key ?? '-',
+      formatValue(value),
+      session,
+      endMs === null ? '-' : formatDuration(Math.round(endMs)),
+      at ?? '-',
+    ]);
+  const rest = lost.length - rows.length;
+  return [
+    ...table(['LOST KEY', 'VALUE', 'CLIENT', 'TIME', 'POSITION'], rows, style).split('\n'),
+    ...(rest === 0 ? [] : [`and ${rest} more; --json lists all`]),
+  ];
+}
+
+/** Writes `neverRead` as `never read`. Without a verdict, `lost 0` is not known. */
+function figuresText(
+  figures: NonNullable<CheckedClaim['figures']>,
+  verdict: CheckedClaim['verdict'],
+): string {
+  return Object.entries(figures)
+    .filter(([name, value]) => value !== null && !(verdict === 'unknown' && name === 'lost' && value === 0))
+    .map(
+      ([name, value]) =>
+        `${name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)} ${Math.round(value!)}`,
+    )
+    .join(', ');
+}

@@ -1,0 +1,175 @@
+import { writeFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
+import { decodeUserText, tooLarge, checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { checkers } from '../../../verify/checkers/checkers.ts';
+import { kinds } from '../../../verify/checkers/subject.ts';
+import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { ReplabError, userFileError } from '../../../cluster/control/errors.ts';
+import { manualHistory } from '../../../cluster/control/state-dir.ts';
+import { historyFormats } from '../../../verify/history/read-history.ts';
+import type { Value } from '../../../verify/history/value.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
+import type { CheckReport } from '../../../verify/checkers/check-report.ts';
+import { byHandText, checkText } from './check-text.ts';
+import { checkInThread } from '../shared/check-thread.ts';
+import { defineCommand, type Context } from '../command.ts';
+import { listOf } from '../shared/completes.ts';
+import { historyFile, historyWords } from '../shared/histories.ts';
+import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
+import { withLogsNow } from './logs-now.ts';
+import { completing, duration, oneOf, optional, text, UsageError } from '../params.ts';
+
+const exits = {
+  valid: exitCodes.ok,
+  violated: exitCodes.violated,
+  unknown: exitCodes.inconclusive,
+} as const satisfies Record<CheckReport['verdict'], number>;
+
+export const checkCommand = defineCommand({
+  name: 'check',
+  summary:
+    'check a recorded history for properties such as linearizability: exit 0 valid, 1 violated, 2 not decided',
+  notes: [
+    'A history is the list of operations that clients ran, with their results. replab reads the operation maps of Jepsen: JSON lines, a JSON array, EDN, or lines of its log; also compressed by gzip. A claim is a property that the history should have. If a claim is violated, the report shows the few operations that contradict it.',
+    `Claims: ${checkers.map(({ name }) => name).join(', ')}.`,
+    'The cluster keeps the history of each load under its id, such as l1, and the history of single commands (`put`, `get` and so on) under the name `manual`. To check a file called l1, write ./l1.',
+    'Without --as, a load is checked for the claims that the cluster promised: they depend on --sync, --failover and --read-level, on where the clients read, on their guarantees, and on the faults during the load. Exit 1 means that a promise was broken. Violations of other claims are reported as "allowed", with the reason.',
+    'If the cluster promised nothing, as with `--versions lww`, the exit code is 0 if the load violates no claim, and 2 if it violates one. The last line of the report says so.',
+    'Other histories, such as `manual`, have no promises: replab checks all claims that fit the operations, and a stale read on purpose violates some of them. Name the claims that you expect with --as. If a history is too short for a claim, the claim does not count for the exit code, unless --as names it.',
+    '`--json`: `claims[].promise` has `state` (promised, allowed, unknown) and `why`. It is null if --as names the claims, or if nothing was promised.',
+    'If `lost-writes` is violated, the report lists each lost write; `--json` has them in `claims[].lost`.',
+    'Keys of different kinds, such as registers and counters, are checked separately: `claims[].keys` names the keys that were checked together.',
+    'The report counts the lines that are no operations: those of a nemesis, comments, and other messages in a log (`skipped` in `--json`). A process can be a number or a name.',
+    'If the time budget ends before the answer is certain, the answer is "unknown".',
+  ],
+  args: {
+    history: completing(
+      historyWords,
+      optional(
+        'HISTORY',
+        'a file, `-` for standard input, `manual`, or the id of a load; the default is the only history',
+      ),
+    ),
+  },
+  options: {
+    as: completing(
+      listOf(...checkers.map(({ name }) => name)),
+      text('CLAIM,…', 'the claims to check', claimNames),
+    ),
+    model: oneOf('MODEL', `the type of the keys: ${kinds.join(', ')}`, ['guess', ...kinds], 'guess'),
+    initial: text('JSON', 'the value of every register before the history began (default null)', jsonText),
+    budget: duration('the longest time for each claim', 30_000),
+    format: oneOf(
+      'FORMAT',
+      `the format of the file: ${historyFormats.join(', ')}`,
+      ['guess', ...historyFormats],
+      'guess',
+    ),
+    export: text('FILE', 'write the history for elle-cli: EDN, list-append or rw-register'),
+  },
+  examples: [
+    { run: 'replab check l1', does: 'the claims that were promised to load l1' },
+    { run: 'replab check register.ndjson', does: 'every claim that fits the history' },
+    {
+      run: 'replab check register.ndjson --as linearizable',
+      does: 'only this claim; exit 2 if the answer is not certain',
+    },
+    {
+      run: 'replab check append.edn --export elle.edn',
+      does: 'a history from Jepsen, also written for elle-cli',
+    },
+  ],
+  waitMs: ({ options }) => options.budget * checkers.length,
+  async run(context, { args, options }) {
+    const given = args.history === '-' ? '-' : historyFile(context, args.history);
+    const file = given === '-' ? 'standard input' : given;
+    const recorded = await textOf(context, given);
+    const initial = options.initial === null ? undefined : (JSON.parse(options.initial) as Value);
+    warnOfRepeatedField(context, '--initial', options.initial ?? '', initial);
+    const { report, exported } = await checkInThread(context, {
+      file,
+      text: given === args.history ? recorded : await withLogsNow(context, given, recorded),
+      format: options.format === 'guess' ? null : options.format,
+      kind: options.model === 'guess' ? null : options.model,
+      initial,
+      claims: options.as === null ? null : namesIn(options.as),
+      budgetMs: options.budget,
+      exported: options.export !== null,
+    });
+    if (options.export !== null) await writeOut(options.export, exported!);
+    const isByHand = basename(file, '.ndjson') === manualHistory && options.as === null;
+    const hint = isByHand && report.verdict === 'violated' ? byHandText(report) : null;
+    const named = context.cluster === null ? '' : ` -c ${context.cluster}`;
+    return {
+      kind: 'document',
+      json: { schema: 'replab.check/1', ...report, exported: options.export },
+      exit: exits[report.verdict],
+      text: (style) =>
+        hint === null ? checkText(report, style) : `${checkText(report, style).trimEnd()}\n\n${hint}`,
+      ...(hint === null ? {} : { next: [`replab check${named} ${manualHistory} --as lost-writes`] }),
+    };
+  },
+});
+
+function namesIn(given: string): readonly string[] {
+  return given.split(',').map((name) => name.trim());
+}
+
+function claimNames(given: string): string {
+  const names: readonly string[] = checkers.map(({ name }) => name);
+  const unknown = namesIn(given).find((name) => !names.includes(name));
+  if (unknown === undefined) return given;
+  const meant = closestWord(unknown, names);
+  throw new UsageError(
+    `claims out of ${names.join(', ')}${meant === null ? '' : ` (did you mean ${meant}?)`}`,
+  );
+}
+
+function jsonText(given: string): string {
+  checkJsonDepth(given, '--initial', inputLimits.history);
+  try {
+    JSON.parse(given);
+    return given;
+  } catch {
+    throw new UsageError('JSON such as 0, null or "\\"\\""');
+  }
+}
+
+/** The first bytes show whether the file is compressed, so its name does not matter. */
+async function textOf(context: Context, file: string): Promise<string> {
+  const bytes = await readInput(context, file, inputLimits.history);
+  const packed = bytes[0] === 0x1f && bytes[1] === 0x8b;
+  const plain = packed ? await unpack(bytes, file) : bytes;
+  const history = decodeUserText(plain, nameInput(file), { allowNul: true });
+  if (history.trim() === '') throw usage(`${nameInput(file)} is empty; expected a history.`);
+  return history;
+}
+
+async function unpack(bytes: Buffer, file: string): Promise<Buffer> {
+  try {
+    return await promisify(gunzip)(bytes, { maxOutputLength: inputLimits.history.bytes });
+  } catch (error) {
+    if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE')
+      throw tooLarge(`${nameInput(file)}, when decompressed,`, inputLimits.history);
+    throw usage(`${nameInput(file)} cannot be decompressed: ${codeOf(error)}.`);
+  }
+}
+
+async function writeOut(file: string, exported: string): Promise<void> {
+  try {
+    await writeFile(file, exported);
+  } catch (error) {
+    throw userFileError('check', file, error);
+  }
+}
+
+function codeOf(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? 'unknown error';
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'check', message });
+}

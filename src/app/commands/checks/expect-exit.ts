@@ -1,0 +1,71 @@
+import { usageError } from '../../../cluster/control/errors.ts';
+import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { tooDeep } from '../../../cluster/control/user-files.ts';
+import { commandLimits } from '../../../lib/input-limits.ts';
+import { describePasted, retypePasted } from '../../../lib/pasted.ts';
+import { defineCommand, type Invoked } from '../command.ts';
+import { completesCommandLine } from '../shared/completes.ts';
+import { completing, required, UsageError, verbatim } from '../params.ts';
+import type { Style } from '../style.ts';
+
+export const expectExitCommand = defineCommand({
+  name: 'expect-exit',
+  summary: 'run a replab command and check its exit code: exit 0 if it is the expected one, else 1',
+  notes: [
+    'Use it in scripts for failures that you expect, such as a write that the cluster must refuse. If any failure is fine, `! replab …` is shorter.',
+    'The command runs in this process and prints its output. It gets the options `-c`, `--timeout` and so on of this command, unless it has its own. `--` before the command is optional.',
+  ],
+  args: {
+    codes: required('CODE', 'the expected exit code, or several: 8,9', parseCodes),
+    words: completing(completesCommandLine, verbatim('COMMAND', 'a replab command, without the word replab')),
+  },
+  options: {},
+  examples: [
+    { run: 'replab expect-exit 4 -- get x --read n9', does: 'node n9 must not exist' },
+    { run: "replab expect-exit 1,2 expect '$count(leaders) = 2'", does: 'this must be false or not known' },
+  ],
+  ofOthers: true,
+  unwindMs: 17_000,
+  async run(context, { args: { codes, words: line } }) {
+    const pasted = /^-+$/.test(retypePasted(line[0] ?? '')) ? describePasted(line[0]!) : null;
+    if (pasted !== null) throw usageError('expect-exit', `${pasted} Did you mean --?`);
+    const command = line[0] === '--' ? line.slice(1) : line;
+    const { depth } = commandLimits;
+    if (command.filter((word) => word.toLowerCase() === 'expect-exit').length >= depth)
+      throw tooDeep('expect-exit', { what: 'A command', depth });
+    const invoked = await context.invoke(command);
+    context.signal.throwIfAborted();
+    const held = codes.includes(invoked.exit);
+    return {
+      kind: 'document',
+      json: {
+        schema: 'replab.expect-exit/1',
+        command,
+        expected: codes,
+        seen: invoked.exit,
+        document: invoked.document,
+      },
+      // An internal error of replab keeps its own exit code, unless the user expects this code.
+      exit: held
+        ? exitCodes.ok
+        : invoked.exit === exitCodes.internal
+          ? exitCodes.internal
+          : exitCodes.violated,
+      text: (style) => textOf(codes, invoked, held, style),
+      note: () => invoked.err.trimEnd(),
+    };
+  },
+});
+
+function textOf(codes: readonly number[], { exit, out }: Invoked, held: boolean, style: Style): string {
+  const verdict = held
+    ? style.good(`exit ${exit}, as expected`)
+    : style.bad(`exit ${exit}, expected ${codes.join(' or ')}`);
+  return `${out}${verdict}`;
+}
+
+function parseCodes(text: string): readonly number[] {
+  const codes = text.split(',').map((word) => (/^\d{1,3}$/.test(word) ? Number(word) : Number.NaN));
+  if (codes.every((code) => code <= 255)) return codes;
+  throw new UsageError('an exit code such as 8, or several such as 8,9');
+}

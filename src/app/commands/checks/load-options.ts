@@ -1,0 +1,201 @@
+import { placeIn } from '../../../cluster/client/cluster-view.ts';
+import { keptGuarantees, parseGuarantees } from '../../../cluster/client/session/guarantees.ts';
+import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import {
+  defaultPolicy,
+  parseReadPolicy,
+  policyWords,
+  readOrder,
+  refusePolicy,
+} from '../../../cluster/client/session/read-policy.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { exactSize, parseSize } from '../../../lib/size.ts';
+import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
+import { findModeOf } from '../../../cluster/engines/engines.ts';
+import type { Workload } from '../../../verify/workloads/workload.ts';
+import { workloadNames, workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
+import type { Option } from '../command.ts';
+import { completesRead } from '../shared/completes.ts';
+import { regionOption } from '../shared/key-value.ts';
+import { parseIdentity, sessionOptions } from '../shared/session-options.ts';
+import { completing, duration, flag, integer, integerOr, lasting, text, UsageError } from '../params.ts';
+import type { Chance } from '../../../lib/chance.ts';
+import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
+
+const asPrefix: Option<string> = {
+  placeholder: 'NAME',
+  summary: 'prefix for the names of the users: u gives u1, u2, …',
+  fallback: 'u',
+  parse: (given = 'u') => parseIdentity(given),
+};
+
+const largestHistory = exactSize(loadLimits.historyBytes);
+
+const maxHistory: Option<number | null> = {
+  placeholder: 'SIZE',
+  summary: `end the load when its history has this size; ${exactSize(loadLimits.endlessHistoryBytes)} for a load without an end, else ${largestHistory}`,
+  fallback: null,
+  parse(given) {
+    if (given === undefined) return null;
+    const bytes = parseSize(given) ?? 0;
+    if (bytes < 10_000 || bytes > loadLimits.historyBytes)
+      throw new UsageError(`a size from 10KB to ${largestHistory}`);
+    return bytes;
+  },
+};
+
+/** The options that describe a load. */
+export const loadOptions = {
+  clients: integerOr('number of clients', 1, 10_000, 10),
+  rate: rate('operations per second of all clients together, such as 200/s, or max for no limit'),
+  for: lasting('how long the load runs; 5s if --ops is not given'),
+  ops: integer('N', 'number of operations', 1, loadLimits.operations),
+  'max-history': maxHistory,
+  keys: integerOr('number of keys in use at the same time', 1, 100_000, 10),
+  reads: share('share of reads, such as 50%; the default depends on the workload'),
+  read: completing(
+    completesRead,
+    text('WHERE', `${policyWords.join(', ')}, or a node; without it, where \`get\` reads`),
+  ),
+  w: writeLevel,
+  r: replicaOptions.r,
+  repair: flag('run anti-entropy before the final reads, in modes that have it'),
+  region: regionOption,
+  guarantee: sessionOptions.guarantee,
+  wait: sessionOptions.wait,
+  'as-prefix': asPrefix,
+  pipeline: integerOr('how many operations one client may have open', 1, 1000, 1),
+  within: duration('the longest time for one operation', 2000),
+  settle: duration('the longest time that nodes may need to catch up before the final reads', 2000),
+  min: integerOr('with fewer acknowledged operations, the result is marked `thin`', 0, 1_000_000, 20),
+} as const;
+
+type LoadOptions = { readonly [K in keyof typeof loadOptions]: ReturnType<(typeof loadOptions)[K]['parse']> };
+
+const defaultForMs = 5000;
+
+/** A plan for a load. If `read` is null, the mode of the cluster decides where clients read. */
+export type AskedLoad = Omit<LoadPlan, 'read'> & { readonly read: string | null };
+
+export function planOf(
+  workload: WorkloadName,
+  options: LoadOptions,
+  seed: number,
+  endless: boolean,
+): AskedLoad {
+  const { clients, pipeline, rate: ratePerS, ops, keys, read, region, within, settle, min, w, r } = options;
+  return {
+    workload,
+    clients,
+    pipeline,
+    ratePerS,
+    forMs: options.for ?? (ops === null && !endless ? defaultForMs : null),
+    ops,
+    ...(options['max-history'] !== null && { historyBytes: options['max-history'] }),
+    keys,
+    seed,
+    reads: options.reads ?? workloads[workload].reads,
+    read,
+    ...((w ?? r) !== null && { levels: { ...(w !== null && { w }), ...(r !== null && { r }) } }),
+    ...(options.repair && { repair: true }),
+    region,
+    guarantee: options.guarantee === null ? '' : parseGuarantees(options.guarantee).join(','),
+    waitMs: options.wait,
+    asPrefix: options['as-prefix'],
+    withinMs: within,
+    settleMs: settle,
+    min,
+  };
+}
+
+/**
+ * Throws if the cluster cannot run the load, or if there is no node for its reads. Otherwise every operation would fail
+ * with the same error.
+ */
+export async function planFor(
+  cluster: ClusterConnection,
+  asked: AskedLoad,
+  chance: Chance,
+): Promise<LoadPlan> {
+  const { region, workload, guarantee } = asked;
+  refuseWorkload(workloads[workload as WorkloadName], cluster);
+  refuseLevels(asked, cluster);
+  const read = asked.read ?? defaultPolicy(modeRules(cluster.spec)).kind;
+  const policy = parseReadPolicy(read);
+  refusePolicy(policy, cluster);
+  if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
+  const reader = { as: '', turn: 0, sinceWriteMs: null, place: placeIn(cluster, region), chance };
+  readOrder(policy, reader, await cluster.freshSnapshot());
+  if (workload === 'set' && cluster.spec.shards > 1) {
+    const message =
+      'The workload `set` reads with a scan, which covers only one shard. In a cluster with several shards, use `append`.';
+    throw new ReplabError('usage', { command: 'load', message });
+  }
+  // A scan shows one node, so it would miss the elements that belong to others. Only the final reads show such a set.
+  const isSpread = workload === 'set' && modeRules(cluster.spec).replicas < cluster.spec.nodes.length;
+  return { ...asked, read, ...(isSpread && { reads: 0 }) };
+}
+
+function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
+  if (levels === undefined) return;
+  refuseReplicaOptions(levels, cluster);
+  const { options, nodes, regions } = cluster.spec;
+  const message = findModeOf(cluster.spec)!.findOptionsMistake(
+    { ...options, ...levels },
+    nodes,
+    regions?.of ?? {},
+  );
+  if (message !== null) throw new ReplabError('usage', { command: 'load', message });
+}
+
+/** Throws `unsupported` if the mode lacks an operation that the workload is made of. */
+function refuseWorkload({ name, needs }: Workload, { name: cluster, spec }: ClusterConnection): void {
+  const { operations = needs, without = {} } = findModeOf(spec)?.accepted ?? {};
+  const missing = needs.find((one) => !operations.includes(one));
+  if (missing === undefined) return;
+  const possible = workloadNames.filter((one) => workloads[one].needs.every((op) => operations.includes(op)));
+  const why = without[missing] === undefined ? '' : `, because ${without[missing]}`;
+  const detail = `The workload ${name} needs the operation \`${missing}\`. The mode ${spec.mode} does not have it${why}. These workloads work: ${possible.join(', ')}`;
+  throw new ReplabError('unsupported', { cluster, detail, advice: 'Name one of these workloads.' });
+}
+
+/**
+ * The longest duration of the load. Without a rate, it assumes that every operation of every client takes its whole
+ * time limit.
+ */
+export function longestMs({ forMs, ops, ratePerS, clients, withinMs }: AskedLoad): number {
+  if (forMs !== null) return forMs;
+  const count = ops ?? 0;
+  return ratePerS === null ? Math.ceil(count / clients) * withinMs : (count * 1000) / ratePerS;
+}
+
+/** Null: no limit. */
+function rate(summary: string): Option<number | null> {
+  return {
+    placeholder: 'RATE',
+    summary,
+    fallback: '200/s',
+    parse(given = '200/s') {
+      if (given === 'max') return null;
+      const [, number] = /^(\d{1,7}(?:\.\d+)?)\/s$/.exec(given) ?? [];
+      if (number === undefined || Number(number) <= 0) throw new UsageError('a rate such as 200/s, or max');
+      return Number(number);
+    },
+  };
+}
+
+/** Reads a percentage, and returns a number from 0 to 1. */
+function share(summary: string): Option<number | null> {
+  return {
+    placeholder: 'SHARE',
+    summary,
+    fallback: null,
+    parse(given) {
+      if (given === undefined) return null;
+      const [, number] = /^(\d{1,3}(?:\.\d+)?)%$/.exec(given) ?? [];
+      if (number === undefined || Number(number) > 100) throw new UsageError('a share such as 50%');
+      return Number(number) / 100;
+    },
+  };
+}

@@ -1,0 +1,116 @@
+import { formatDuration } from '../../../lib/duration.ts';
+import { readPlaces } from '../../../cluster/client/mode-rules.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
+import { msText } from '../../../cluster/load/live.ts';
+import type { LoadReport, Side } from '../../../cluster/load/report.ts';
+import { count } from '../../../lib/text.ts';
+import type { Style } from '../style.ts';
+import { listVisibility } from './visibility-text.ts';
+
+const limitTexts = {
+  history: 'the load ended because its history reached the size of --max-history',
+  operations: 'the load ended because it reached the limit of a million operations',
+};
+
+export function loadText(report: LoadReport, style: Style): string {
+  const { id, workload, plan, mode, tookMs, ok, refused, unknown, okPerS, readsAt, errors, thin } = report;
+  const bad = [
+    ...(refused > 0 ? [style.caution(`${refused} refused`)] : []),
+    ...(unknown > 0 ? [style.caution(`${unknown} unknown`)] : []),
+  ];
+  const at = Object.values(readsAt).every((number) => number === 0) ? '' : `; ${readPlaces(mode, readsAt)}`;
+  return [
+    `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...bad].join(', ')}; ${Math.round(okPerS)}/s`,
+    sideLine('reads', report.reads, at),
+    sideLine('writes', report.writes, ''),
+    ...costLines(report),
+    ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
+    ...anomalyLines(report, style),
+    ...stalenessLines(report, style),
+    ...(report.limit ? [style.caution(`  ${limitTexts[report.limit]}`)] : []),
+    ...undecidedLine(report, style),
+    ...(report.doubt === null ? [] : [style.caution(`  in the end ${report.doubt}`)]),
+    ...(report.notBegun > 0
+      ? [style.caution(`  ${count(report.notBegun, 'operation')} did not start: all clients were busy`)]
+      : []),
+    ...(thin ? [style.caution('thin: the number of acknowledged operations is below --min')] : []),
+    style.dim(`history ${report.history}`),
+  ].join('\n');
+}
+
+/** Suggests commands to look at a load's results. */
+export function afterLoad(cluster: string, { id, engine, mode, lostWrites }: LoadReport): readonly string[] {
+  const check = `replab check -c ${cluster} ${id}`;
+  const { losses } = clientRules({ engine, mode });
+  return (lostWrites ?? 0) === 0 || losses === null ? [check] : [check, losses.list(cluster)];
+}
+
+function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side, more: string): string {
+  const times = [`p50 ${msText(p50)}`, `p90 ${msText(p90)}`, `p99 ${msText(p99)}`, `max ${msText(max)}`];
+  return `  ${name.padEnd(6)} ${String(ok).padStart(6)}  ${times.join('  ')}${more}`;
+}
+
+/** The cost of the guarantees: waits, changes to another replica, and losses. */
+function costLines({
+  plan,
+  engine,
+  mode,
+  sessions: { waits, waitedMs, moves, losses },
+}: LoadReport): readonly string[] {
+  // Without a log, a session asks more replicas instead. That shows in the latency of reads.
+  if (plan.guarantee === '' || !clientRules({ engine, mode }).hasCommonLog) return [];
+  const lost = losses === 0 ? '' : `, ${count(losses, 'loss')} reported`;
+  return [
+    `  ${plan.guarantee}: ${count(waits, 'wait')} (${formatDuration(waitedMs)} in total), ${count(moves, 'change')} to another replica${lost}`,
+  ];
+}
+
+function undecidedLine({ undecidedWrites }: LoadReport, style: Style): readonly string[] {
+  if ((undecidedWrites ?? 0) === 0) return [];
+  const writes = count(undecidedWrites!, 'acknowledged write');
+  return [
+    style.caution(
+      `  ${writes} may be lost: they can only be on a node that did not answer, or whose log is from an older epoch`,
+    ),
+  ];
+}
+
+function anomalyLines(report: LoadReport, style: Style): readonly string[] {
+  const { staleReads, readsBackwards, ownWritesMissing, lostWrites, visibleMs, versionsBehindMax } = report;
+  const counts = [
+    ['stale reads', staleReads],
+    ['non-monotonic reads', readsBackwards],
+    ['own writes missing', ownWritesMissing],
+    ['lost acknowledged writes', lostWrites],
+  ] as const;
+  const said = counts.flatMap(([name, number]) =>
+    number === null ? [] : [`${name} ${number > 0 ? style.bad(String(number)) : number}`],
+  );
+  if (said.length === 0) return [];
+  const line = `  ${said.join(', ')}`;
+  if (visibleMs.p99 === null || report.reads.ok === 0) return [line];
+  const quantiles = `p50 ${msText(visibleMs.p50)}  p99 ${msText(visibleMs.p99)}  max ${msText(visibleMs.max)}`;
+  return [
+    line,
+    `  time until all reads see a write: ${quantiles}; the oldest value read was ${count(versionsBehindMax ?? 0, 'write')} behind`,
+  ];
+}
+
+function stalenessLines(
+  { staleMs, readsWithSiblings, siblingsMax, visibleAt }: LoadReport,
+  style: Style,
+): readonly string[] {
+  return [
+    ...(staleMs.max === null
+      ? []
+      : [
+          `stale reads were behind by p50 ${msText(staleMs.p50)}  p99 ${msText(staleMs.p99)}  max ${msText(staleMs.max)}`,
+        ]),
+    ...(readsWithSiblings === null
+      ? []
+      : [
+          `${count(readsWithSiblings, 'read')} showed siblings; a read showed at most ${count(siblingsMax!, 'value')}`,
+        ]),
+    ...listVisibility(visibleAt, style),
+  ].map((line) => `  ${line}`);
+}

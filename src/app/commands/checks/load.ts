@@ -1,0 +1,111 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { runAnnounced } from '../../../cluster/load/announced.ts';
+import { createLive } from '../../../cluster/load/live.ts';
+import { workloads, workloadNames, type WorkloadName } from '../../../verify/workloads/workloads.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { fixed } from '../shared/completes.ts';
+import { historyWords } from '../shared/histories.ts';
+import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
+import { loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
+import { afterLoad, loadText } from './load-text.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, flag, notOneOf, optional, required } from '../params.ts';
+
+const whats = [...workloadNames, 'stop', 'ls'] as const;
+type What = (typeof whats)[number];
+
+export const loadCommand = defineCommand({
+  name: 'load',
+  summary: 'run many clients at once, and report speed, refusals and anomalies such as stale reads',
+  notes: [
+    `Workloads:\n${workloadNames.map((name) => `  ${name}\n      ${workloads[name].summary}`).join('\n')}`,
+    'All operations and their results are recorded as a history, and at the end the load reads every key from every node that has caught up. `replab check` checks the history. The keys begin with the id of the load, so they are new.',
+    'With a rate, operations start at fixed times, also while earlier ones are slow, and their latency counts from these times. With `--rate max`, each client sends its next operation as soon as it has an answer.',
+    '`--background`: the load runs in its own process until `load stop`, `--for`, `--max-history`, a million operations or `down`. The command prints the id of the load after the first acknowledged operation. If there is none within --timeout, it ends with exit 5 and the reason. `load stop` ends the load and prints its report.',
+    'Anomalies are counted by the rules of `check`. Latencies are those of acknowledged operations. In `--json`, `windows` has the figures of each second, so that you can compare before, during and after a fault.',
+  ],
+  args: {
+    what: completing(
+      fixed(...whats),
+      required('WHAT', `a workload (${workloadNames.join(', ')}), stop or ls`, whatOf),
+    ),
+    id: completing(historyWords, optional('ID', 'the load to stop; the default is the only one that runs')),
+  },
+  options: {
+    ...loadOptions,
+    background: flag('run in the background; print the id after the first acknowledged operation'),
+  },
+  look: () => 'load ls',
+  examples: [
+    { run: 'replab load register --for 2s', does: 'run ten clients with 200 operations per second' },
+    {
+      run: 'replab load session --for 2s --read any',
+      does: 'count how often users do not see their own writes',
+    },
+    { run: 'replab load counter --ops 500 --rate max --keys 1', does: 'use one key as fast as possible' },
+    { run: 'replab load set --background', does: 'run until `replab load stop`' },
+    { run: 'replab load stop', does: 'stop the load, and print its report' },
+    { run: 'replab load ls', does: 'list all loads of the cluster' },
+  ],
+  waitMs(input) {
+    const { within, settle, background } = input.options;
+    return isRun(input) && !background ? longestMs(planIn(input, 0)) + within + settle : 0;
+  },
+  unwindMs: 10_000,
+  async run(context, input) {
+    const { what, id } = input.args;
+    if (what === 'stop') return await stopLoad(context, id);
+    if (id !== null) throw usage(`${what} takes no ID; given: ${id}.`);
+    if (what === 'ls') return await listLoads(context);
+    const asked = planIn(input, context.chance.seed);
+    return await (input.options.background ? loadInBackground(context, asked) : loadHere(context, asked));
+  },
+});
+
+interface Input {
+  readonly args: { readonly what: What };
+  readonly options: Parameters<typeof planOf>[1] & { readonly background: boolean };
+}
+
+function isRun({ args: { what } }: Input): boolean {
+  return what !== 'stop' && what !== 'ls';
+}
+
+/** Only for an input that runs a workload, not for `stop` and `ls`. */
+function planIn({ args: { what }, options }: Input, seed: number): AskedLoad {
+  return planOf(what as WorkloadName, options, seed, options.background);
+}
+
+/** Runs the load in this process until it ends. */
+async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentResult> {
+  // The connection must not end with the command, because the end of the load is recorded even after an interruption.
+  const { signal: _, ...open } = opening(context);
+  return await withCluster(open, async (cluster) => {
+    const plan = await planFor(cluster, asked, context.chance);
+    let id = '';
+    const registers = workloads[plan.workload as WorkloadName].model === 'register';
+    const live = createLive(() => id, registers, context.progress);
+    const { document, event } = await runAnnounced(cluster, plan, {
+      signal: context.signal,
+      onBegin: (given) => (id = given),
+      onDone: live.done,
+    });
+    return {
+      kind: 'document',
+      json: { ...document, event },
+      text: (style) => loadText(document, style),
+      next: afterLoad(cluster.name, document),
+    };
+  });
+}
+
+function whatOf(word: string): What {
+  const what = whats.find((one) => one === word);
+  if (what === undefined) throw notOneOf(whats);
+  return what;
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'load', message });
+}

@@ -1,0 +1,182 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { conditions, conditionIn, type ConditionName } from '../../../cluster/client/conditions.ts';
+import { adviseOnHalt } from '../../../cluster/client/engines/halts.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
+import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
+import { nodeMissing, waitFor } from '../../../cluster/client/wait-for.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import type { Facts } from '../../../cluster/control/message.ts';
+import { findRealEngine } from '../../../cluster/engines/engines.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { someOf } from '../../../lib/text.ts';
+import { ofShard } from '../../../model/shard-view.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { defineCommand } from '../command.ts';
+import { fixed, nodeWords } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, integerOr, notOneOf, required, several } from '../params.ts';
+import { checkedShard, shardOption } from '../shared/shards.ts';
+
+export const waitCommand = defineCommand({
+  name: 'wait',
+  summary: 'wait until the cluster meets a condition; exit 5 if that takes longer than --timeout',
+  notes: [
+    'replab asks all nodes again and again until the condition is true. Faults do not affect these questions.',
+    '`caught-up`, `leader` and `converged` are not true while the leader that answers is a deposed one, or while only nodes that are down have the newest epoch.',
+    `Conditions:\n${Object.entries(conditions)
+      .map(([name, row]) => `  ${name}\n      ${row.summary}`)
+      .join('\n')}`,
+  ],
+  args: {
+    condition: completing(
+      fixed(...Object.keys(conditions)),
+      required('CONDITION', Object.keys(conditions).join(', '), parseCondition),
+    ),
+    nodes: completing(
+      nodeWords,
+      several('NODE', 'the nodes that must meet the condition, or selectors', false),
+    ),
+  },
+  options: {
+    shard: shardOption('check only this shard; the default is all shards'),
+    after: integerOr('also wait for the event with this number', 0, Number.MAX_SAFE_INTEGER, 0),
+  },
+  examples: [
+    { run: 'replab wait caught-up --timeout 10s', does: 'wait until every follower has all current entries' },
+    { run: 'replab wait leader n1', does: 'wait until n1 is the leader' },
+    { run: 'replab wait converged', does: 'wait until all nodes have the same data' },
+  ],
+  run: (context, { args, options }) =>
+    withCluster(opening(context), async (cluster) => {
+      if (args.condition === 'converged' && cluster.attached !== undefined)
+        throw refuseConverged(cluster.name);
+      if (args.condition === 'suspects') requireSuspects(cluster.spec);
+      const nodes =
+        args.nodes.length === 0
+          ? []
+          : selectNodes(args.nodes, await cluster.freshSnapshot(), { chance: context.chance });
+      const condition = conditionIn(cluster.spec, args.condition).create(nodes);
+      const seen = (snapshot: Snapshot): Snapshot =>
+        options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
+      const waited = await waitFor(
+        cluster.freshSnapshot,
+        (snapshot) => {
+          const missing =
+            snapshot.events < options.after
+              ? `event ${options.after} has not happened`
+              : condition(seen(snapshot));
+          if (missing !== null) context.progress(`waiting for ${args.condition}: ${missing}`);
+          return missing;
+        },
+        context.timeoutMs,
+      );
+      const { snapshot, missing, rounds, waitedMs } = waited;
+      if (missing !== null) {
+        const asked = { cluster: cluster.name, node: nodes[0] ?? null, shard: options.shard };
+        // If only the event is missing, the remedy of the condition would not help.
+        const unmet = snapshot.events < options.after ? condition(seen(snapshot)) : missing;
+        throw new ReplabError('timeout', {
+          cluster: cluster.name,
+          what: `Waiting for ${args.condition}`,
+          within: formatDuration(context.timeoutMs),
+          detail: missing,
+          ...(unmet === null ? {} : wayOut(args.condition, asked, snapshot, missing)),
+        });
+      }
+      return {
+        kind: 'document',
+        json: {
+          schema: 'replab.wait/1',
+          cluster: cluster.name,
+          condition: args.condition,
+          waitedMs,
+          rounds,
+          round: snapshot.seq,
+          event: snapshot.events,
+        },
+        text: (style) =>
+          `${describeResult(args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
+      };
+    }),
+});
+
+function refuseConverged(cluster: string): ReplabError {
+  return new ReplabError('unsupported', {
+    cluster,
+    detail: `the cluster ${cluster} is attached, and replab does not read all its data again and again`,
+    advice: `Use \`replab wait -c ${cluster} caught-up\`, and then compare once: \`replab diff -c ${cluster}\`.`,
+  });
+}
+
+function requireSuspects({ name, engine }: ClusterSpec): void {
+  const real = findRealEngine(engine);
+  if (real?.hidesSuspects !== true) return;
+  throw new ReplabError('unsupported', {
+    cluster: name,
+    detail: `A server of ${real.title} does not say which other servers it suspects`,
+    advice: 'Wait for another condition. `replab help wait` lists them.',
+  });
+}
+
+function describeResult(name: ConditionName, snapshot: Snapshot): string {
+  const condition = conditionIn(snapshot, name);
+  return name === 'suspects' ? suspectsText(snapshot) : (condition.describe?.(snapshot) ?? name);
+}
+
+function suspectsText({ nodes }: Snapshot): string {
+  const clauses = nodes.flatMap(({ id, suspects }) =>
+    suspects === null || suspects.length === 0 ? [] : [`${id} suspects ${suspects.join(',')}`],
+  );
+  return clauses.length === 0
+    ? 'no node is suspected'
+    : someOf(clauses.map((clause, i) => (i < clauses.length - 1 ? `${clause};` : clause)));
+}
+
+/** The command does not wait for nodes that are down, unless the user named them. */
+function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes }: Snapshot): string {
+  if (named.length > 0 || !['caught-up', 'converged', 'handed-off', 'moved'].includes(condition)) return '';
+  const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped');
+  return down.length === 0
+    ? ''
+    : ` (${someOf(down.map(({ id }) => id))} ${down.length === 1 ? 'is' : 'are'} down)`;
+}
+
+/** The suggestions in the error after a timeout. */
+function wayOut(
+  name: ConditionName,
+  asked: { readonly cluster: string; readonly node: NodeId | null; readonly shard: number | null },
+  snapshot: Snapshot,
+  missing: string,
+): Facts {
+  const [bringBack] = listRemedies(
+    snapshot,
+    ({ kind, text }) => kind === 'outdated' && missing.includes(text),
+  );
+  if (bringBack !== undefined) return { remedy: bringBack };
+  const condition = conditionIn(snapshot, name);
+  if (condition.remedy !== undefined) {
+    const remedy = condition.remedy(asked);
+    return remedy === null ? {} : { remedy };
+  }
+  if (name === 'converged' && clientRules(snapshot).needsRepair?.(missing) === true)
+    return { remedy: `replab repair -c ${asked.cluster}` };
+  const awaited = nodeMissing(missing, snapshot);
+  const alternative =
+    findingTrouble(awaited ?? '', snapshot) === null ? adviseOnHalt(awaited, snapshot) : null;
+  if (alternative !== null) return { awaited, alternative };
+  // With several writers, the cause is often not at the node that lacks something.
+  const { next } =
+    clientRules(snapshot).regional === undefined
+      ? {}
+      : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
+  if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };
+  return awaited === null ? {} : { awaited };
+}
+
+function parseCondition(text: string): ConditionName {
+  if (!Object.hasOwn(conditions, text)) throw notOneOf(Object.keys(conditions));
+  return text as ConditionName;
+}

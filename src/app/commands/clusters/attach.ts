@@ -1,0 +1,105 @@
+import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
+import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { formatServerAddress, ownKeyPrefix } from '../../../cluster/engines/attached/attachment.ts';
+import { contactServers } from '../../../cluster/engines/attached/first-contact.ts';
+import { parseServerUrls } from '../../../cluster/engines/attached/server-urls.ts';
+import { launchCluster } from '../../../cluster/supervisor/launch.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { defineCommand, type Context } from '../command.ts';
+import { readText } from '../shared/input.ts';
+import { flag, several, text } from '../params.ts';
+import { statusText } from '../shared/status-text.ts';
+
+const defaultName = 'c1';
+
+export const attachCommand = defineCommand({
+  name: 'attach',
+  summary: 'watch and test a database cluster that runs elsewhere',
+  notes: [
+    `Name each server, in URLs as psql, redis-cli and etcdctl take them: postgres://, redis://, or http:// for etcd. The servers become n1, n2 and so on. Without -c NAME, the cluster is called ${defaultName}. The variables of these clients count, such as PGPASSWORD, PGSSLMODE, REDISCLI_AUTH and ETCDCTL_USER, and so does ~/.pgpass. PostgreSQL uses TLS if the server has it; Redis and etcd do so with rediss:// and https://.`,
+    'Other users of this machine can see the arguments of a command. Give URLs with passwords in the variable REPLAB_ATTACH, or with --from. replab keeps them in a file that only you can read, and never prints them.',
+    `\`status\`, \`watch\`, \`wait\`, \`expect\`, \`diff\`, \`get\` and \`log\` work, and change nothing. With --write, \`put\`, \`load\` and \`check\` work too. They write only to the table replab_kv, or to keys that begin with \`${ownKeyPrefix}\`. Faults act only on the links of clients. \`down\` only detaches. \`replab help attaching\` says more.`,
+  ],
+  args: { urls: several('URL', 'the servers, separated by commas or spaces', false) },
+  options: {
+    from: text('FILE', 'read the URLs from a file, or from standard input for -'),
+    write: flag("allow writes to replab's own table or keys"),
+  },
+  look: () => 'ls',
+  examples: [
+    { run: 'replab attach -c shop redis://db1:6379,redis://db2:6379', does: 'watch two Redis servers' },
+    {
+      run: 'replab attach -c stage --from urls.txt --write',
+      does: 'take the logins from a file, and allow loads',
+    },
+  ],
+  waitMs: () => 30_000,
+  unwindMs: 5000,
+  async run(context, { args, options }) {
+    const { root, signal } = context;
+    const name = context.cluster ?? defaultName;
+    const { engine, servers } = await parseServerUrls(
+      await readUrls(context, args.urls, options.from),
+      process.env,
+    );
+    if (readRecord(clusterDir(root, name)).type !== 'missing')
+      throw new ReplabError('attach-failed', {
+        cluster: name,
+        isTaken: true,
+        detail: `There is a cluster ${name} already`,
+      });
+    const nodes = servers.map((_, i) => `n${i + 1}`);
+    const mode = Object.keys(engine.modes)[0]!;
+    const spec: ClusterSpec = {
+      name,
+      mode,
+      engine: engine.name,
+      nodes,
+      shards: 1,
+      options: {},
+      durability: 'normal',
+    };
+    const { attached, absent } = await contactServers(servers, {
+      spec,
+      mayWrite: options.write,
+      timeoutMs: context.timeoutMs,
+      signal,
+    });
+    const { client, snapshot, event } = await launchCluster({
+      root,
+      name,
+      spec,
+      attached,
+      bound: context.bound,
+      signal,
+      onProgress: context.progress,
+    });
+    client.close();
+    const named = nodes.map((id) => `${id} is ${formatServerAddress(attached.servers[id]!)}`).join(', ');
+    return {
+      kind: 'document',
+      json: { schema: 'replab.attach/1', cluster: name, event, write: options.write, snapshot },
+      text: (style) =>
+        [...absent.map((line) => style.caution(line)), named, statusText(snapshot, style)].join('\n'),
+      next: [
+        `replab watch -c ${name}`,
+        options.write ? `replab load -c ${name} register` : `replab diff -c ${name}`,
+      ],
+    };
+  },
+});
+
+async function readUrls(context: Context, given: readonly string[], file: string | null): Promise<string> {
+  if (file === null)
+    return given.length > 0
+      ? given.join(' ')
+      : process.env['REPLAB_ATTACH'] || process.env['ETCDCTL_ENDPOINTS'] || '';
+  if (given.length > 0)
+    throw usageError('attach', 'Name the URLs as arguments or with --from, but not both.');
+  // The error for a missing file would print the name, and with it the password.
+  if (file.includes('://'))
+    throw usageError('attach', '--from takes the name of a file that contains the URLs, and not a URL.');
+  return await readText(context, file, inputLimits.urls);
+}

@@ -1,0 +1,59 @@
+import { onlyCluster } from '../../../cluster/control/attach.ts';
+import { takeDownCluster } from '../../../cluster/control/take-down.ts';
+import { defineCommand } from '../command.ts';
+import { count } from '../../../lib/text.ts';
+import { flag } from '../params.ts';
+import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { clusterDir } from '../../../cluster/control/state-dir.ts';
+
+export const downCommand = defineCommand({
+  name: 'down',
+  summary: 'end all processes of a cluster, and remove its data',
+  notes: [
+    'The command returns when no process of the cluster runs any more. Exit 6 means that some did not end; the error names them.',
+    'It also removes kept data, and the rest of a cluster whose supervisor was killed. If the supervisor does not answer, the command ends it by force.',
+  ],
+  args: {},
+  options: { keep: flag('keep the data; `replab up` with the same name uses them again') },
+  look: () => 'ls',
+  examples: [
+    { run: 'replab down --keep', does: 'end the cluster, but keep its data' },
+    { run: 'replab down', does: 'end the cluster and remove its data' },
+  ],
+  removesCluster: ({ options }) => !options.keep,
+  async run(context, { options: { keep } }) {
+    const cluster = context.cluster ?? onlyCluster(context.root);
+    const { root, signal, timeoutMs: withinMs, progress } = context;
+    const read = readRecord(clusterDir(root, cluster));
+    const wasAttached = read.type === 'record' && read.record.attached !== undefined;
+    const { was, ended, event } = await takeDownCluster(root, cluster, {
+      keep,
+      signal,
+      withinMs,
+      onProgress: progress,
+    });
+    // With --keep, a cluster that is already down does not change.
+    const changed = was === 'up' || !keep || ended > 0;
+    return {
+      kind: 'document',
+      json: {
+        schema: 'replab.down/1',
+        cluster,
+        changed,
+        kept: keep,
+        ended,
+        forced: was === 'silent',
+        event,
+      },
+      text: () => {
+        if (wasAttached)
+          return `${cluster} is detached: its servers run on; the logins are ${keep ? 'kept' : 'removed'}`;
+        const processes =
+          ended === 0 ? 'it had no processes' : `${count(ended, 'process')} ended, none is left`;
+        const how = was === 'silent' ? ' by force, since its supervisor did not answer' : '';
+        return `${cluster} is down${how}: ${processes}; its data are ${keep ? 'kept' : 'removed'}`;
+      },
+      ...(keep ? { next: [`replab up -c ${cluster}`, `replab down -c ${cluster}`] } : {}),
+    };
+  },
+});

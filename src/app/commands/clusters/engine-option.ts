@@ -1,0 +1,65 @@
+import type { ClusterSummary } from '../../../cluster/control/attach.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import {
+  builtInEngine,
+  engineNames,
+  findModeOf,
+  findRealEngine,
+  type EngineAndMode,
+} from '../../../cluster/engines/engines.ts';
+import { requireInstallation } from '../../../cluster/engines/real/require-engine.ts';
+import { replicationModes } from '../../../replication/modes.ts';
+import { fixed } from '../shared/completes.ts';
+import { findEngineByAlias } from '../shared/engine-names.ts';
+import { completing, notOneOf, text, UsageError } from '../params.ts';
+
+/** `--engine`, an option of `up`. */
+export const engineOption = completing(
+  fixed(...engineNames),
+  text(
+    'ENGINE',
+    `the program that runs on the nodes: ${engineNames.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
+    parseEngine,
+  ),
+);
+
+function parseEngine(given: string): string {
+  if (engineNames.includes(given)) return given;
+  throw new UsageError(notOneOf(engineNames).message, engineNames, findEngineByAlias(given));
+}
+
+/** The error names the mode and the engine, because the user may have asked for others. */
+export function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
+  const database = findRealEngine(spec?.engine ?? builtInEngine)?.title;
+  return new ReplabError('cluster-exists', {
+    cluster: name,
+    mode: spec?.mode ?? null,
+    ...(database && { database }),
+    ...(isOutdated && { isOutdated }),
+  });
+}
+
+/** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
+export async function chooseEngineAndMode(
+  cluster: string,
+  asked: Readonly<Record<keyof EngineAndMode, string | null>>,
+  kept: EngineAndMode | null,
+): Promise<EngineAndMode> {
+  const chosen = {
+    mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
+    engine: asked.engine ?? kept?.engine ?? builtInEngine,
+  };
+  for (const field of ['mode', 'engine'] as const) {
+    if (kept !== null && kept[field] !== chosen[field])
+      throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
+  }
+  const engine = findRealEngine(chosen.engine);
+  if (engine === null) return chosen;
+  if (findModeOf(chosen) === null) {
+    const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
+    throw new ReplabError('usage', { command: 'up', message });
+  }
+  // For kept data, the launch also looks where the server was last time.
+  if (kept === null) await requireInstallation(engine, process.env);
+  return chosen;
+}

@@ -1,0 +1,306 @@
+import {
+  isRunByFirstRelease,
+  readRecord,
+  type ClusterRecord,
+} from '../../../cluster/control/cluster-record.ts';
+import { summarizeClusters } from '../../../cluster/control/attach.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { takeDownCluster } from '../../../cluster/control/take-down.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import { maxNodes, type ClusterSpec, type Durability } from '../../../model/spec.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { findModeOf, findRealEngine, type EngineAndMode } from '../../../cluster/engines/engines.ts';
+import { replicationModes } from '../../../replication/modes.ts';
+import { maxShards } from '../../../replication/shard.ts';
+import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
+import { renewKeptOptions } from '../../../replication/check-options.ts';
+import { defineCommand, type Context, type Option, type CommandResult, type StreamItem } from '../command.ts';
+import { count } from '../../../lib/text.ts';
+import { eventLine } from '../shared/event-text.ts';
+import { checkGivenOptions, pickModeOptions, withModeFlags } from '../shared/mode-options.ts';
+import { fixed } from '../shared/completes.ts';
+import { completing, flag, oneOf, parseInteger, parseWordOf, text } from '../params.ts';
+import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
+import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
+import { statusText } from '../shared/status-text.ts';
+import { pushed } from '../shared/streams.ts';
+import type { Style } from '../style.ts';
+import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
+import { chooseEngineAndMode, engineOption, refuseRunning } from './engine-option.ts';
+
+/**
+ * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
+ * allows for that.
+ */
+const endMs = 1500;
+/** The name of the cluster if the user gives none. */
+const defaultName = 'c1';
+const defaultNodes = 3;
+const defaultShards = 1;
+const defaultDurability: Durability = 'normal';
+
+/** The value is null if the option is absent, because kept data may then determine it. */
+function orAsKept<T>(
+  placeholder: string,
+  summary: string,
+  fallback: T,
+  parse: (text: string) => T,
+): Option<T | null> {
+  return {
+    placeholder,
+    summary,
+    fallback: String(fallback),
+    parse: (given) => (given === undefined ? null : parse(given)),
+  };
+}
+
+const modeNames = replicationModes.map(({ name }) => name);
+
+export const upCommand = defineCommand({
+  name: 'up',
+  summary: 'start a cluster in the background, and return when it is ready',
+  notes: [
+    `Without -c NAME, the cluster is called ${defaultName}. With the mode single-leader, n1 is the first leader. If you interrupt the command, it ends the cluster again.`,
+    'With --shards 2, the keys are divided into two halves: n1 leads one and n2 the other, each with its own log. Every node has a replica of both. `put` prints the shard of a key. Keys with the same tag in braces, such as `cart:{alice}`, are in the same shard.',
+    'With --regions, a message between two regions takes half a round trip. Without --latency, the regions us, eu, ap, au and sa are as far apart as these continents, and other regions 100 ms; within a region there is no distance. A file for --latency has one round trip per line, such as `eu:us=80ms` (or `eu:eu=1ms` within a region), or JSON: `{"eu:us": "80ms"}`.',
+    presetsNote,
+    ...modePresetNotes,
+    'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, and `--sql-time-limit`.',
+  ],
+  args: {},
+  options: withModeFlags({
+    nodes: orAsKept('N', 'the number of nodes', defaultNodes, (given) => parseInteger(given, 1, maxNodes)),
+    mode: completing(
+      fixed(...modeNames),
+      orAsKept('MODE', 'the replication protocol', modeNames[0]!, parseWordOf(...modeNames)),
+    ),
+    engine: engineOption,
+    preset: presetOption,
+    durability: completing(
+      fixed('normal', 'full'),
+      orAsKept<Durability>(
+        'normal|full',
+        'normal: data survive a kill of the process; full: also a power failure, with an fsync for each commit',
+        defaultDurability,
+        parseWordOf('normal', 'full'),
+      ),
+    ),
+    shards: orAsKept(
+      'N',
+      `the number of shards, each with its own log; at most ${maxShards}`,
+      defaultShards,
+      (given) => parseInteger(given, 1, maxShards),
+    ),
+    regions: text('WORDS', 'the regions of the nodes: eu,us,ap in turn, or eu:n1,n2/us:n3'),
+    latency: completing(
+      fixed(...presetNames),
+      text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
+    ),
+    recording: oneOf('on|off', 'record messages and snapshots, for reports and replays', ['on', 'off'], 'on'),
+    foreground: flag(
+      'do not return, but print events as they happen; the cluster ends together with this process (for CI)',
+    ),
+  }),
+  look: () => 'ls',
+  examples: [
+    { run: 'replab up', does: 'start three nodes with asynchronous replication' },
+    { run: 'replab up -c t1 --nodes 5 --sync 1', does: 'five nodes; a write waits for one follower' },
+    { run: 'replab up -c t3 --regions eu,us,ap', does: 'start one node on each of three continents' },
+    { run: 'replab up -c t5 --preset consensus', does: 'fail over automatically, and lose no write' },
+    {
+      run: 'replab up -c t6 --mode multi-leader --regions eu:n1,n2/us:n3',
+      does: 'start a leader in each region',
+    },
+    { run: 'replab up -c p1 --engine postgres --sync 1', does: 'start three real PostgreSQL servers' },
+    { run: 'replab up -c t4 --shards 2', does: 'start two shards, led by n1 and n2' },
+    { run: 'replab up -c t2 --sync majority --write-timeout 2s --json', does: 'use it in a script' },
+  ],
+  endless: ({ options }) => options.foreground,
+  // With the default `--timeout`, this allows one minute in total, because fifty nodes start slowly on a busy machine.
+  waitMs: () => 30_000,
+  unwindMs: 5000,
+  async run(context, { options }): Promise<CommandResult> {
+    const name = context.cluster ?? defaultName;
+    const running = summarizeClusters(context.root).find((one) => one.name === name && one.state === 'up');
+    const read = readRecord(clusterDir(context.root, name));
+    const kept = read.type === 'record' ? read.record : null;
+    // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
+    if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
+    const chosen = await chooseEngineAndMode(name, options, kept?.spec ?? null);
+    const preset = expandPreset(options.preset, chosen, 'up');
+    const given = { ...preset, ...pickModeOptions(options) };
+    const { nodes, durability, shards, regions, latency } = options;
+    const asked = { nodes, durability, shards, regions, latency };
+    const spec = await specOf(context, { name, ...chosen }, kept, asked, given);
+    const started = await launchCluster({
+      root: context.root,
+      name,
+      spec,
+      bound: options.foreground || context.bound,
+      isRecorded: options.recording === 'on',
+      signal: context.signal,
+      onProgress: context.progress,
+    });
+    const snapshot = await withSettings(context, started, given);
+    const launched = { ...started, verified: await readVerifiedLinks(started.client, started.event) };
+    if (options.foreground) return { kind: 'stream', items: foreground(context, launched, snapshot) };
+    launched.client.close();
+    const { id: last } = snapshot.nodes.findLast(({ stopped }) => stopped === null) ?? snapshot.nodes[0]!;
+    return {
+      kind: 'document',
+      json: jsonOf(launched, snapshot),
+      text: (style) => upText(launched, snapshot, style),
+      next: [
+        `replab put -c ${name} x 1`,
+        `replab get -c ${name} x ${findModeOf(launched.spec)!.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
+        `replab isolate -c ${name} ${last}`,
+      ],
+    };
+  },
+});
+
+type Up = Launched & { readonly verified: VerifiedLinks | null };
+
+interface Asked {
+  readonly nodes: number | null;
+  readonly durability: Durability | null;
+  readonly shards: number | null;
+  readonly regions: string | null;
+  readonly latency: string | null;
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+/**
+ * The specification of the cluster; null if kept data are used without changes. The options are checked here, because
+ * the error can name the flag here.
+ */
+async function specOf(
+  context: Context,
+  { name, ...chosen }: EngineAndMode & { readonly name: string },
+  kept: ClusterRecord | null,
+  asked: Asked,
+  given: Texts,
+): Promise<ClusterSpec | null> {
+  const mode = findModeOf(chosen)!;
+  const size = asked.nodes ?? kept?.spec.nodes.length ?? null;
+  // After `node rm`, the names of kept nodes have gaps.
+  const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
+  const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, defaultNodes);
+  const nodes = counted ?? dealt?.nodes ?? nodesUpTo(defaultNodes);
+  const options = kept === null ? given : renewKeptOptions(mode, kept.spec.options, given);
+  checkGivenOptions({ cluster: name, engine: chosen.engine, mode, nodes, kept: kept && options }, given);
+  if (options === kept?.spec.options && Object.values(asked).every((one) => one === null)) return null;
+  const regions = await regionsFor(context, dealt, asked.latency, kept?.spec.regions);
+  const durability = asked.durability ?? kept?.spec.durability ?? defaultDurability;
+  return {
+    name,
+    ...chosen,
+    nodes,
+    shards: asked.shards ?? kept?.spec.shards ?? defaultShards,
+    options,
+    durability,
+    ...(regions === undefined ? {} : { regions }),
+  };
+}
+
+function nodesUpTo(size: number): readonly string[] {
+  return Array.from({ length: size }, (_, i) => `n${i + 1}`);
+}
+
+/**
+ * Kept data keep their settings, which are in their log. Settings that the user gives now are changed there. If that
+ * fails, the cluster goes down again, because it would run with other settings than the user asked for.
+ */
+async function withSettings(
+  { root, signal }: Context,
+  { client, kept, snapshot, spec }: Launched,
+  given: Texts,
+): Promise<Snapshot> {
+  const differing = Object.entries(given).filter(([name, value]) => snapshot.options[name] !== value);
+  if (!kept || differing.length === 0) return snapshot;
+  try {
+    await client.request('set', { settings: Object.fromEntries(differing) }, { signal });
+    return await client.request('snapshot', { fresh: true }, { signal });
+  } catch (error) {
+    await takeDownCluster(root, spec.name, { keep: true, ...(signal.aborted ? { withinMs: endMs } : {}) });
+    throw error;
+  }
+}
+
+function jsonOf({ dir, kept, migrated, reaped, spec, event, verified }: Up, snapshot: Snapshot) {
+  return {
+    schema: 'replab.up/1',
+    cluster: spec.name,
+    event,
+    kept,
+    migrated,
+    reaped,
+    dir,
+    verified,
+    snapshot,
+  };
+}
+
+function upText({ kept, migrated, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
+  const warnings = findModeOf(snapshot)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
+  const { warning } = findRealEngine(snapshot.engine) ?? {};
+  const notes = [
+    ...describeVerifiedLinks(verified, style),
+    ...(warning === undefined ? [] : [style.caution(warning)]),
+    ...warnings.map((line) => style.caution(line)),
+    ...(kept ? [style.caution('The cluster uses its kept data again.')] : []),
+    ...(migrated
+      ? [style.caution('replab has migrated them, so their earlier release cannot open them.')]
+      : []),
+    ...(reaped > 0
+      ? [style.caution(`replab ended ${count(reaped, 'process')} that an old supervisor had left.`)]
+      : []),
+  ];
+  return [...notes, statusText(snapshot, style)].join('\n');
+}
+
+/** Yields the status, then events until another command takes the cluster down or this command ends. */
+async function* foreground(context: Context, launched: Up, snapshot: Snapshot): AsyncGenerator<StreamItem> {
+  const { client, spec } = launched;
+  const failures: ReplabError[] = [];
+  try {
+    yield { json: jsonOf(launched, snapshot), text: (style) => upText(launched, snapshot, style) };
+    const events = pushed((push: (item: StreamItem) => void) =>
+      client.request(
+        'events',
+        { after: snapshot.events, follow: true },
+        {
+          signal: context.signal,
+          onItem(event) {
+            failures.push(...failuresIn(event, spec.name));
+            push({
+              json: { schema: 'replab.event/1', ...event },
+              text: (style, columns) => eventLine(event, style, columns),
+            });
+          },
+        },
+      ),
+    );
+    yield* events;
+  } catch (error) {
+    if (!context.signal.aborted) throw error;
+    // If the supervisor does not answer, this ends the cluster by force.
+    await takeDownCluster(context.root, spec.name, { keep: launched.kept, withinMs: endMs });
+    context.signal.throwIfAborted();
+  } finally {
+    client.close();
+  }
+  // Without a failure, another command has taken the cluster down, and that is no error.
+  const [failure] = failures;
+  if (failure !== undefined) throw failure;
+}
+
+/** The reason why a cluster ended although no command asked for it. Empty for all other events. */
+function failuresIn({ name, fields }: ClusterEvent, cluster: string): readonly ReplabError[] {
+  if (name === 'state-lost') return [new ReplabError('state-lost', fields)];
+  return name === 'proxy-ended'
+    ? [new ReplabError('internal', { message: `the proxy of ${cluster} ended: ${fields['reason']}` })]
+    : [];
+}

@@ -1,0 +1,98 @@
+import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { placeIn, targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
+import { findClientEndpoint } from '../../../cluster/client/engines/drivers.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
+import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
+import { findRealEngine } from '../../../cluster/engines/engines.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { defineCommand, type DocumentResult } from '../command.ts';
+import { nodeWords, regionWords } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, flag, optional, text } from '../params.ts';
+
+export const urlCommand = defineCommand({
+  name: 'url',
+  summary: 'print the URL, with the password, at which your own programs reach the cluster or a node',
+  notes: [
+    'Without a node, the URL is that of the cluster address, which always leads to a node that takes writes. The built-in nodes speak the protocol of Redis, and have no password.',
+    'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
+    'The URL of etcd is for etcdctl and other gRPC clients. To keep web pages out, its JSON interface answers only if the header `Host` has the value `httpHost` of `--json`.',
+  ],
+  args: { node: completing(nodeWords, optional('NODE', 'a node, or a selector that matches one')) },
+  options: {
+    from: completing(
+      regionWords,
+      text('REGION', 'the region of the client; without it, there is no distance'),
+    ),
+    direct: flag('with a node: lead past the links, so that no fault of the network affects the client'),
+    sentinel: flag(
+      "with --failover sentinel: the URL of the node's Sentinel, or one for each node; they call the master `replab`",
+    ),
+  },
+  examples: [
+    { run: 'replab url', does: 'the URL that follows the leader' },
+    { run: 'replab url n2 --direct', does: 'the URL of n2, past all faults of the network' },
+  ],
+  async run(context, { args, options: { from, direct, sentinel } }) {
+    if (sentinel && (direct || from !== null))
+      throw usageError('url', '--sentinel takes neither --direct nor --from.');
+    if (direct && args.node === null) throw usageError('url', '--direct needs a node, such as n1.');
+    if (direct && from !== null) throw usageError('url', 'Use either --direct or --from.');
+    return await withCluster(opening(context), async (cluster) => {
+      const place = placeIn(cluster, from);
+      const snapshot = await cluster.freshSnapshot();
+      const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      if (sentinel)
+        return listSentinels(
+          cluster,
+          snapshot.nodes.filter(({ id }) => id === (node ?? id)),
+        );
+      const view = snapshot.nodes.find(({ id }) => id === node);
+      const shared = snapshot.addresses.filter(({ region }) => region === from);
+      if (view === undefined && shared.length !== 1)
+        throw usageError('url', `${cluster.name} has no single address for all keys, so name a node.`);
+      const ofNode = view && (direct ? view.address.direct : targetIn(snapshot, view.id, place)?.address);
+      const address = view === undefined ? shared[0]!.address : ofNode;
+      if (typeof address !== 'string')
+        throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
+      const target = { node: node ?? snapshot.nodes[0]!.id, address };
+      const url = formatUrl(cluster, target);
+      const httpHost = findRealEngine(cluster.spec.engine)?.nameHost?.(
+        findClientEndpoint(cluster, target).password!,
+      );
+      const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url, httpHost };
+      return { kind: 'document', json, text: () => url };
+    });
+  },
+});
+
+function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): DocumentResult {
+  const sentinels = nodes.flatMap(({ id: node, address: { sentinel: address } }) =>
+    address === undefined ? [] : [{ node, address, url: formatUrl(cluster, { node, address }) }],
+  );
+  if (sentinels.length === 0)
+    throw new ReplabError('unsupported', {
+      detail: `the cluster ${cluster.name} has no Sentinels`,
+      advice: 'Start a cluster that has them: `replab up -c sentinels --engine redis --failover sentinel`.',
+    });
+  const json = { schema: 'replab.sentinels/1', cluster: cluster.name, master: 'replab', sentinels };
+  return { kind: 'document', json, text: () => sentinels.map(({ url }) => url).join('\n') };
+}
+
+function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
+  const engine = findRealEngine(cluster.spec.engine);
+  if (engine === null) return `redis://${target.address}`;
+  if (cluster.attached !== undefined) {
+    const detail = `the cluster ${cluster.name} is attached, and replab never prints the logins of such a cluster`;
+    const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
+    throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
+  }
+  const { host, port, user, password, database } = findClientEndpoint(cluster, target);
+  if (engine.nameHost !== undefined) return `${engine.schemes[0]}://${host}:${port}`;
+  endClientFact(cluster.dir, 'password-is-secret');
+  const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
+  const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
+  const path = database === null ? '' : `/${encodeURIComponent(database)}`;
+  return `${engine.schemes[0]}://${login}${host}:${port}${path}`;
+}

@@ -1,0 +1,68 @@
+import { historyValue } from '../../../cluster/client/manual-history.ts';
+import { resultAs } from '../../../cluster/client/speech.ts';
+import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { defineCommand } from '../command.ts';
+import { count } from '../../../lib/text.ts';
+import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
+import { checkWord } from './values.ts';
+import { flag, mayBeEmpty, required, several } from '../params.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+export const casCommand = defineCommand({
+  name: 'cas',
+  summary: 'set a key only if it has the expected value (compare and set); exit 8 if it has another',
+  args: {
+    key: required('KEY', 'text', (word) => checkWord(word, 'key')),
+    words: mayBeEmpty(several('EXPECTED NEW', 'the value that the key must have, and its new value', false)),
+  },
+  options: {
+    absent: flag('expect that the key does not exist; leave EXPECTED out'),
+    delete: flag('delete the key; leave NEW out'),
+    ...writeOptions,
+  },
+  look: ({ args }) => lookAt(args.key),
+  examples: [
+    { run: 'replab cas x 1 2', does: 'change x from 1 to 2' },
+    { run: 'replab cas lock mine --absent', does: 'take the lock, if no client has it' },
+    { run: 'replab cas lock mine --delete', does: 'release the lock, if it is still mine' },
+  ],
+  async run(context, { args, options }) {
+    const { expected, value } = wordsOf(args.words, options);
+    const { json, place, answered } = await writeKeys(
+      context,
+      { kind: 'cas', key: args.key, expected, value },
+      { f: 'cas', key: args.key, value: [historyValue(expected), historyValue(value)] },
+      options,
+      (done) => (resultAs('cas', done).swapped ? 'ok' : 'fail'),
+    );
+    const { swapped, value: now } = resultAs('cas', answered);
+    return {
+      kind: 'document',
+      json: { schema: 'replab.cas/1', key: args.key, expected, swapped, value: now, ...json },
+      note: () => lostNote(json.lost),
+      exit: swapped ? exitCodes.ok : exitCodes.refused,
+      text: (style) =>
+        swapped
+          ? writtenText(place, style)
+          : `${style.caution('not changed')}: ${escapeControls(args.key)} ${now === null ? 'does not exist' : `is ${JSON.stringify(now)}`}`,
+    };
+  },
+});
+
+function wordsOf(
+  words: readonly string[],
+  { absent, delete: remove }: { readonly absent: boolean; readonly delete: boolean },
+): { readonly expected: string | null; readonly value: string | null } {
+  const wanted = [...(absent ? [] : ['EXPECTED']), ...(remove ? [] : ['NEW'])];
+  if (words.length !== wanted.length) {
+    const said = wanted.length === 0 ? 'nothing' : wanted.join(' and ');
+    throw new ReplabError('usage', {
+      command: 'cas',
+      message: `After KEY, this command takes ${said}; you gave ${count(words.length, 'word')}.`,
+    });
+  }
+  const rest = words.map((word) => checkWord(word, 'value'));
+  const expected = absent ? null : rest.shift()!;
+  return { expected, value: remove ? null : rest[0]! };
+}

@@ -1,0 +1,60 @@
+import { valueIn } from '../../../cluster/client/speech.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
+import { defineCommand } from '../command.ts';
+import { fixed } from '../shared/completes.ts';
+import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { completing, mayBeEmpty, parseWordOf, required, several } from '../params.ts';
+import { checkWord } from './values.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+export const editCommand = defineCommand({
+  name: 'edit',
+  summary: 'change a set, a map or a text so that concurrent edits merge',
+  notes: [
+    `For multi-leader clusters. The first edit gives the key its type:\n${Object.entries(editVerbs)
+      .map(([verb, { type, words }]) => `  ${`${verb} ${words}`.padEnd(26)}${type}`)
+      .join('\n')}`,
+    '`get` shows sets and maps as JSON. In a set, an addition wins against a concurrent removal. In a map, the last `set` of each field wins, also against a concurrent `unset`. A text keeps the insertions of all leaders; positions count characters from 0.',
+    'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones; but a concurrent edit of a text keeps the whole text. `check` lists edited keys as not checked.',
+  ],
+  args: {
+    key: required('KEY', 'text', (word) => checkWord(word, 'key')),
+    verb: completing(
+      fixed(...Object.keys(editVerbs)),
+      required(
+        'VERB',
+        Object.keys(editVerbs).join(', '),
+        parseWordOf(...(Object.keys(editVerbs) as ValueEdit['verb'][])),
+      ),
+    ),
+    words: mayBeEmpty(several('WORD', 'the element, the field or the position, and then its value', true)),
+  },
+  options: writeOptions,
+  look: ({ args }) => lookAt(args.key),
+  examples: [
+    { run: 'replab edit cart add milk --at n2', does: 'add an element to a set (multi-leader)' },
+    { run: 'replab edit profile set city Oslo', does: 'set a field of a map (multi-leader)' },
+    { run: 'replab edit note insert end "Hello"', does: 'append to a text (multi-leader)' },
+  ],
+  async run(context, { args: { key, verb, words }, options }) {
+    const edit = parseEdit([verb, ...words.map((word) => checkWord(word, 'value'))]);
+    if (edit === null)
+      throw new ReplabError('usage', {
+        command: 'edit',
+        message: `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
+      });
+    const { json, place, answered } = await writeKeys(
+      context,
+      { kind: 'edit', key, edit },
+      { f: 'edit', key, value: formatEdit(edit) },
+      options,
+    );
+    const value = valueIn(answered);
+    return {
+      kind: 'document',
+      json: { schema: 'replab.edit/1', key, type: editVerbs[verb].type, value, ...json },
+      text: (style) => `${escapeControls(value ?? '(empty)')}  ${style.dim(`at ${place}`)}`,
+    };
+  },
+});

@@ -1,0 +1,244 @@
+import { historyValue, historyValues } from '../../../cluster/client/manual-history.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import type { Session, SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
+import { siblingsIn, valueIn } from '../../../cluster/client/speech.ts';
+import { count } from '../../../lib/text.ts';
+import { nodeList, type NodeId } from '../../../replication/node-id.ts';
+import { positionView } from '../../../replication/position-view.ts';
+import { viewAnswerPlace } from '../shared/answer-place.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { defineCommand, type DocumentResult } from '../command.ts';
+import { showVersions } from './get-versions.ts';
+import { describeHolders, holderFields } from '../shared/holders.ts';
+import { regionOption, withUser } from '../shared/key-value.ts';
+import { checkWord } from './values.ts';
+import { completesRead, nodeWords } from '../shared/completes.ts';
+import { completing, required, text } from '../params.ts';
+import { listReadNotes, chooseReadPolicy } from './read-options.ts';
+import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';
+import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+export const getCommand = defineCommand({
+  name: 'get',
+  summary: 'read a key, and print only its value',
+  notes: [
+    'Without a leader, a key can have several values, which were written without knowledge of each other. The command prints each on a line of its own. The node that was asked reads from `--r` replicas of the key.',
+    'A follower answers with the value that it has, which may be old. Standard error shows which node answered, at which position of its log, and whether this node is behind the leader.',
+    'If the key does not exist, the command prints nothing on standard output and ends with exit 0; `--json` has `"found":false`.',
+    '`--read`: with --as, `follower` and `any` use the nodes in turn. Without it they choose one at random, or with --seed always the same one. `sticky` always uses the same node for the same user. `leader-for:1m` reads from the leader for one minute after a write of the user, then from a follower.',
+    'The setting `read-level` applies to reads at the leader, and to `--at`: with `barrier`, a follower or a replaced leader refuses. A node that `--read` chooses always shows the value that it has.',
+    ...guaranteeNotes,
+    'If a replica does not yet have the entries that a guarantee needs, the command waits there (`--wait`), then asks another replica, and at last the leader. If the entries are lost, the answer says so, and the session goes on without them.',
+  ],
+  args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')) },
+  options: {
+    read: completing(
+      completesRead,
+      text(
+        'WHERE',
+        `${policyWords.join(', ')}, or a node; without it, the leader, or the nearest node if there is no leader`,
+      ),
+    ),
+    at: completing(nodeWords, text('NODE', 'send the read only to this node, which obeys --read-level')),
+    ...replicaOptions,
+    region: regionOption,
+    ...sessionOptions,
+  },
+  examples: [
+    { run: 'replab get x', does: 'read x; if the cluster has a leader, it answers' },
+    {
+      run: 'replab get x --read n2',
+      does: 'read from n2, which asks other replicas too if there is no leader',
+    },
+    { run: 'replab get x --read nearest --region eu', does: 'read from a node in eu, if one answers' },
+    { run: 'replab get x --r 1 --replicas n3', does: 'read only what n3 has (leaderless)' },
+    { run: 'replab get x --all', does: 'show the versions that each replica has (leaderless)' },
+    { run: 'replab get x --read follower --json', does: 'read from a follower, and show its position' },
+    {
+      run: 'replab get x --as alice --guarantee read-your-writes --read follower',
+      does: 'read from a follower that has all writes of alice',
+    },
+  ],
+  async run(context, { args, options }) {
+    const policy = chooseReadPolicy('get', options);
+    if (options.all && options.r !== null)
+      throw new ReplabError('usage', {
+        command: 'get',
+        message: '--all asks every replica, so leave out --r.',
+      });
+    return withUser(context, options, async ({ session, history, cluster }) => {
+      refuseReplicaOptions({ r: options.r, replicas: options.replicas, all: options.all }, cluster);
+      if (policy !== null) refusePolicy(policy, cluster);
+      // The one snapshot that the command needs: it shows which nodes can answer, and how far the leader's log goes.
+      const needsNone = policy === null || asksWriter(policy);
+      const snapshot = needsNone && options.replicas === null ? null : await cluster.freshSnapshot();
+      const replicas = options.replicas === null ? null : selectNodes([options.replicas], snapshot!, context);
+      const asked: SessionReadOptions = {
+        withinMs: context.timeoutMs,
+        // A named replica itself is asked: another node could still suspect it.
+        ...(replicas === null ? {} : { policy: { kind: 'node', selector: replicas[0]! } }),
+        ...(policy === null ? {} : { policy }),
+        ...(snapshot === null ? {} : { snapshot }),
+        parts: {
+          ...(options.r === null ? {} : { level: options.r }),
+          ...(replicas === null ? {} : { replicas }),
+        },
+      };
+      if (options.all) return showVersions(session, args.key, asked);
+      context.progress(`waiting for the value of ${args.key}`);
+      const read = await history.record(
+        { f: 'read', key: args.key, value: null },
+        () => session.read({ kind: 'get', key: args.key }, asked),
+        (done) => ({
+          type: 'ok',
+          value: historyValues(siblingsIn(done)) ?? historyValue(valueIn(done)),
+          node: done.node,
+        }),
+      );
+      const siblings = siblingsIn(read);
+      const reader = { session, cluster, warning: await warnOfOldData(read, cluster, snapshot) };
+      return siblings === null
+        ? oneValue(args.key, read, reader)
+        : allValues(args.key, read, { ...reader, siblings, replicas });
+    });
+  },
+});
+
+interface Reader {
+  readonly session: Session;
+  readonly cluster: ClusterConnection;
+}
+
+interface WarnedReader extends Reader {
+  readonly warning: readonly string[];
+}
+
+/** One clause if the node is known to lack writes, else none. `fresh`: a snapshot from just before the read. */
+async function warnOfOldData(
+  read: SessionRead,
+  cluster: ClusterConnection,
+  fresh: Snapshot | null,
+): Promise<readonly string[]> {
+  const { writer, regional } = modeRules(cluster.spec);
+  if (regional === undefined) return [(fresh && writer?.ahead(read, fresh)) ?? []].flat();
+  const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
+  if (outage !== null) return [outage];
+  const behind = fresh?.nodes.find(({ id }) => id === read.node)?.behind ?? 0;
+  return behind === 0 ? [] : [`it lacked ${count(behind, 'change')} just before`];
+}
+
+function oneValue(
+  key: string,
+  read: SessionRead,
+  { session, cluster, warning }: WarnedReader,
+): DocumentResult {
+  const value = valueIn(read);
+  const hasPosition = read.at.index > 0 && modeRules(cluster.spec).regional === undefined;
+  const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
+  const where = [
+    hasPosition ? `${read.node} at ${positionView(read.at).text}${shard}` : `${read.node} answered`,
+    ...warning,
+  ];
+  return {
+    kind: 'document',
+    json: jsonOf(key, read, { session, cluster }, { found: value !== null, value }),
+    text: () => value ?? '',
+    exact: true,
+    note: () =>
+      [
+        ...(value === null ? [`${escapeControls(key)} does not exist`] : []),
+        ...where,
+        ...listReadNotes(read),
+      ].join('; '),
+  };
+}
+
+/** The result in a mode in which a key can have several values. */
+function allValues(
+  key: string,
+  read: SessionRead,
+  {
+    session,
+    cluster,
+    siblings,
+    replicas,
+    warning,
+  }: WarnedReader & { readonly siblings: readonly string[]; readonly replicas: readonly NodeId[] | null },
+): DocumentResult {
+  const { node, copies } = read;
+  const of = replicas?.length ?? modeRules(cluster.spec).replicas;
+  const from =
+    replicas?.length === copies
+      ? nodeList(replicas)
+      : `${copies} of ${count(of, 'replica')}${describeHolders(holderFields(read, cluster.spec))}`;
+  const source =
+    from === node || modeRules(cluster.spec).regional !== undefined
+      ? `${node} answered`
+      : `${node} read from ${from}`;
+  // Other replicas may have a value, and one of these may have a value that was deleted on another.
+  const missing = `${escapeControls(key)} does not exist${replicas === null ? '' : ` according to ${nodeList(replicas)}`}`;
+  const several = `${siblings.length} values, written without knowledge of each other`;
+  const howMany = siblings.length === 0 ? [missing] : siblings.length === 1 ? [] : [several];
+  return {
+    kind: 'document',
+    json: jsonOf(
+      key,
+      read,
+      { session, cluster },
+      {
+        found: siblings.length > 0,
+        value: valueIn(read),
+        values: siblings,
+        context: read.context ?? null,
+        copies,
+        of,
+      },
+    ),
+    text: () => siblings.join('\n'),
+    exact: true,
+    note: () =>
+      [
+        ...howMany,
+        ...(siblings.length === 0 && from === node ? [] : [source]),
+        ...warning,
+        ...listReadNotes(read),
+      ].join('; '),
+  };
+}
+
+/** The fields of the answer that describe the key. */
+interface Shown {
+  readonly found: boolean;
+  readonly value: string | null;
+  readonly values?: readonly string[];
+  /** Names the versions that the answer shows. */
+  readonly context?: string | null;
+  readonly copies?: number;
+  readonly of?: number;
+}
+
+function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, shown: Shown) {
+  const { node, shard, role, at, lost, waited, moved, home, indeterminate } = read;
+  return {
+    schema: 'replab.get/1',
+    cluster: cluster.name,
+    key,
+    ...shown,
+    ...holderFields(read, cluster.spec),
+    node,
+    shard,
+    role,
+    at: viewAnswerPlace(cluster, at),
+    as: session.as,
+    waited,
+    moved,
+    home,
+    lost,
+    indeterminate,
+  };
+}

@@ -1,0 +1,48 @@
+import { historyValue } from '../../../cluster/client/manual-history.ts';
+import { resultAs } from '../../../cluster/client/speech.ts';
+import { defineCommand, type Arg } from '../command.ts';
+import { lookAt, lostNote, writeKeys, writeOptions } from '../shared/key-value.ts';
+import { checkWord } from './values.ts';
+import { required, UsageError } from '../params.ts';
+
+const by: Arg<string> = {
+  placeholder: 'BY',
+  summary: 'the number to add (default 1); write `--` before a negative number',
+  required: false,
+  several: false,
+  parse([word = '1']) {
+    if (!/^[+-]?\d{1,19}$/.test(word)) throw new UsageError('a whole number with at most 64 bits');
+    return word.replace(/^\+/, '');
+  },
+};
+
+export const incrCommand = defineCommand({
+  name: 'incr',
+  summary: 'add a number to a key that holds an integer; a missing key counts as 0',
+  notes: [
+    'The command is not idempotent: after exit 9 (outcome unknown), read the key before you repeat the command.',
+    'With several leaders, the key becomes a counter in which the increments of all leaders count.',
+  ],
+  args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')), by },
+  options: writeOptions,
+  look: ({ args }) => lookAt(args.key),
+  examples: [
+    { run: 'replab incr visits', does: 'add 1' },
+    { run: 'replab incr -- visits -5', does: 'subtract 5' },
+  ],
+  async run(context, { args, options }) {
+    const { json, place, answered } = await writeKeys(
+      context,
+      { kind: 'incr', key: args.key, by: args.by },
+      { f: 'incr', key: args.key, value: historyValue(args.by) },
+      options,
+    );
+    const { value } = resultAs('integer', answered);
+    return {
+      kind: 'document',
+      json: { schema: 'replab.incr/1', key: args.key, value, ...json },
+      text: (style) => `${value}  ${style.dim(`at ${place}`)}`,
+      note: () => lostNote(json.lost),
+    };
+  },
+});

@@ -1,0 +1,98 @@
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { maxKeyBytes, maxValueBytes } from '../../../replication/limits.ts';
+import { defineCommand, type Context } from '../command.ts';
+import { historyValue } from '../../../cluster/client/manual-history.ts';
+import { warnOfHints } from '../shared/holders.ts';
+import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
+import { checkWord, countedMore, valueOfBytes } from './values.ts';
+import { siblingsIn } from '../../../cluster/client/speech.ts';
+import { files } from '../shared/completes.ts';
+import { quoted } from '../shared/quoted.ts';
+import { writeLevel } from '../shared/replica-options.ts';
+import { readInput } from '../shared/input.ts';
+import { completing, mayBeEmpty, optional, required, text } from '../params.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+export const putCommand = defineCommand({
+  name: 'put',
+  summary: 'set a key, and print how many replicas have the write',
+  notes: [
+    'replab finds a node that takes the write. Exit 8: the write was refused, and did not happen. Exit 9: the node did not answer in time, or too few replicas did; the write may have happened, or may still happen.',
+    'With automatic failover, the command waits for the new leader until --timeout, unless too few nodes run to choose one. It never repeats a write whose outcome is unknown.',
+    `Keys and values are text. A key has at most ${maxKeyBytes / 1024} KiB, a value at most ${maxValueBytes / 1024 / 1024} MiB (${countedMore}). Larger ones are refused with exit 8.`,
+    'Without a leader, two writes of a key can happen without knowledge of each other. Then the key has several values, and `put` shows them. With `--as`, a write replaces the values that this user has read, and leaves the others. The values that `put` prints count as read. Without `--as`, it first reads the key, and replaces all values that it finds; `--w` also sets how many replicas it reads.',
+    'With several leaders, the nearest one takes the write, and a value has at most 1 MiB. See `replab help multi-leader`.',
+    'Write `--` before a key or a value that begins with a dash. If VALUE is `-`, the value is read from standard input, without changes.',
+  ],
+  args: {
+    key: required('KEY', 'text', (word) => checkWord(word, 'key')),
+    value: mayBeEmpty(optional('VALUE', 'text, or - for standard input')),
+  },
+  options: {
+    file: completing(files, text('PATH', 'read the value from a file, without changes')),
+    w: writeLevel,
+    ...writeOptions,
+  },
+  look: ({ args }) => lookAt(args.key),
+  examples: [
+    { run: 'replab put x 1', does: 'set x to 1' },
+    { run: 'replab put -- -dash "two words"', does: 'set a key that begins with a dash' },
+    { run: 'echo hello | replab put greeting -', does: 'read the value from standard input' },
+    {
+      run: 'replab put x 3 --region ap',
+      does: 'write as a client in the region ap, far from the leader',
+    },
+    { run: 'replab put x 3 --as alice', does: 'write as the user alice, who has a session' },
+    { run: 'replab put x 2 --at @leader', does: 'write only to the node that is the leader now' },
+    { run: 'replab put x 2 --w all', does: 'wait until all replicas of x have the write (leaderless)' },
+  ],
+  async run(context, { args, options }) {
+    const value = await valueFor(context, args, options.file);
+    const { json, place, answered, isOverruled } = await writeKeys(
+      context,
+      { kind: 'put', key: args.key, value },
+      { f: 'write', key: args.key, value: historyValue(value) },
+      options,
+    );
+    const values = siblingsIn(answered);
+    const kept = isOverruled
+      ? `\n${escapeControls(args.key)} keeps a newer value: ${values!.map(quoted).join(', ')}`
+      : '';
+    const others =
+      (values ?? []).length < 2 ? kept : `\n${escapeControls(args.key)} has ${severalValues(values!)}`;
+    return {
+      kind: 'document',
+      json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },
+      text: (style) => `${writtenText(place, style)}${others}`,
+      note: () => lostNote(json.lost) || warnOfHints(json),
+    };
+  },
+});
+
+/** `2 values now: "milk", "eggs"`. */
+function severalValues(values: readonly string[]): string {
+  return `${values.length} values now: ${values.map(quoted).join(', ')}`;
+}
+
+async function valueFor(
+  context: Context,
+  { key, value: word }: { readonly key: string; readonly value: string | null },
+  file: string | null,
+): Promise<string> {
+  if (file !== null && word !== null) throw usage('Use either VALUE or --file.');
+  if (file !== null) return valueOfBytes(await readInput(context, file, inputLimits.value), file);
+  if (word === null) {
+    const [, name, given] = /^([^=]+)=(.+)$/.exec(key) ?? [];
+    const meant = name === undefined ? '' : ` Did you mean put ${quoteWord(name)} ${quoteWord(given!)}?`;
+    throw usage(`The value is missing: add VALUE, or --file PATH, or - for standard input.${meant}`);
+  }
+  return word === '-'
+    ? valueOfBytes(await readInput(context, word, inputLimits.value), 'Standard input')
+    : checkWord(word, 'value');
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'put', message });
+}

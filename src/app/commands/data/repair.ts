@@ -1,0 +1,76 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
+import { nodeList } from '../../../replication/node-id.ts';
+import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
+import { defineCommand } from '../command.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, several } from '../params.ts';
+import { table } from '../shared/table.ts';
+
+/** A repair of many keys may take long. A peer that stays silent ends it much earlier. */
+const longestRepairMs = 3_600_000;
+
+export const repairCommand = defineCommand({
+  name: 'repair',
+  summary: 'compare replicas by hash trees, and copy what they lack (anti-entropy)',
+  notes: [
+    'For leaderless clusters. Each named node exchanges keys with all other running nodes, in both directions. Two nodes compare one hash first, then those of partitions, buckets and keys, and only where the level above differs. The messages use the links, so faults affect them.',
+    'A row counts the work of the node that asked. It compares ranges and keys by their hashes, and fetches each key that differs, also if its own copy turns out to be newer. A key counts once for each node that gets it. Bytes are those of the messages in both directions. The repair ends with exit 9 at the first node that does not answer.',
+    'A repair also collects the tombstones that all replicas of their keys have, except with `versions` lww and single. `replab set anti-entropy=2s` does all this in the background.',
+  ],
+  args: {
+    nodes: completing(
+      nodeWords,
+      several('NODE', 'nodes or selectors; the default is all running nodes', false),
+    ),
+  },
+  options: {},
+  look: () => 'diff',
+  goesOn: 'The keys that were copied stay. You can repeat the repair.',
+  waitMs: () => longestRepairMs,
+  examples: [
+    { run: 'replab repair n3', does: 'make n3 and the other replicas of its keys equal (leaderless)' },
+    { run: 'replab repair', does: 'make all replicas equal (leaderless)' },
+  ],
+  run: (context, { args }) =>
+    withCluster(opening(context), async (cluster) => {
+      const named =
+        args.nodes.length === 0 ? [] : selectNodes(args.nodes, await cluster.freshSnapshot(), context);
+      const beganMs = performance.now();
+      const answer = await cluster.request(
+        'repair',
+        { nodes: named },
+        { onItem: ({ progress }) => context.progress(progress) },
+      );
+      const tookMs = Math.round(performance.now() - beganMs);
+      const { nodes, skipped, event } = answer;
+      const total = nodes.reduce(addRepairCounts, noRepairCounts);
+      const rows = nodes.map((one) => [
+        one.id,
+        `${count(one.hashesCompared, 'range')} and ${count(one.keysCompared, 'key')} (${describeBytes(one.bytesCompared)})`,
+        `${count(one.keysCopied, 'newer key')} (${describeBytes(one.bytesCopied)})`,
+      ]);
+      const collected =
+        total.tombstonesCollected === 0
+          ? ''
+          : ` and ${count(total.tombstonesCollected, 'tombstone')} collected`;
+      return {
+        kind: 'document',
+        json: { schema: 'replab.repair/1', cluster: cluster.name, ...answer, ...total, tookMs },
+        text: (style) =>
+          [
+            `${count(total.keysCopied, 'key')} copied${collected} in ${formatDuration(tookMs)}`,
+            table(['NODE', 'COMPARED', 'FETCHED'], rows, style),
+            ...(skipped.length === 0
+              ? []
+              : [style.caution(`not compared, because not running: ${nodeList(skipped)}`)]),
+            style.dim(`event ${event}`),
+          ].join('\n'),
+        next: [`replab diff -c ${cluster.name}`],
+      };
+    }),
+});

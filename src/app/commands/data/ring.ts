@@ -1,0 +1,42 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { leaderless } from '../../../replication/leaderless/mode.ts';
+import { partitionOf } from '../../../replication/leaderless/ring.ts';
+import { readPlacement } from '../../../cluster/client/leaderless/view.ts';
+import { defineCommand } from '../command.ts';
+import { checkWord } from './values.ts';
+import { opening } from '../shared/opening.ts';
+import { required } from '../params.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+export const ringCommand = defineCommand({
+  name: 'ring',
+  summary: 'show which nodes keep a key',
+  notes: [
+    'Without a leader, each key belongs to one of 256 partitions, and each partition to N nodes (`up --n N`). The nodes draw a number for each partition, and those with the highest numbers keep it.',
+    'If a node does not keep the key, it passes writes of the key on to a node that does. Clients can use any node. With `sloppy=on`, these other nodes stand in for replicas, in the order shown.',
+  ],
+  args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')) },
+  options: {},
+  examples: [{ run: 'replab ring x', does: 'show the nodes that keep x' }],
+  run: (context, { args: { key } }) =>
+    withCluster(opening(context), async ({ name: cluster, spec, freshSnapshot }) => {
+      const isPlaced = spec.mode === leaderless.name;
+      const placement = isPlaced ? readPlacement(await freshSnapshot()).ring.placeKey(key) : null;
+      const partition = isPlaced ? partitionOf(key) : null;
+      const homes = placement?.writers ?? spec.nodes;
+      const others = placement?.standIns ?? [];
+      const list = (nodes: readonly string[]): string =>
+        nodes
+          .map((node) => (spec.regions === undefined ? node : `${node}@${spec.regions.of[node]}`))
+          .join(' ');
+      const why = isPlaced ? `partition ${partition}` : `${spec.mode}: every node keeps every key`;
+      return {
+        kind: 'document',
+        json: { schema: 'replab.ring/1', cluster, key, partition, homes, others },
+        text: (style) => {
+          const rest = others.length === 0 ? '' : style.dim(`  not on ${list(others)}`);
+          return `${escapeControls(key)} is on ${style.bold(list(homes))}${rest}${style.dim(`  (${why})`)}`;
+        },
+      };
+    }),
+});

@@ -1,0 +1,110 @@
+import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
+import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
+import { describeRepeatedField } from '../../../lib/repeated-fields.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { defineCommand, type Context } from '../command.ts';
+import { warnOfRepeatedField } from '../shared/input.ts';
+import { files, fixed, nodeWords } from '../shared/completes.ts';
+import { completing, flag, oneOf, required, several, text } from '../params.ts';
+import { shardOption } from '../shared/shards.ts';
+import { editDocument, showDocuments } from './sink/by-hand.ts';
+import { copyChanges } from './sink/copy-changes.ts';
+import { hidePassword } from '../../../lib/url-password.ts';
+
+/** A long log takes long. Each single answer of the store still has the time of `--timeout`. */
+const longestRunMs = 3_600_000;
+
+export const sinkCommand = defineCommand({
+  name: 'sink',
+  summary: 'apply the changes of the log to another kind of store: JSON files, Redis or PostgreSQL',
+  notes: [
+    'Each row becomes a JSON document. Its collection is the table, and its id is the primary key. Keys are rows of the table kv. A row without a primary key gets its rowid as its id, such as @7, or under `--publish` a hash of its values. The cluster needs `--log trigger` or `--log logical`.',
+    ...sinkStores.map(({ form, summary }) => `${form} is ${summary}.`),
+    'The store keeps its position together with the documents, so the next run goes on from there, also after a crash. If the log no longer reaches back that far, the store gets a snapshot: all changed and deleted rows, through the same rule. A snapshot of more than 1000 rows or 8 MiB arrives in parts, so readers see a mix until it ends.',
+    'A conflict is a change of a row whose document another application has changed. Without a rule, the row wins. A rule is an ES module that exports one or both of these functions; null means no document:\n  map({ table, id, row })\n    returns { collection, id, document }, or a part of it;\n    after a transaction, no two rows may have the same collection and id\n  resolve({ collection, id, stored, previous, incoming })\n    returns the document to keep',
+    'A store accepts only a rule with the file name that it was first filled with, or none if it had none. The store does not get the data that `map` leaves out. So with `map`, ALTER TABLE changes no document: a row gets its new form when it next changes. This also holds for a table that is renamed to a name that `map` copies. Only under `--publish` does the log send a changed table again.',
+    'The store also holds this bookkeeping, which `show` prints only if you name the collection:\n  replab_sink\n    the position, the name of the rule, and CREATE TABLE of all tables\n  replab_rows_TABLE\n    the id and the document of each row that gave a document\n  replab_owners_COLLECTION\n    the id of the row of each document that `map` has moved',
+    'The fencing token of a change is the newest epoch in the log that it is read from. With `--fencing check`, the store refuses a token that is lower than one that it has seen. Then the command stops at this change, and the exit code is 8.',
+    '`show` and `edit` use the store as another application would. A VALUE is JSON, or else text.',
+  ],
+  args: {
+    target: completing(files, required('TARGET', 'the store')),
+    action: completing(
+      fixed('show', 'edit'),
+      several('ACTION', '`show [COLLECTION[/ID]]`, or `edit COLLECTION/ID FIELD=VALUE …`', false),
+    ),
+  },
+  options: {
+    rule: completing(files, text('FILE', "the application's code that maps rows and resolves conflicts")),
+    from: completing(nodeWords, text('NODE', 'the node whose log to read; the default is the leader')),
+    fencing: oneOf(
+      'check|ignore',
+      'whether the store checks the fencing token',
+      ['check', 'ignore'],
+      'check',
+    ),
+    follow: flag('continue, and apply new changes as they arrive'),
+    shard: shardOption('the shard whose log to read (default 0, which has the tables)'),
+  },
+  examples: [
+    { run: 'replab sink json:copy', does: 'apply all new changes to a store of JSON files' },
+    { run: 'replab sink json:copy edit kv/x note=checked', does: 'change a document as another application' },
+    { run: 'replab sink json:copy show kv', does: 'print the documents of a collection' },
+    {
+      run: 'replab sink json:copy --from n1 --fencing ignore',
+      does: 'accept changes of n1, whatever their epoch',
+    },
+  ],
+  endless: ({ options }) => options.follow,
+  waitMs: () => longestRunMs,
+  look: ({ args }) => `sink ${quoteWord(hidePassword(args.target))} show`,
+  run(
+    context,
+    {
+      args: {
+        target,
+        action: [action, name, ...fields],
+      },
+      options,
+    },
+  ) {
+    if (action === undefined) return copyChanges(context, target, options);
+    if (action !== 'show' && action !== 'edit')
+      throw usageError('sink', `${action} is not an action: expected show or edit.`);
+    const { rule, from, shard, follow, fencing } = options;
+    if (rule !== null || from !== null || shard !== null || follow || fencing !== 'check')
+      throw usageError(
+        'sink',
+        `\`${action}\` applies no changes, so it takes none of the options of \`sink\`.`,
+      );
+    const [, collection = null, id = null] = /^([^/]+)(?:\/(.+))?$/s.exec(name ?? '') ?? [];
+    if (action === 'show') {
+      if (fields.length === 0 && (name === undefined || collection !== null))
+        return showDocuments(context, target, collection, id);
+      throw usageError('sink', '`show` takes one collection or document, such as users or users/1.');
+    }
+    if (
+      collection === null ||
+      id === null ||
+      fields.length === 0 ||
+      !fields.every((field) => /^[^=]+=/.test(field))
+    )
+      throw usageError('sink', '`edit` needs a document and its new fields, such as users/1 note=checked.');
+    const edited = Object.fromEntries(fields.map((word) => parseField(context, word)));
+    if (Object.keys(edited).length < fields.length) context.announce(describeRepeatedField('The edit'));
+    return editDocument(context, target, { collection, id }, edited);
+  },
+});
+
+function parseField(context: Context, word: string): readonly [string, unknown] {
+  const [field, value] = [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)];
+  checkJsonDepth(value, `The field ${field}`);
+  try {
+    const parsed: unknown = JSON.parse(value);
+    warnOfRepeatedField(context, `The value of ${field}`, value, parsed);
+    return [field, parsed];
+  } catch {
+    return [field, value];
+  }
+}

@@ -1,0 +1,255 @@
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import { resultAs } from '../../../cluster/client/speech.ts';
+import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
+import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
+import { usageError, ReplabError } from '../../../cluster/control/errors.ts';
+import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
+import { exactDuration } from '../../../lib/duration.ts';
+import { inputLimits, describeSize } from '../../../lib/input-limits.ts';
+import { count, exceedsJsonBytes } from '../../../lib/text.ts';
+import { maxHoldMs } from '../../../replication/limits.ts';
+import { viewAnswerPlace } from '../shared/answer-place.ts';
+import { changesSchema, onlyReads, splitStatements } from '../../../replication/sql/statements.ts';
+import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
+import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
+import { completesRead, files, nodeWords } from '../shared/completes.ts';
+import { readText, nameInput } from '../shared/input.ts';
+import {
+  lostNote,
+  nameWrite,
+  nodeNamed,
+  regionOption,
+  withUser,
+  writtenText,
+  type User,
+} from '../shared/key-value.ts';
+import { completing, flag, lasting, optional, text } from '../params.ts';
+import { listReadNotes, chooseReadPolicy } from './read-options.ts';
+import { sessionOptions } from '../shared/session-options.ts';
+import { leaveOpen } from './sql-background.ts';
+import { formatResults } from '../shared/sql-text.ts';
+import type { Style } from '../style.ts';
+import { checkWord, countedMore } from './values.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+const schema = 'replab.sql/1';
+
+const args = { statements: optional('STATEMENTS', 'SQL for SQLite or the engine, or - for standard input') };
+
+const options = {
+  file: completing(files, text('PATH', 'read the statements from a file')),
+  params: text('JSON', 'the values for each ? in the statements, as a list such as [1,"ann"]'),
+  hold: lasting('keep the transaction open for this time before it commits'),
+  background: flag('with --hold: return as soon as the transaction is open'),
+  read: completing(
+    completesRead,
+    text('WHERE', `for a query: ${policyWords.join(', ')}, or a node; without it, the leader`),
+  ),
+  at: completing(nodeWords, text('NODE', 'send the statements only to this node')),
+  region: regionOption,
+  ...sessionOptions,
+};
+
+type Options = InputOf<typeof args, typeof options>['options'];
+
+export const sqlCommand = defineCommand({
+  name: 'sql',
+  summary: 'run SQL statements on your own tables, as one transaction',
+  notes: [
+    'The cluster needs the mode single-leader. Statements that only read can run at any node, with the same options as `get`. All others go to the leader. SQL can read the keys in the table `kv`, but cannot change them. `check` does not see SQL.',
+    'On PostgreSQL and MariaDB, the statements go to the server as they are, also with several leaders, and the keys are in the table `replab_kv`. To call a function that writes, put BEGIN and COMMIT around the SELECT.',
+    'Exit 8: the transaction was refused, and changed nothing. Exit 9: it may have committed, or may still commit.',
+    'With `--hold`, other writes wait for the commit, unless the cluster has `--log-order commit`. After `--background`, `replab sql COMMIT` commits at once, and prints the outcome. Otherwise the leader commits when the time is over; `replab wait transactions` waits for that, but reports no outcome.',
+    '`--json` describes the last statement that returns rows: `rows` has an object for each row, `count` is their number, and `value` is the first column of the first row. `statements` has the results of all statements.',
+  ],
+  args,
+  options,
+  waitMs: (input) => input.options.hold ?? 0,
+  look: () => 'log',
+  examples: [
+    {
+      run: `replab sql "CREATE TABLE users (id INTEGER PRIMARY KEY, name); INSERT INTO users VALUES (1, 'ann')"`,
+      does: 'create a table with one row',
+    },
+    { run: 'replab sql .tables', does: 'list the tables' },
+    { run: 'replab sql "SELECT * FROM kv" --read follower', does: 'read the keys from a follower' },
+    { run: `replab sql "SELECT value FROM kv WHERE key = ?" --params '["x"]'`, does: 'pass a value' },
+    { run: 'replab sql "CREATE TABLE notes (line)" --hold 200ms', does: 'commit after 200 ms' },
+  ],
+  async run(context, input) {
+    const sql = await readStatements(context, input.args.statements, input.options.file);
+    const asked = parseSqlText(sql, parseParams(input.options.params));
+    // A mistake that does not depend on the engine is found without a cluster.
+    if (onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(input.options, onlyReads(sql));
+    return withUser(context, input.options, (user) => {
+      requireTables(user.cluster);
+      checkSqlScript(sql, user.cluster.spec.engine);
+      if (input.options.background)
+        requireBuiltInNodes(
+          user.cluster,
+          '--background',
+          'Leave out `--background`, and run the command in another terminal.',
+        );
+      const isReal = isOnRealEngine(user.cluster.spec);
+      const reads = (isReal ? onlyReadsAtServer : onlyReads)(sql);
+      checkOptions(input.options, reads);
+      const own = isReal && sql === listTables ? { sql: listServerTables } : asked;
+      return (reads ? query : write)(context, user, own, input.options);
+    });
+  },
+});
+
+const listTables = `select name, sql from sqlite_schema
+  where type in ('table', 'view') and name not glob 'replab_*' and name not glob 'sqlite_*' order by name`;
+
+const listServerTables = `select table_name as name from information_schema.tables
+  where table_schema not in ('information_schema', 'pg_catalog', 'mysql', 'performance_schema', 'sys')
+  and left(table_name, 7) <> 'replab_' order by 1`;
+
+async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
+  if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
+  if (word !== null && /^[\w./-]+\.sql$/i.test(word))
+    throw usageError('sql', `To run the statements of a file, write --file ${word}.`);
+  if (word !== null && /^(\.tables|show tables;?)$/i.test(word)) return listTables;
+  if (word !== null && word !== '-') return checkWord(word, 'value');
+  const path = file ?? word;
+  if (path === null)
+    throw usageError(
+      'sql',
+      'The statements are missing: add STATEMENTS, or --file PATH, or - for standard input.',
+    );
+  const sql = await readText(context, path, inputLimits.sql, { keepLineEnds: true });
+  if (exceedsJsonBytes(sql, inputLimits.sql.bytes))
+    throw new ReplabError('over-limit', {
+      source: nameInput(path),
+      detail: `${describeSize(inputLimits.sql)} (${countedMore})`,
+    });
+  // A comment ends only at LF, so it would swallow the rest of a file whose lines end with CR alone.
+  return sql.includes('\n') || !/(?:^|[\r;]) *--/.test(sql) ? sql : sql.replaceAll('\r', '\n');
+}
+
+function parseParams(json: string | null): unknown {
+  try {
+    return json === null ? undefined : JSON.parse(json);
+  } catch {
+    throw usageError('sql', '--params is not JSON. Write a list such as \'[1, "ann"]\'.');
+  }
+}
+
+function checkOptions({ hold, background, read, as }: Options, reads: boolean): void {
+  if (reads && hold !== null) throw usageError('sql', '--hold needs a statement that writes.');
+  if (!reads && read !== null)
+    throw usageError(
+      'sql',
+      '--read is for statements that only read. To choose the node for a write, use --at.',
+    );
+  if ((hold ?? 0) > maxHoldMs) throw usageError('sql', `--hold is at most ${exactDuration(maxHoldMs)}.`);
+  if (background && hold === null) throw usageError('sql', '--background needs --hold DURATION.');
+  if (background && as !== null)
+    throw usageError(
+      'sql',
+      '--background does not work with --as, because the session would not learn of the commit.',
+    );
+}
+
+async function query(
+  context: Context,
+  { session, cluster }: User,
+  asked: SqlText,
+  given: Options,
+): Promise<DocumentResult> {
+  const policy = chooseReadPolicy('sql', given);
+  if (policy !== null) refusePolicy(policy, cluster);
+  const snapshot = policy === null || asksWriter(policy) ? null : await cluster.freshSnapshot();
+  context.progress('waiting for the rows');
+  const read = await session.read(
+    { kind: 'query', ...asked },
+    { withinMs: context.timeoutMs, ...(policy && { policy }), ...(snapshot && { snapshot }) },
+  );
+  const answer = summarizeSql(resultAs('sql', read));
+  const { node, role, lost, waited, moved } = read;
+  const at = viewAnswerPlace(cluster, read.at);
+  const ahead = (snapshot && modeRules(cluster.spec).writer?.ahead(read, snapshot)) ?? [];
+  const clauses = [
+    `${count(answer.count, 'row')} from ${node}${at === null ? '' : ` at ${at.text}`}`,
+    ahead,
+    listReadNotes(read),
+  ];
+  const json = {
+    schema,
+    cluster: cluster.name,
+    kind: 'read',
+    ...answer,
+    node,
+    role,
+    at,
+    as: session.as,
+    waited,
+    moved,
+    lost,
+  };
+  return {
+    kind: 'document',
+    json,
+    text: (style) => formatResults(answer.statements, style).join('\n\n'),
+    note: (style) => [clauses.flat().join('; '), ...formatWarnings(answer.warnings, style)].join('\n'),
+  };
+}
+
+async function write(context: Context, user: User, asked: SqlText, given: Options): Promise<DocumentResult> {
+  const { session, cluster } = user;
+  const op: SqlWriteOp = { kind: 'sql', ...asked, ...(given.hold !== null && { holdMs: given.hold }) };
+  const at = given.at === null ? null : await nodeNamed(given.at, cluster, 0, context);
+  context.progress(
+    `waiting for ${at ?? 'the leader'} to ${given.background ? 'begin' : 'commit'} the transaction`,
+  );
+  endClientFact(cluster.dir, 'writes-are-recorded');
+  const how = { at, withinMs: context.timeoutMs };
+  const done = await (given.background ? leaveOpen(user, op, how) : session.write(op, how));
+  if ('event' in done) {
+    const json = { schema, cluster: cluster.name, kind: 'open', ...done, holdMs: given.hold };
+    return {
+      kind: 'document',
+      json,
+      text: (style) =>
+        `${style.good('open')} at ${done.node}, which commits it after ${exactDuration(given.hold!)}`,
+      next: [`replab sql -c ${cluster.name} COMMIT`],
+    };
+  }
+  const answer = summarizeSql(resultAs('sql', done));
+  const { node, copies, lost } = done;
+  const position = viewAnswerPlace(cluster, done.at);
+  const of = modeRules(cluster.spec).replicas;
+  const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
+  const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
+  const place = `${nameWrite(cluster, done)}, on ${copies} of ${count(of, 'node')}${changed}`;
+  const json = {
+    schema,
+    cluster: cluster.name,
+    kind: 'write',
+    ...answer,
+    node,
+    at: position,
+    copies,
+    of,
+    as: session.as,
+    lost,
+  };
+  return {
+    kind: 'document',
+    json,
+    text: (style) =>
+      [
+        ...formatResults(answer.statements, style).map((rows) => `${rows}\n`),
+        writtenText(place, style),
+        ...formatWarnings(answer.warnings, style),
+      ].join('\n'),
+    note: () => lostNote(lost),
+  };
+}
+
+function formatWarnings(warnings: readonly string[], style: Style): readonly string[] {
+  return warnings.map((warning) => `${style.caution('warning:')} ${escapeControls(warning)}`);
+}

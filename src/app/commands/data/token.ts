@@ -1,0 +1,224 @@
+import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { modeRules, readPlaces } from '../../../cluster/client/mode-rules.ts';
+import {
+  firstState,
+  showCounts,
+  type SessionCounts,
+  type SessionState,
+} from '../../../cluster/client/session/state.ts';
+import {
+  contextsIn,
+  mergeContexts,
+  mergeSeen,
+  refuseForeignToken,
+  seenIn,
+  tokenOf,
+  type SessionToken,
+  type ShardToken,
+} from '../../../cluster/client/session/token.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { identitiesIn } from '../../../cluster/control/state-dir.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { hasControls } from '../../../lib/controls.ts';
+import { count } from '../../../lib/text.ts';
+import { namedVersions } from '../../../replication/context.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { fixed, identityWords } from '../shared/completes.ts';
+import { readText } from '../shared/input.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, notOneOf, optional, required } from '../params.ts';
+import { parseIdentity, tokenIn } from '../shared/session-options.ts';
+
+const actions = ['show', 'clear', 'export', 'import'] as const;
+type Action = (typeof actions)[number];
+
+export const tokenCommand = defineCommand({
+  name: 'token',
+  summary: 'show, clear, export or import the session of a user: what this user has written and read',
+  notes: [
+    'Every user that you name with `--as` has a session: replab remembers the log positions that this user has written and read. `reset` and `down` remove the sessions.',
+    'In a cluster without a leader, replab remembers for each key which versions this user has read. `seen x: versions up to n1:5` means the first 5 versions that n1 made of keys in the same partition as x (`ring x`).',
+    'A token contains these positions. It is valid only for the data with which it was made: not after `reset`, and not for a new cluster with the same name.',
+    '`export` prints the token as text. `import NAME FILE` adds a token to the session of NAME, like a second device of the same user. To use a token for one command, add `--token`.',
+    'For each shard, a token has the last position of each epoch. A replica may answer only if its log contains these positions. After a failover, a higher index alone does not prove that.',
+  ],
+  args: {
+    action: completing(
+      fixed(...actions),
+      required(actions.join('|'), 'what to do with the session', parseAction),
+    ),
+    name: completing(identityWords, required('NAME', 'the user', parseIdentity)),
+    source: optional(
+      'FILE|TEXT',
+      'for import: a token (a file or its text), a position, as:ALICE for the session of ALICE, or - for standard input',
+    ),
+  },
+  options: {},
+  look: ({ args }) => `token show ${args.name}`,
+  examples: [
+    { run: 'replab token show alice', does: 'show what alice has written and read' },
+    { run: 'replab token export alice', does: 'print the token of alice, for another device' },
+    { run: 'replab token import alice-tablet as:alice', does: 'copy the session of alice to alice-tablet' },
+    { run: 'replab token clear alice', does: 'begin a new session for alice' },
+  ],
+  run: (context, { args: { action, name, source } }) =>
+    withCluster(opening(context), async (cluster) => {
+      if ((source !== null) !== (action === 'import')) throw misplaced(action);
+      switch (action) {
+        case 'clear':
+          return clear(context, cluster, name);
+        case 'import':
+          return add(context, cluster, { name, source: source! });
+        default:
+          return tell(cluster, { action, name });
+      }
+    }),
+});
+
+function parseAction(word: string): Action {
+  const action = actions.find((one) => one === word);
+  if (action === undefined) throw notOneOf(actions);
+  return action;
+}
+
+function misplaced(action: Action): ReplabError {
+  const message =
+    action === 'import'
+      ? 'The token is missing: add a FILE, or - for standard input.'
+      : `${action} takes only a NAME.`;
+  return new ReplabError('usage', { command: 'token', message });
+}
+
+async function tell(
+  cluster: ClusterConnection,
+  { action, name }: { readonly action: 'show' | 'export'; readonly name: string },
+): Promise<DocumentResult> {
+  const state = await stateOf(cluster, name);
+  const held = tokenOf(cluster, state.seen, state.contexts);
+  if (action === 'export') return { kind: 'document', json: held, text: () => JSON.stringify(held) };
+  const { counts, indeterminate } = state;
+  const json = {
+    schema: 'replab.session/1',
+    as: name,
+    token: held,
+    indeterminate,
+    counts: showCounts(counts),
+  };
+  return {
+    kind: 'document',
+    json,
+    text: () =>
+      modeRules(cluster.spec).hasContexts ? contextsText(state) : sessionText(held, state, cluster.spec.mode),
+  };
+}
+
+async function stateOf(cluster: ClusterConnection, as: string): Promise<SessionState> {
+  const { readIdentity } = await import('../../../cluster/client/session/identity.ts');
+  const record = readIdentity({ cluster, as });
+  if (record !== null) return record.state;
+  throw new ReplabError('no-such-session', {
+    cluster: cluster.name,
+    as,
+    names: identitiesIn(cluster.dir)
+      .filter((name) => name !== as)
+      .join(', '),
+  });
+}
+
+function sessionText(
+  { shards }: SessionToken,
+  { counts, indeterminate }: SessionState,
+  mode: string,
+): string {
+  const several = Object.keys(shards).length > 1;
+  const of = (kind: keyof ShardToken): string =>
+    Object.entries(shards)
+      .flatMap(([shard, { [kind]: positions }]) => positions.map((at) => (several ? `${shard}=${at}` : at)))
+      .join(', ') || 'nothing';
+  const { waits, waitedMs, moves, losses } = counts;
+  return [
+    `wrote   ${of('wrote')}`,
+    `read    ${of('read')}`,
+    writesText(counts, indeterminate),
+    `reads   ${readPlaces(mode, counts.readsAt)}`,
+    `waited  ${count(waits, 'time')}, ${waitedMs} ms; changed the replica ${count(moves, 'time')}; ${count(losses, 'loss')}`,
+  ].join('\n');
+}
+
+const shownKeys = 20;
+
+/** A session in a cluster without a log, which knows for each key the versions that it has read. */
+function contextsText({ contexts, counts, indeterminate }: SessionState): string {
+  const keys = [...contexts].slice(0, shownKeys);
+  const more = contexts.size - keys.length;
+  return [
+    ...keys.map(
+      ([key, context]) =>
+        `seen    ${hasControls(key) ? JSON.stringify(key) : key}: ${versionsText(key, context)}`,
+    ),
+    ...(more === 0 ? [] : [`seen    ${count(more, 'other key')}: \`--json\` shows all`]),
+    writesText(counts, indeterminate),
+    `reads   ${counts.readsAt['replica'] ?? 0}; changed the node ${count(counts.moves, 'time')}`,
+  ].join('\n');
+}
+
+/** `n1:5, n2:7` are the first 5 versions that n1 made, and the first 7 of n2. */
+function versionsText(key: string, context: string): string {
+  const versions = namedVersions(key, context);
+  return versions === '-' || versions === null ? 'no version' : `versions up to ${versions}`;
+}
+
+function writesText({ writes, unknown }: SessionCounts, indeterminate: readonly string[]): string {
+  return `writes  ${writes}, and ${unknown} with unknown outcome${indeterminate.length === 0 ? '' : `: ${indeterminate.join(', ')}`}`;
+}
+
+async function clear(context: Context, cluster: ClusterConnection, name: string): Promise<DocumentResult> {
+  const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
+  const known = identitiesIn(cluster.dir).includes(name);
+  const held = await holdIdentity({ ...heldOptions(context, cluster, name), unread: true });
+  held.clear();
+  held.release();
+  const json = { schema: 'replab.token-clear/1', cluster: cluster.name, as: name, changed: known };
+  return {
+    kind: 'document',
+    json,
+    text: () => (known ? `the session of ${name} is removed` : `${name} had no session`),
+  };
+}
+
+async function add(
+  context: Context,
+  cluster: ClusterConnection,
+  { name, source }: { readonly name: string; readonly source: string },
+): Promise<DocumentResult> {
+  const given = await sourced(context, cluster, source);
+  refuseForeignToken(given, cluster);
+  const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
+  const held = await holdIdentity(heldOptions(context, cluster, name));
+  try {
+    const state = held.record?.state ?? firstState(name);
+    const seen = mergeSeen(state.seen, seenIn(given, 'the token'));
+    const contexts = mergeContexts(state.contexts, contextsIn(given, 'the token'));
+    held.keep({ state: { ...state, seen, contexts }, process: held.record?.process ?? null });
+    const now = tokenOf(cluster, seen, contexts);
+    const json = { schema: 'replab.token-import/1', cluster: cluster.name, as: name, token: now };
+    return { kind: 'document', json, text: () => `the token is added to the session of ${name}` };
+  } finally {
+    held.release();
+  }
+}
+
+/** The token of another user of this cluster (`as:NAME`), or the one that the user gives. */
+async function sourced(context: Context, cluster: ClusterConnection, source: string): Promise<SessionToken> {
+  if (source.startsWith('as:')) {
+    const { seen, contexts } = await stateOf(cluster, parseIdentity(source.slice('as:'.length)));
+    return tokenOf(cluster, seen, contexts);
+  }
+  const isPiped = source === '-';
+  const word = isPiped ? (await readText(context, source, inputLimits.token)).trim() : source;
+  return await tokenIn(context, word, cluster);
+}
+
+function heldOptions({ timeoutMs }: Context, cluster: ClusterConnection, as: string) {
+  return { cluster, as, withinMs: timeoutMs };
+}

@@ -1,0 +1,109 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/control/state-dir.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { forOption, injectOnNode } from './node-fault.ts';
+import { opening } from '../shared/opening.ts';
+import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
+import { completing, optional, required } from '../params.ts';
+
+const does: Readonly<Record<string, string>> = {
+  slow: 'in force; the whole process waits at each commit, so its heartbeats are late too',
+  full: 'in force; every write to this disk fails',
+  'lose-unsynced': 'in force; from now on, a kill loses all data that was not fsynced',
+};
+
+/** The copies for `restore`: those of the named node, or those of all nodes if the user gave a selector. */
+const copyWords: Completes = {
+  kind: 'words',
+  separators: '',
+  words(known, before) {
+    const record = known.cluster();
+    if (record === null || !before.includes('restore')) return [];
+    const { name, nodes } = record.spec;
+    const named = nodes.filter((node) => before.includes(node));
+    return (named.length > 0 ? named : nodes).flatMap((node) =>
+      copiesOf(clusterDir(known.root, name), node).map((word) => ({ word, means: `a copy of ${node}` })),
+    );
+  },
+};
+
+function copiesOf(dir: string, node: NodeId): readonly string[] {
+  try {
+    return savedDisksOf(dir, node);
+  } catch {
+    // The directory cannot be read. Completion then offers nothing.
+    return [];
+  }
+}
+
+export const diskCommand = defineCommand({
+  name: 'disk',
+  summary: "make a node's disk slow, full or lossy; save a copy of it, or restore an older copy",
+  notes: [
+    '`slow DURATION`: each commit takes this much longer. The process does nothing else in this time, like a process that waits for a slow disk.',
+    '`full`: every write to the disk fails with the SQLite error "database or disk is full". The leader refuses writes, followers receive no entries, and a node that is down cannot start. Reads still work. In a cluster without a leader, the node passes writes on to another replica of the key. The node continues after `heal`.',
+    '`lose-unsynced`: from now on, `kill` loses all data that the node has not fsynced, as a power failure does. The data that the node has at the beginning are safe. With `--durability normal`, later commits are at risk until the next checkpoint (every 16 MiB, and at `stop`). With `--durability full`, nothing can be lost. `kill --process` loses nothing, because the operating system is still alive. A node that has lost data starts again with a new disk id.',
+    '`save NAME`: copies the disk. A running node is frozen during the copy, and the answer says how long. `restore NAME`: replaces the disk by such a copy, with a new disk id, so that the leader does not count on entries that only the old disk had. A running node is stopped before and started again after. If it was the leader, it is not the leader any more.',
+    'slow, full and lose-unsynced are faults: they stay in force until `heal`, and `faults` counts what they affect.',
+  ],
+  args: {
+    node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')),
+    what: completing(
+      fixed(...Object.keys(does), 'save', 'restore'),
+      required('WHAT', 'slow, full, lose-unsynced, save or restore'),
+    ),
+    value: completing(copyWords, optional('VALUE', 'a duration for slow, a name for save and restore')),
+  },
+  options: forOption,
+  look: () => 'events',
+  examples: [
+    { run: 'replab disk n1 slow 20ms', does: 'each commit of n1 takes 20 ms longer' },
+    { run: 'replab disk @follower.0 full', does: 'the first follower cannot write any more' },
+    { run: 'replab disk n3 lose-unsynced', does: 'from now on, `kill n3` works like a power failure' },
+    { run: 'replab disk n3 save before', does: 'save a copy of the disk of n3' },
+    { run: 'replab disk n3 restore before', does: 'put this copy back' },
+  ],
+  run: (context, { args, options }) => {
+    const { node, what, value } = args;
+    if (what === 'save' || what === 'restore') return copy(context, what, node, value);
+    return injectOnNode(context, {
+      kind: 'disk',
+      node,
+      forMs: options.for,
+      words: [what, ...(value === null ? [] : [value])],
+      does: () => does[what] ?? 'in force',
+    });
+  },
+});
+
+function copy(
+  context: Context,
+  action: 'save' | 'restore',
+  word: string,
+  name: string | null,
+): Promise<DocumentResult> {
+  if (name === null || !copyNamePattern.test(name)) {
+    const message = `The copy needs a name of letters, digits and dashes, such as \`replab disk ${word} ${action} before\`.`;
+    throw new ReplabError('usage', { command: 'disk', message });
+  }
+  return withCluster(opening(context), async (cluster) => {
+    const node = selectNode(word, await cluster.freshSnapshot(), { chance: context.chance });
+    const answer = await cluster.request('disk', { action, node, name });
+    const frozen = answer.frozenMs > 0 ? `; it was frozen for ${formatDuration(answer.frozenMs)}` : '';
+    const done =
+      action === 'save'
+        ? `saved as ${name}, ${answer.bytes} bytes${frozen}`
+        : `now uses the copy ${name}, with the new disk id ${answer.disk}`;
+    const { name: c } = cluster;
+    return {
+      kind: 'document',
+      json: { schema: 'replab.disk/1', cluster: c, action, ...answer },
+      text: (style) => `${node} ${done}\n${style.dim(`event ${answer.event}`)}`,
+      next: action === 'save' ? [`replab disk -c ${c} ${node} restore ${name}`] : [`replab status -c ${c}`],
+    };
+  });
+}

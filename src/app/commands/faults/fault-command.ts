@@ -1,0 +1,135 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
+import type { FaultKindName, FaultParams, ParamsOf } from '../../../faults/fault.ts';
+import { regionNames } from '../../../model/regions.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { faultKinds, parseFault } from '../../../faults/faults.ts';
+import { meantWord } from '../../../faults/meant.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
+import { isNodeId } from '../../../replication/node-id.ts';
+import { count } from '../../../lib/text.ts';
+import { defineCommand, type Arg, type Command, type Example, type Option } from '../command.ts';
+import { placeWords } from '../shared/completes.ts';
+import { replacedText } from '../shared/fault-text.ts';
+import { opening } from '../shared/opening.ts';
+import { flag, lasting } from '../params.ts';
+
+interface FaultCommand {
+  readonly kind: FaultKindName;
+  readonly target: Arg<string>;
+  /** The options in the grammar of the fault, by name: flags and optional texts. */
+  readonly words?: Readonly<Record<string, Option<boolean | string | null>>>;
+  /** A new fault of this kind replaces the earlier ones. With `--add`, all of them stay in force. */
+  readonly replaces?: boolean;
+  readonly notes: readonly string[];
+  readonly examples: readonly Example[];
+}
+
+/** An option of the faults that cut links: they can refuse connections, instead of holding messages back. */
+export const resetOption = {
+  reset: flag('reset connections and refuse new ones, instead of holding messages back'),
+};
+
+/** Makes a command that injects a fault. The row of the fault in `faultKinds` defines its grammar and its meaning. */
+export function faultCommand(spec: FaultCommand): Command {
+  const { kind, words = {} } = spec;
+  const add =
+    spec.replaces === true ? { add: flag('add it to earlier ones, instead of replacing them') } : {};
+  return defineCommand({
+    name: kind,
+    summary: lowerFirst(faultKinds[kind].summary),
+    notes: spec.notes,
+    args: { target: { completes: placeWords, ...spec.target } },
+    options: { ...words, ...add, for: lasting('end the fault by itself after this time') },
+    look: () => 'faults',
+    examples: spec.examples,
+    run: (context, { args, options }) =>
+      withCluster(opening(context), async (cluster) => {
+        const given = options as Readonly<Record<string, unknown>>;
+        const meant = markSelectors(args.target, regionNames(cluster.spec.regions));
+        const target = meant.includes('@')
+          ? expandSelectors(meant, await cluster.freshSnapshot(), { chance: context.chance })
+          : args.target;
+        const fault = understood(kind, [target, ...wordsOf(words, given)], args.target, cluster);
+        const forMs = given['for'] as number | null;
+        const answer = await cluster.request('fault', {
+          fault,
+          ...(given['add'] === true ? { add: true } : {}),
+          ...(forMs === null ? {} : { forMs }),
+        });
+        const ends = forMs === null ? '' : `, for ${formatDuration(forMs)}`;
+        return {
+          kind: 'document',
+          json: { schema: `replab.${kind}/1`, cluster: cluster.name, ...answer },
+          text: (style) =>
+            `${style.bold(answer.id)}  ${answer.text}: ${doneText(fault, answer)}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
+          next: [`replab status -c ${cluster.name}`, `replab heal -c ${cluster.name} ${answer.id}`],
+        };
+      }),
+  });
+}
+
+/** Writes `all` and the names of regions as selectors. The shapes of a partition keep their meaning. */
+function markSelectors(target: string, regions: readonly string[]): string {
+  if (target === 'ring') return target;
+  return target.replaceAll(/(?<![^,/:]|@region:)(?!bridge:)[a-z][a-z0-9-]*(?![^,/:])/g, (word) => {
+    if (word === 'all') return '@all';
+    return regions.includes(word) ? `@region:${word}` : word;
+  });
+}
+
+/** Writes the options in the grammar of the fault: `--delay 50ms --both`. */
+function wordsOf(
+  options: Readonly<Record<string, unknown>>,
+  given: Readonly<Record<string, unknown>>,
+): readonly string[] {
+  return Object.keys(options).flatMap((name) => {
+    const value = given[name];
+    if (value === true) return [`--${name}`];
+    return typeof value === 'string' ? [`--${name}`, value] : [];
+  });
+}
+
+function understood(
+  kind: FaultKindName,
+  words: readonly string[],
+  typed: string,
+  cluster: { readonly name: string; readonly spec: Pick<ClusterSpec, 'nodes' | 'regions'> },
+): FaultParams {
+  const { nodes, regions } = cluster.spec;
+  const stranger = words[0]!.split(/[,/:]/).find((word) => isNodeId(word) && !nodes.includes(word));
+  if (stranger !== undefined) {
+    throw new ReplabError('no-such-node', { node: stranger, nodes: nodes.join(', '), cluster: cluster.name });
+  }
+  const fault = parseFault(kind, words, nodes, regionNames(regions));
+  if (typeof fault !== 'string') return fault;
+  const text = [kind, typed, ...words.slice(1)].join(' ');
+  const meant =
+    closestWord(`@${typed}`, selectorNames) ?? meantWord(kind, words, nodes, regionNames(regions));
+  const detail = meant === null ? fault : `${fault.replace(/\.$/, '')}. Did you mean ${meant}?`;
+  throw new ReplabError('bad-fault', { text, detail, cluster: cluster.name });
+}
+
+function doneText(fault: FaultParams, answer: Methods['fault']['result']): string {
+  if (!answer.changed) return 'it was already in force';
+  if (answer.links + answer.connections === 0 && answer.nodes.length > 0) {
+    return `it affects ${answer.nodes.join(', ')}`;
+  }
+  const links = count(answer.links, 'link');
+  const connections = count(answer.connections, 'connection');
+  if ('reset' in fault) return `it resets ${connections}, and refuses new ones`;
+  if (fault.kind === 'link') return `it ${linkVerb(fault)} ${links}`;
+  return `it holds back all messages on ${links}`;
+}
+
+/** A fault that only loses, copies or reorders messages does not make the link slower. */
+function linkVerb({ delayMs, jitterMs, bytesPerSecond, latency }: ParamsOf<'link'>): string {
+  return delayMs + jitterMs > 0 || bytesPerSecond !== null || latency !== undefined ? 'slows' : 'impairs';
+}
+
+function lowerFirst(sentence: string): string {
+  return sentence.charAt(0).toLowerCase() + sentence.slice(1).replace(/\.$/, '');
+}

@@ -1,0 +1,57 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { findLosses, waitUntilBack } from '../../../cluster/client/mode-rules.ts';
+import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
+import { fold } from '../../../lib/fold.ts';
+import { someOf } from '../../../lib/text.ts';
+import { defineCommand } from '../command.ts';
+import { faultWords } from '../shared/completes.ts';
+import { effectText } from '../shared/fault-text.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, several } from '../params.ts';
+
+export const healCommand = defineCommand({
+  name: 'heal',
+  summary: 'end one fault or all faults; messages that were held back arrive now',
+  notes: ['After `heal`, followers still need time to catch up: `replab wait caught-up` waits for that.'],
+  args: {
+    faults: completing(
+      faultWords,
+      several('FAULT', 'ids of faults, such as f1; the default is all faults', false),
+    ),
+  },
+  options: {},
+  look: () => 'faults',
+  examples: [
+    { run: 'replab heal', does: 'end all faults' },
+    { run: 'replab heal f1', does: 'end one fault' },
+  ],
+  run: (context, { args }) =>
+    withCluster(opening(context), async (cluster) => {
+      const isAll = args.faults.length === 0 || args.faults.includes('all');
+      const before = await cluster.freshSnapshot();
+      const answer = await cluster.request('heal', { ids: isAll ? null : args.faults });
+      const losses = await findLosses(cluster, before);
+      const offline = before.nodes
+        .filter(({ troubles }) => troubles?.includes('offline') === true)
+        .map(({ id }) => id);
+      const remedies = listRemedies(await cluster.recentSnapshot(), needsSetting);
+      return {
+        kind: 'document',
+        json: { schema: 'replab.heal/1', cluster: cluster.name, ...answer, lost: losses.lost },
+        text: (style, columns = Infinity) => {
+          const lines = answer.healed.flatMap(({ id, text, hit }) =>
+            fold(`healed ${id} (${text}): ${effectText(hit, text)}`, columns),
+          );
+          return [
+            ...(lines.length === 0 ? ['There were no faults to heal.'] : lines),
+            ...(offline.length === 0
+              ? []
+              : [style.caution(`still offline, until \`replab online\`: ${someOf(offline)}`)]),
+            ...losses.lines.map((line) => style.caution(line)),
+            style.dim(`event ${answer.event}`),
+          ].join('\n');
+        },
+        ...(answer.changed ? { next: [...remedies, waitUntilBack(cluster), ...losses.next] } : {}),
+      };
+    }),
+});

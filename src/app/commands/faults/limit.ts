@@ -1,0 +1,32 @@
+import { defineCommand } from '../command.ts';
+import { forOption, injectOnNode } from './node-fault.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { completing, required } from '../params.ts';
+
+export const limitCommand = defineCommand({
+  name: 'limit',
+  summary: 'limit how many client requests a node serves per second; the others wait',
+  notes: [
+    'The limit counts reads and writes of keys. Commands that only ask for the state of the node (PING, INFO, RL.WHO, RL.LOG) and replication are not limited.',
+    '`status` shows how many requests wait now, and for how long. `faults` shows how many had to wait, and their total waiting time.',
+    'A new limit replaces the earlier one of the same node.',
+  ],
+  args: {
+    node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')),
+    rate: required('RATE', 'requests per second, such as 100/s or 0.5/s'),
+  },
+  options: forOption,
+  look: () => 'faults',
+  examples: [
+    { run: 'replab limit n2 100/s', does: 'n2 serves at most 100 requests per second' },
+    { run: 'replab limit @leader 5/s', does: 'make the leader slow' },
+  ],
+  run: (context, { args, options }) =>
+    injectOnNode(context, {
+      kind: 'limit',
+      node: args.node,
+      forMs: options.for,
+      words: [args.rate],
+      does: () => 'in force; requests above this rate wait',
+    }),
+});

@@ -1,0 +1,58 @@
+import { lanes, messageClasses } from '../../../replication/message-class.ts';
+import { fixed, listOf } from '../shared/completes.ts';
+import { faultCommand } from './fault-command.ts';
+import { completing, flag, required, text } from '../params.ts';
+import { measuredNames } from '../../../model/measured-latency.ts';
+
+export const linkCommand = faultCommand({
+  kind: 'link',
+  target: required('FROM:TO', 'the sender and the receiver: nodes, selectors, `client` or `client@eu`'),
+  words: {
+    both: flag('affect both directions'),
+    delay: text('DURATION', 'delay each message in this direction; the order is kept'),
+    jitter: text('DURATION', 'vary the delay by up to this time, up or down; the order is kept'),
+    latency: completing(
+      fixed(...measuredNames),
+      text(
+        measuredNames.join('|'),
+        'draw a delay for each message, as measured in production; messages overtake',
+      ),
+    ),
+    scale: text('FACTOR', 'multiply the delays of --latency'),
+    bandwidth: text('RATE', 'limit the bytes per second, shared by all connections: 1MB/s, 50KB/s'),
+    loss: text(
+      'PERCENT',
+      'lose this share of the messages between nodes; a client waits for a retransmission',
+    ),
+    duplicate: text('PERCENT', 'deliver this share of the messages twice'),
+    reorder: text('PERCENT', 'let later messages overtake this share of the messages'),
+    lane: completing(
+      listOf(...lanes),
+      text('LANES', `affect only messages in these lanes: ${lanes.join(', ')}`),
+    ),
+    class: completing(
+      listOf(...Object.keys(messageClasses)),
+      text('CLASSES', 'affect only messages of these types, such as append or append,ack'),
+    ),
+  },
+  replaces: true,
+  notes: [
+    'Messages between nodes can be lost, duplicated and reordered. Clients use TCP, which sends lost data again: there, a loss is a pause of 200 ms, 400 ms and so on.',
+    'A new link fault replaces an earlier one between the same two places if `--both`, `--lane` and `--class` are the same. With --add both stay in force: their delays add up, and the smaller bandwidth counts. The delay is added to the distance of the regions. After `heal`, messages in flight arrive at once, in order.',
+    '`--latency` has the distributions of `replab pbs`: a slow one for writes (the types store and append), and a fast one for all other messages.',
+    'Which messages are lost depends on the id of the fault and on the messages, not on time: the same script loses the same messages.',
+  ],
+  examples: [
+    { run: 'replab link n1:n2 --delay 50ms', does: 'messages from n1 to n2 take 50 ms longer' },
+    {
+      run: 'replab link n1:n2 --both --delay 50ms --jitter 5ms',
+      does: '45 to 55 ms in each direction; about 100 ms for a round trip',
+    },
+    {
+      run: 'replab link @leader:@followers --bandwidth 1MB/s',
+      does: 'each follower receives at most 1 MB/s',
+    },
+    { run: 'replab link n1:n3 --loss 1% --class append', does: 'n3 loses one append message in a hundred' },
+    { run: 'replab link client:n1 --loss 1% --for 2s', does: 'clients of n1 wait for retransmissions' },
+  ],
+});

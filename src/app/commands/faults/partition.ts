@@ -1,0 +1,33 @@
+import { faultCommand, resetOption } from './fault-command.ts';
+import { groupWords } from '../shared/completes.ts';
+import { completing, required } from '../params.ts';
+
+export const partitionCommand = faultCommand({
+  kind: 'partition',
+  target: completing(
+    groupWords,
+    required('GROUPS', 'groups of nodes or selectors with "/" between them; or `ring`, or `bridge:NODE`'),
+  ),
+  words: resetOption,
+  replaces: true,
+  notes: [
+    'Nodes that you do not name form one more group. Clients reach all groups, unless you put them into one: `client` for all clients, `client@eu` for those in a region.',
+    'Messages are held back, not lost: they arrive after `heal`, because TCP sends them again on a real network too. A new partition replaces the earlier one.',
+    '`ring`: each node reaches only its two neighbours; the last node is a neighbour of n1. `bridge:n3`: two halves that cannot reach each other, while n3 reaches both.',
+  ],
+  examples: [
+    { run: 'replab partition n1,n2/n3', does: 'separate n3 from n1 and n2' },
+    { run: 'replab partition @leader', does: 'separate the leader from all other nodes' },
+    { run: 'replab partition @minority/@majority', does: 'put the leader on the side of the minority' },
+    { run: 'replab partition client,n1/n2,n3', does: 'clients reach only n1' },
+    {
+      run: 'replab partition @region:eu,client@eu',
+      does: 'cut off a region, with the clients in it',
+    },
+    { run: 'replab partition bridge:n2 --for 2s', does: 'n1 and n3 reach only n2, for two seconds' },
+    {
+      run: 'replab partition n1 --reset',
+      does: 'break the connections of n1, and refuse new ones',
+    },
+  ],
+});

@@ -1,0 +1,84 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { findLosses } from '../../../cluster/client/mode-rules.ts';
+import { clientRules, hasOneWriter } from '../../../cluster/client/modes.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { findMissingMajority } from '../../../cluster/client/single-leader/election-trouble.ts';
+import { listLost } from '../../../cluster/client/single-leader/losses.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
+import { ofShard, shardCount } from '../../../model/shard-view.ts';
+import type { CommandResult, Context } from '../command.ts';
+import { opening } from '../shared/opening.ts';
+import { checkedShard } from '../shared/shards.ts';
+
+type Promotion = Methods['promote'];
+
+/** Runs `promote`, `failover` or `switchover`. The node may be a selector. */
+export function changeLeader(context: Context, asked: Promotion['params']): Promise<CommandResult> {
+  return withCluster(opening(context), async (cluster) => {
+    const snapshot = await cluster.freshSnapshot();
+    const shard = checkedShard(asked.shard ?? 0, snapshot);
+    const node = asked.node === null ? null : selectNode(asked.node, snapshot, { chance: context.chance });
+    const answer = await cluster.request(
+      'promote',
+      { ...asked, node, shard },
+      { onItem: ({ progress }) => context.progress(progress) },
+    );
+    const losses = await findLosses(cluster, snapshot);
+    const discards = clientRules(snapshot).losses !== null;
+    const risks = describeRisks(
+      answer,
+      discards,
+      snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
+    );
+    const missing =
+      asked.force && hasOneWriter(snapshot.mode)
+        ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
+        : null;
+    const warnings =
+      missing === null
+        ? []
+        : [
+            `${answer.node} will step down again: quorum failover needs a majority of the nodes, even after --force`,
+            'bring the other nodes back, and then repeat this command',
+          ];
+    return {
+      kind: 'document',
+      json: {
+        schema: `replab.${asked.way ?? 'promote'}/1`,
+        cluster: cluster.name,
+        ...answer,
+        lost: losses.lost,
+      },
+      text: (style) => {
+        const where = shardCount(snapshot) === 1 ? '' : ` shard ${shard} in`;
+        const { from, heldMs, changed } = answer;
+        return [
+          `${answer.node} ${changed ? 'leads' : 'already led'}${where} epoch ${answer.epoch}`,
+          ...(from === null
+            ? []
+            : [`${from} handed over${heldMs === null ? '' : `, and writes waited ${heldMs} ms`}`]),
+          ...[...warnings, ...risks, ...losses.lines].map((line) => style.caution(line)),
+          style.dim(`event ${answer.event}`),
+        ].join('\n');
+      },
+      next: [
+        ...(missing === null ? [] : [missing.remedy]),
+        `replab status -c ${cluster.name}`,
+        `replab events -c ${cluster.name}`,
+        ...(risks.length > 0 && discards ? [listLost(cluster.name)] : losses.next),
+      ],
+    };
+  });
+}
+
+function describeRisks(
+  { node, from, replaced, killed }: Promotion['result'],
+  discards: boolean,
+  leadsUnfenced: boolean,
+): readonly string[] {
+  if (replaced === null || replaced === from || replaced === node) return [];
+  return [
+    `${replaced} ${killed ? 'was killed' : 'did not hand over'}: if it had writes that ${node} lacks, they ${discards ? 'are lost' : `come back when ${replaced} follows ${node}`}`,
+    ...(leadsUnfenced && !killed ? [`fencing is off, so ${replaced} does not step down`] : []),
+  ];
+}

@@ -1,0 +1,33 @@
+import { defineCommand } from '../command.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { completing, flag, required } from '../params.ts';
+import { shardOption } from '../shared/shards.ts';
+import { changeLeader } from './change-leader.ts';
+
+export const promoteCommand = defineCommand({
+  name: 'promote',
+  summary: 'make a node the leader of a new, higher epoch',
+  notes: [
+    'If the old leader answers, it hands over: it holds new writes back until the node has received the rest of its log. No acknowledged write is lost, and clients wait for some milliseconds. If the node does not receive everything, the old leader stays the leader.',
+    'If no leader answers, replab refuses a node that is behind another node that answers, because the entries in between would be lost.',
+    '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it hears of the new epoch, and discards the entries that only it has (`replab lost` lists them).',
+    'With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the votes, and lets the disks of the nodes that answer vote from now on. Use it when a majority of the disks is lost; a majority of the nodes must still run, or the node steps down again. It ends the promises of quorum failover.',
+    '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it. Both are null if no leader handed over.',
+  ],
+  args: { node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
+  options: {
+    shard: shardOption('the shard that the node shall lead (default 0)'),
+    force: flag('promote the node at once, even if entries are lost'),
+  },
+  look: () => 'status',
+  examples: [
+    { run: 'replab promote n2', does: 'make n2 the leader' },
+    { run: 'replab promote n3 --shard 1', does: 'make n3 the leader of shard 1 only' },
+    {
+      run: 'replab promote @follower.0 --force',
+      does: 'make the first follower the leader, even if entries are lost',
+    },
+  ],
+  run: (context, { args, options }) =>
+    changeLeader(context, { node: args.node, shard: options.shard ?? 0, force: options.force }),
+});

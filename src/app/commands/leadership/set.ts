@@ -1,0 +1,155 @@
+import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { builtInEngine, findModeOf } from '../../../cluster/engines/engines.ts';
+import { formatRegions, type Regions } from '../../../model/regions.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { OptionSpec } from '../../../replication/mode.ts';
+import { defineCommand, type DocumentResult } from '../command.ts';
+import { settingsNote, settingWords } from '../shared/mode-options.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, several } from '../params.ts';
+import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
+import { table } from '../shared/table.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+const presetPrefix = 'preset=';
+
+export const setCommand = defineCommand({
+  name: 'set',
+  summary: 'list or change the settings of a running cluster',
+  notes: [
+    'A change is an entry in the replication log. It applies to every replica from this position on. A failover takes the change back if the new leader has not received it, so run `replab wait caught-up` before you break the leader. In a cluster with several shards, each log gets the entry. The other modes have no common log: replab tells each node, and no fault affects that.',
+    ...modePresetNotes,
+    ...settingsNote((option) => option.live),
+  ],
+  args: {
+    settings: completing(
+      settingWords,
+      several('NAME=VALUE', 'the settings to change; without any, the command lists all', false),
+    ),
+  },
+  options: { preset: presetOption },
+  look: () => 'events',
+  examples: [
+    { run: 'replab set', does: 'list the settings in force' },
+    { run: 'replab set sync=all', does: 'acknowledge a write when every follower has it' },
+    {
+      run: 'replab set sync=1 write-timeout=1s',
+      does: 'acknowledge a write when one follower has it; wait at most one second',
+    },
+    { run: 'replab set --preset consensus', does: 'change all settings of the preset in one step' },
+  ],
+  async run(context, { args, options }) {
+    return await withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
+      if (args.settings.length === 0 && options.preset === null) return await listSettings(cluster);
+      const mode = findModeOf(cluster.spec)!;
+      refusePair(args.settings, mode.options);
+      // Every other option of `up` has the form NAME=VALUE here, so the preset may have it too.
+      const { presets = [], single = [] } = Object.groupBy(args.settings, (word) =>
+        word.startsWith(presetPrefix) ? 'presets' : 'single',
+      );
+      const settings = {
+        ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, cluster.spec, 'set'),
+        ...Object.fromEntries(single.map((word) => parseSetting(word, mode.options, cluster))),
+      };
+      const { before, ...answer } = await cluster.request('set', { settings });
+      const json = { schema: 'replab.set/1', cluster: cluster.name, ...answer };
+      return {
+        kind: 'document',
+        json,
+        text: (style) =>
+          [
+            ...Object.entries(settings).map(([name, value]) =>
+              before[name] === value
+                ? `${name}: ${escapeControls(value)} (unchanged)`
+                : `${name}: ${before[name]} -> ${style.bold(escapeControls(value))}`,
+            ),
+            ...(mode.listWarnings?.(settings, cluster.spec.nodes.length) ?? []).map((line) =>
+              style.caution(line),
+            ),
+            style.dim(
+              `${answer.at === null ? '' : `valid from ${answer.positions.join(', ')} · `}event ${answer.event}`,
+            ),
+          ].join('\n'),
+      };
+    });
+  },
+});
+
+async function listSettings(cluster: ClusterConnection): Promise<DocumentResult> {
+  const { options: settings } = await cluster.freshSnapshot();
+  const rows = Object.entries(settings).map(([name, value]) => [name, value ?? '?']);
+  const json = { schema: 'replab.settings/1', cluster: cluster.name, settings };
+  return { kind: 'document', json, text: (style) => table(['SETTING', 'VALUE'], rows, style) };
+}
+
+/** Refuses `set sync 1` and `set x 1`, and suggests `sync=1` and `put x 1`. */
+function refusePair([name = '', value, ...more]: readonly string[], known: readonly OptionSpec[]): void {
+  if (value === undefined || more.length > 0 || name.includes('=') || value.includes('=')) return;
+  const meant = known.some((option) => option.name === name)
+    ? `${name}=${value}`
+    : `put ${quoteWord(name)} ${quoteWord(value)}`;
+  const message = `${JSON.stringify(name)} does not have the form NAME=VALUE. Did you mean ${meant}?`;
+  throw new ReplabError('usage', { command: 'set', message });
+}
+
+function parseSetting(
+  word: string,
+  known: readonly OptionSpec[],
+  { name: cluster, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
+): readonly [string, string] {
+  const { mode, nodes, regions, options } = spec;
+  const split = word.indexOf('=');
+  if (split < 1)
+    throw new ReplabError('usage', {
+      command: 'set',
+      message: `${JSON.stringify(word)} does not have the form NAME=VALUE.`,
+    });
+  const [name, value] = [word.slice(0, split), word.slice(split + 1)];
+  const option = known.find((one) => one.name === name);
+  const facts = {
+    name,
+    value,
+    cluster,
+    mode,
+    ...(spec.engine === builtInEngine ? {} : { engine: spec.engine }),
+    nodes: nodes.length,
+    regions: regions === undefined ? null : formatNewRegions(regions, nodes),
+    names: known
+      .filter(({ live }) => live)
+      .map((one) => one.name)
+      .join(', '),
+  };
+  if (option === undefined) throw new ReplabError('bad-setting', facts);
+  const expected = option.check(value, nodes);
+  if (expected !== null) throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${expected}` });
+  const isFixed = option.fixedValues?.some((one) => (one === value) !== (one === options[name])) === true;
+  if (option.live && !isFixed) return [name, value];
+  if (option.changesAtStart) throw new ReplabError('setting-fixed', { ...facts, keepsData: true });
+  // The advice removes the data, so it must lead to a cluster that can start.
+  const detail = findModeOf(spec)!.findOptionsMistake({ [name]: value }, nodes, {});
+  if (detail === null) throw new ReplabError('setting-fixed', facts);
+  const needed = known.find(
+    (other) =>
+      !other.live &&
+      options[other.name] !== undefined &&
+      findModeOf(spec)!.findOptionsMistake(
+        { [other.name]: options[other.name]!, [name]: value },
+        nodes,
+        {},
+      ) === null,
+  );
+  if (needed !== undefined)
+    throw new ReplabError('setting-fixed', { ...facts, needed: `--${needed.name} ${options[needed.name]}` });
+  throw new ReplabError('usage', {
+    command: 'up',
+    message: `Only \`up\` sets ${name}, and this value needs another kind of cluster too. ${detail}`,
+  });
+}
+
+/** For `up`, which numbers its nodes without the gaps that `node rm` leaves. */
+function formatNewRegions(regions: Regions, nodes: readonly NodeId[]): string {
+  const of = Object.fromEntries(nodes.map((node, i) => [`n${i + 1}`, regions.of[node]!]));
+  return formatRegions({ ...regions, of });
+}

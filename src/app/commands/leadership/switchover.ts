@@ -1,0 +1,29 @@
+import { defineCommand } from '../command.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { completing, optional } from '../params.ts';
+import { shardOption } from '../shared/shards.ts';
+import { changeLeader } from './change-leader.ts';
+
+export const switchoverCommand = defineCommand({
+  name: 'switchover',
+  summary: 'let the leader hand over to a follower, without the loss of a write',
+  notes: [
+    'The leader holds new writes back until the follower has the rest of its log. Clients wait for some milliseconds.',
+    'replab refuses (exit 8) if no leader answers, if the follower does not receive everything, or if it cannot get the votes that `--failover quorum` asks for. `replab failover` replaces a leader that cannot hand over.',
+    '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it.',
+  ],
+  args: {
+    node: completing(
+      nodeWords,
+      optional('NODE', 'the new leader; the default is the follower with the longest log'),
+    ),
+  },
+  options: { shard: shardOption('the shard whose leader hands over (default 0)') },
+  look: () => 'status',
+  examples: [
+    { run: 'replab switchover', does: 'hand over to the best follower' },
+    { run: 'replab switchover n3', does: 'hand over to n3' },
+  ],
+  run: (context, { args, options }) =>
+    changeLeader(context, { way: 'switchover', node: args.node, shard: options.shard ?? 0, force: false }),
+});

@@ -1,0 +1,233 @@
+import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { findLosses } from '../../../cluster/client/mode-rules.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
+import type { MovedKeys } from '../../../cluster/control/message.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/single-leader/join.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { parseRate } from '../../../faults/measures.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
+import type { LostChange } from '../../../model/lost-report.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { LostView } from '../../../replication/single-leader/observer/view.ts';
+import { defineCommand, type Context, type DocumentResult } from '../command.ts';
+import { fixed, nodeWords, regionWords, type Completes } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
+import { isRestorable } from '../status/lost/later-writes.ts';
+import { tabulateLost } from '../status/lost/lost-text.ts';
+
+const actions = ['add', 'rm'];
+/** A large copy may take long. Without `--timeout`, the command gives up earlier only if the copy stands still. */
+const longestCopyMs = 3_600_000;
+
+const removableWords: Completes = {
+  kind: 'words',
+  separators: '',
+  words: (known, before) =>
+    before.includes('rm') && nodeWords.kind === 'words'
+      ? nodeWords.words(known, before).filter(({ word }) => word !== 'all')
+      : [],
+};
+import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
+
+export const nodeCommand = defineCommand({
+  name: 'node',
+  summary: 'add a node to a running cluster, or remove one for good',
+  notes: [
+    '`add` starts a node with an empty disk and the next unused name. The leader sends it a snapshot of its data at an exact position of its log, and then the entries after that position. Writes go on meanwhile. The node counts for `sync` and for majorities only when it has caught up. The command waits for that as long as the copy makes progress. If you interrupt it, the node goes on joining.',
+    '`rm` takes the node out of the members, stops it, and deletes its disk and its saved copies. It also removes a node that is down or still joining. A leader hands over first, so no acknowledged write is lost. replab refuses if `sync` or a majority needs the node.',
+    'In a leaderless cluster, a new node takes over its share of the partitions, and a removed node gives its own to the others. Meanwhile each write waits for the old and the new replicas. Fewer than w replicas of a key may be down. The removed node itself must run, because it may have the last copy of a write; `--force` gives such writes up.',
+    'If the node has kept lost writes under `--rejoin keep`, run `replab lost --restore` first. Otherwise `rm` prints them one last time (`kept` in `--json`).',
+    'Changes run one after the other. In a mode with a leader, they need one. `reset` and `down --keep` keep the changed nodes. Faults forget a removed node. During a partition, a new node joins the group of the leader.',
+    '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
+  ],
+  args: {
+    action: completing(fixed(...actions), required('ACTION', 'add or rm', parseAction)),
+    node: completing(removableWords, optional('NODE', 'rm: a node, or a selector that matches one')),
+  },
+  options: {
+    region: completing(
+      regionWords,
+      text('REGION', 'add: the region of the node; the default is that of the leader, or of the first node'),
+    ),
+    bandwidth: text(
+      'RATE',
+      'add: slow the copy down to a rate such as 1MB/s, with a `link` fault',
+      checkRate,
+    ),
+    force: flag('rm: remove a node of a leaderless cluster although it is down'),
+    background: flag('add: return as soon as the node runs'),
+  },
+  look: () => 'status',
+  goesOn: 'A new node that has started goes on joining. A removal may have taken effect.',
+  waitMs: () => longestCopyMs,
+  examples: [
+    { run: 'replab node add', does: 'add a follower, and wait until it has caught up' },
+    {
+      run: 'replab node add --bandwidth 1MB/s --background',
+      does: 'begin a slow copy that `watch` can show',
+    },
+    { run: 'replab node rm n3', does: 'remove n3 and its data' },
+    { run: 'replab node rm @leader', does: 'let the leader hand over, and remove it' },
+  ],
+  run(context, { args: { action, node }, options: { region, bandwidth, background, force } }) {
+    if (action === 'add') {
+      if (force) throw usage('--force is an option of `node rm`.');
+      if (node !== null)
+        throw usage('`node add` takes no name: the node gets the next one that was never used.');
+      return withCluster(opening(context), (cluster) =>
+        add(context, cluster, { region, bandwidth }, !background),
+      );
+    }
+    if (node === null) throw usage('`node rm` needs a node, such as n3.');
+    if (region !== null || bandwidth !== null || background)
+      throw usage('--region, --bandwidth and --background are options of `node add`.');
+    return withCluster(opening(context), (cluster) => remove(context, cluster, node, force));
+  },
+});
+
+async function add(
+  context: Context,
+  cluster: ClusterConnection,
+  asked: { readonly region: string | null; readonly bandwidth: string | null },
+  waits: boolean,
+): Promise<DocumentResult> {
+  const { name, spec } = cluster;
+  const beganMs = performance.now();
+  const answer = await cluster.request('node-add', asked, {
+    onItem: ({ progress }) => context.progress(progress),
+  });
+  const { node, nodes, region, fault, event } = answer;
+  const { hasCommonLog } = clientRules(spec);
+  const { moved } = waits
+    ? await cluster.request('node-keys', { node }, { onItem: ({ progress }) => context.progress(progress) })
+    : { moved: null };
+  if (waits && hasCommonLog) await awaitJoin(cluster, node, context);
+  const tookMs = Math.round(performance.now() - beganMs);
+  const copies = waits && hasCommonLog ? await readCopies(cluster, node, event) : null;
+  const verified = await readVerifiedLinks(cluster, event);
+  const state = waits ? `joined after ${formatDuration(tookMs)}` : 'is joining';
+  const json = { schema: 'replab.node-add/1', cluster: name, ...answer, copies, moved, verified, tookMs };
+  return {
+    kind: 'document',
+    json,
+    text: (style) =>
+      [
+        `${node}${region === null ? '' : ` in ${region}`} ${state}; the cluster has ${count(nodes.length, 'node')}`,
+        ...(copies ?? []).flatMap((copy) =>
+          describeCopy(copy).map((line) => `  ${spec.shards > 1 ? `shard ${copy.shard}  ` : ''}${line}`),
+        ),
+        ...describeMoved(moved),
+        ...(copies?.length === 0 ? ['  it needed no snapshot, only the log'] : []),
+        ...(fault === null
+          ? []
+          : [`${fault} limits copies to ${node} to ${asked.bandwidth} until you heal it`]),
+        ...describeVerifiedLinks(verified, style),
+        style.dim(`event ${event}`),
+      ].join('\n'),
+    next: waits
+      ? [`replab status -c ${name}`, `replab diff -c ${name}`]
+      : [`replab watch -c ${name}`, `replab wait -c ${name} ${hasCommonLog ? `caught-up ${node}` : 'moved'}`],
+  };
+}
+
+function describeMoved(moved: MovedKeys | null): readonly string[] {
+  if (moved === null) return [];
+  return [
+    `  ${count(moved.partitions, 'partition')} moved: ${count(moved.keys, 'key')}, ${describeBytes(moved.bytes)}`,
+  ];
+}
+
+function describeCopy({
+  from,
+  at,
+  keys,
+  bytes,
+  copyMs,
+  meanwhile,
+  backlog,
+  catchUpMs,
+}: CopyReport): readonly string[] {
+  return [
+    // A snapshot without keys may contain tables, and must not look empty.
+    `snapshot  of ${from}${at === null ? '' : ` at ${at}`}${keys === 0 || keys === null ? '' : `, ${count(keys, 'key')}`}`,
+    `copy      ${describeBytes(bytes)}${copyMs === null ? '' : ` in ${formatDuration(copyMs)}`}${meanwhile === null ? '' : `; meanwhile the log grew by ${count(meanwhile, 'entry')}`}`,
+    ...(backlog === null || catchUpMs === null
+      ? []
+      : [`backlog   ${count(backlog, 'entry')} in ${formatDuration(catchUpMs)}`]),
+  ];
+}
+
+async function remove(
+  context: Context,
+  cluster: ClusterConnection,
+  word: string,
+  force: boolean,
+): Promise<DocumentResult> {
+  const { name, spec } = cluster;
+  const before = await cluster.freshSnapshot();
+  const node = selectNode(word, before, { chance: context.chance });
+  const kept = await findKeptOnlyBy(node, before, cluster, context);
+  const answer = await cluster.request(
+    'node-rm',
+    { node, force },
+    { onItem: ({ progress }) => context.progress(progress) },
+  );
+  const losses = await findLosses(cluster, before);
+  const json = { schema: 'replab.node-rm/1', cluster: name, ...answer, lost: losses.lost, kept };
+  return {
+    kind: 'document',
+    json,
+    text: (style) =>
+      [
+        `${node} removed, with its data; the cluster has ${count(answer.nodes.length, 'node')}`,
+        ...describeMoved(answer.moved),
+        ...answer.handedOver.map(
+          ({ shard, node: heir, epoch }) =>
+            `it handed ${spec.shards > 1 ? `shard ${shard} ` : ''}over to ${heir}, which leads epoch ${epoch}`,
+        ),
+        ...answer.healed.map((fault) => `${fault.id} (${fault.text}) ended with it`),
+        ...(kept.length === 0
+          ? []
+          : [
+              style.caution(
+                `only ${node} had kept these lost writes, so \`lost --restore\` cannot write them back any more:`,
+              ),
+              tabulateLost(kept, style),
+            ]),
+        ...losses.lines.map((line) => style.caution(line)),
+        style.dim(`event ${answer.event}`),
+      ].join('\n'),
+    next: [`replab status -c ${name}`, ...losses.next],
+  };
+}
+
+/** The removal deletes these values, so the command prints them one last time. */
+async function findKeptOnlyBy(
+  node: string,
+  { lost }: Snapshot & { readonly lost?: LostView },
+  cluster: ClusterConnection,
+  context: Context,
+): Promise<readonly LostChange[]> {
+  if (lost === undefined || (lost.acknowledged ?? 0) + (lost.perhaps ?? 0) === 0) return [];
+  const { findLostWrites } = await import('../status/lost/find-lost.ts');
+  const { writes } = await findLostWrites(cluster, (line) => context.progress(line));
+  return writes.filter((write) => isRestorable(write) && write.nodes.join() === node);
+}
+
+function parseAction(word: string): string {
+  if (actions.includes(word)) return word;
+  throw word === 'remove' ? new UsageError('add or rm', actions, 'rm') : notOneOf(actions);
+}
+
+function checkRate(rate: string): string {
+  if (parseRate(rate) === null) throw new UsageError('a rate from 1KB/s to 10GB/s, such as 1MB/s');
+  return rate;
+}
+
+function usage(message: string): ReplabError {
+  return new ReplabError('usage', { command: 'node', message });
+}

@@ -1,0 +1,18 @@
+import { nodeActionCommand } from './node-action.ts';
+import { lasting } from '../params.ts';
+
+export const pauseCommand = nodeActionCommand({
+  action: 'pause',
+  summary: 'freeze nodes (SIGSTOP): their connections stay open, but they do nothing',
+  notes: ['Nothing is lost: requests to a paused node wait, and the node executes them after `resume`.'],
+  options: { for: lasting('resume the nodes by itself after this time') },
+  params: ({ for: forMs }) => (typeof forMs === 'number' ? { forMs } : {}),
+  examples: [
+    { run: 'replab pause n2', does: 'freeze one node' },
+    { run: 'replab pause @leader --for 2s', does: 'freeze the leader for two seconds' },
+  ],
+  ofRunning: true,
+  done: 'paused',
+  already: 'was already paused',
+  next: ({ name }, nodes) => [`replab resume -c ${name} ${nodes.join(',')}`],
+});

@@ -1,0 +1,58 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { requireTables } from '../../../cluster/client/sql.ts';
+import { builtInEngine } from '../../../cluster/engines/engines.ts';
+import { defineCommand } from '../command.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, required } from '../params.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+export const skipCommand = defineCommand({
+  name: 'skip',
+  summary: 'let a halted follower go on after the entry that it cannot apply',
+  notes: [
+    'The follower leaves out the whole entry, so its data can differ from those of the leader from then on. It may halt again at a later entry. To get equal data instead, give the node an empty disk: `replab kill NODE --wipe`, then `replab start NODE`.',
+    'A follower of a wal log cannot skip, because later pages build on the missing ones. If the node has not halted, nothing changes.',
+    'On a real engine, the node leaves out one transaction. With several leaders, each node that has halted needs a `skip` of its own.',
+    '`--json`: `skipped` is the position of the entry (on a real engine: `from` and its source), and `reason` says why the node had halted. `halted` is null unless the node has halted again.',
+  ],
+  args: { node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
+  options: {},
+  look: () => 'status',
+  examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
+  run: (context, { args }) =>
+    withCluster(opening(context), async (cluster) => {
+      const isBuiltIn = cluster.spec.engine === builtInEngine;
+      if (isBuiltIn) requireTables(cluster, '`skip`');
+      const node = selectNode(args.node, await cluster.freshSnapshot(), context);
+      const answer = await cluster.request('skip', { node });
+      const { skipped, reason, halted, event } = answer;
+      const json = { schema: 'replab.skip/1', cluster: cluster.name, node, ...answer };
+      if (skipped === null)
+        return { kind: 'document', json, text: () => `${node} has not halted, so nothing changed` };
+      return {
+        kind: 'document',
+        json,
+        text: (style) =>
+          [
+            `${node} left out ${isBuiltIn ? 'the entry' : 'a transaction'} ${skipped}: ${escapeControls(reason!)}`,
+            ...(isBuiltIn
+              ? [
+                  style.caution(
+                    `${node} lacks the changes of this entry, so its data can differ from the leader's; if ${node} becomes the leader, they are lost`,
+                  ),
+                  `to get a correct copy instead: \`replab kill ${node} --wipe\`, then \`replab start ${node}\``,
+                ]
+              : [
+                  style.caution(
+                    `${node} lacks all changes of this transaction, so its data can differ from those of other nodes`,
+                  ),
+                ]),
+            ...(halted === null ? [] : [style.bad(`then it ${escapeControls(halted)}`)]),
+            style.dim(`event ${event}`),
+          ].join('\n'),
+        next: [`replab ${halted === null ? 'diff' : 'status'} -c ${cluster.name}`],
+      };
+    }),
+});

@@ -1,0 +1,72 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { readHave, withOwnLeaders } from '../../../cluster/client/multi-leader/view.ts';
+import { count } from '../../../lib/text.ts';
+import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
+import type { Context, DocumentResult } from '../command.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, required } from '../params.ts';
+import { changeList } from '../shared/change-list.ts';
+import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
+
+export const regionArgs = {
+  region: completing(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),
+};
+
+export function switchRegion(
+  context: Context,
+  word: string,
+  state: 'offline' | 'online',
+): Promise<DocumentResult> {
+  return withCluster(opening(context), async (cluster) => {
+    const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'offline nodes');
+    const region = selectRegion(word, snapshot, context);
+    const isOwn = (item: string): boolean => item === region.name || region.nodes.includes(item);
+    const answer = await changeList(
+      cluster,
+      'offline',
+      (items) => {
+        if (state === 'online') return items.filter((item) => !isOwn(item));
+        return items.some(isOwn) ? items : [...items, region.name];
+      },
+      context,
+    );
+    const haveOf = (isInside: boolean): VersionVector =>
+      snapshot.nodes
+        .filter(({ id }) => isOwn(id) === isInside)
+        .map(readHave)
+        .reduce(joinClocks, []);
+    const backlog =
+      region.leader === null
+        ? null
+        : {
+            toSend: countLacking(haveOf(false), haveOf(true)),
+            toReceive: countLacking(haveOf(true), haveOf(false)),
+          };
+    const work =
+      state === 'online' && backlog !== null
+        ? `: it has ${count(backlog.toSend, 'change')} to send, and ${backlog.toReceive} to receive`
+        : '';
+    const { name } = cluster;
+    const json = {
+      schema: `replab.${state}/1`,
+      cluster: name,
+      ...answer,
+      region: region.name,
+      nodes: region.nodes,
+      backlog,
+    };
+    return {
+      kind: 'document',
+      json,
+      text: (style) =>
+        `${nameRegion(region)} ${answer.changed ? `is ${state}${work}` : `was already ${state}`}\n${style.dim(`event ${answer.event}`)}`,
+      next:
+        state === 'online'
+          ? [`replab wait -c ${name} converged`, `replab conflicts -c ${name}`]
+          : [
+              `replab put -c ${name} x 1 --at ${region.leader ?? region.nodes[0]}`,
+              `replab online -c ${name} ${region.name}`,
+            ],
+    };
+  });
+}

@@ -1,0 +1,114 @@
+import { closeSync, constants, createReadStream, fstatSync, openSync } from 'node:fs';
+import { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import { isatty, ReadStream } from 'node:tty';
+import { explainReadError, ReplabError } from '../../../cluster/control/errors.ts';
+import { decodeUserText, tooLarge } from '../../../cluster/control/user-files.ts';
+import type { DecodeOptions } from '../../../lib/decode-file.ts';
+import type { InputLimit } from '../../../lib/input-limits.ts';
+import { describeRepeatedField, hasRepeatedField } from '../../../lib/repeated-fields.ts';
+import type { Context } from '../command.ts';
+
+type Reader = Pick<Context, 'signal' | 'stdin'>;
+
+/** Reads the text of a file, or of standard input for `-`. */
+export async function readText(
+  context: Reader,
+  path: string,
+  limit: InputLimit,
+  options: DecodeOptions = {},
+): Promise<string> {
+  return decodeUserText(await readInput(context, path, limit), nameInput(path), options);
+}
+
+/** Like `readText`, but only for a file. Throws the system's error if the file cannot be read. */
+export async function readTextFile(
+  context: Pick<Context, 'signal'>,
+  path: string,
+  limit: InputLimit,
+): Promise<string> {
+  return decodeUserText(await readInputFile(context, path, limit), path);
+}
+
+export function nameInput(path: string): string {
+  return path === '-' ? 'Standard input' : path;
+}
+
+export async function readStandardInput(limit: InputLimit): Promise<Buffer> {
+  checkKnownSize(0, '-', limit);
+  return await readWhole(process.stdin, '-', limit);
+}
+
+/** Reads the bytes of a whole file, or all of standard input for `-`. */
+export async function readInput(context: Reader, path: string, limit: InputLimit): Promise<Buffer> {
+  if (path === '-') return await context.stdin(limit);
+  try {
+    return await readInputFile(context, path, limit);
+  } catch (error) {
+    if (error instanceof ReplabError) throw error;
+    const code = (error as NodeJS.ErrnoException).code ?? 'unknown error';
+    throw new ReplabError('usage', {
+      message: `${path} cannot be read: ${code}. ${explainReadError(error)}`,
+    });
+  }
+}
+
+async function readInputFile(
+  { signal }: Pick<Context, 'signal'>,
+  path: string,
+  limit: InputLimit,
+): Promise<Buffer> {
+  const stream = openInput(path, limit);
+  const end = (): void => void stream.destroy(signal.reason as Error);
+  signal.addEventListener('abort', end, { once: true });
+  try {
+    signal.throwIfAborted();
+    return await readWhole(stream, path, limit);
+  } finally {
+    signal.removeEventListener('abort', end);
+    stream.destroy();
+  }
+}
+
+function checkKnownSize(fd: number, path: string, limit: InputLimit): void {
+  const file = fstatSync(fd);
+  if (file.isFile() && file.size > limit.bytes) throw tooLarge(nameInput(path), limit);
+}
+
+async function readWhole(stream: Readable, path: string, limit: InputLimit): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
+    length += chunk.length;
+    if (length > limit.bytes) throw tooLarge(nameInput(path), limit);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks, length);
+}
+
+/**
+ * A pipe or a terminal may stay silent for ever. Node.js reads files in threads, and the process cannot end while one
+ * of them waits. So pipes and terminals are read like sockets, which can be closed at any time.
+ */
+function openInput(path: string, limit: InputLimit): Readable {
+  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    checkKnownSize(fd, path, limit);
+    if (isatty(fd)) return new ReadStream(fd);
+    if (fstatSync(fd).isFIFO()) return new Socket({ fd, readable: true, writable: false });
+    return createReadStream(path, { fd });
+  } catch (error) {
+    closeSync(fd);
+    throw error;
+  }
+}
+
+/** `value` is the parsed `json`. The releases accept a repeated field, so it is no error. */
+export function warnOfRepeatedField(
+  context: Pick<Context, 'announce'>,
+  subject: string,
+  json: string,
+  value: unknown,
+): void {
+  if (hasRepeatedField(json, value)) context.announce(describeRepeatedField(subject));
+}

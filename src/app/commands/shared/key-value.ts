@@ -1,0 +1,294 @@
+import { openCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine } from '../../../cluster/client/engines/drivers.ts';
+import {
+  historyValues,
+  ManualHistory,
+  type RecordedEnd,
+  type RecordedOp,
+} from '../../../cluster/client/manual-history.ts';
+import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { openSession } from '../../../cluster/client/session.ts';
+import { keptGuarantees } from '../../../cluster/client/session/guarantees.ts';
+import type { Lost, Session, SessionWrite } from '../../../cluster/client/session/contract.ts';
+import type { HeldIdentity, IdentityRecord } from '../../../cluster/client/session/identity.ts';
+import { samePosition, zeroPosition } from '../../../replication/position.ts';
+import type { PositionView } from '../../../replication/position-view.ts';
+import { viewAnswerPlace } from './answer-place.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { explained } from '../../../cluster/client/explain.ts';
+import { shardOfOp, siblingsIn } from '../../../cluster/client/speech.ts';
+import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
+import { ReplabError, toReplabError } from '../../../cluster/control/errors.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
+import { regionOf } from '../../../model/regions.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { WriteOp } from '../../../replication/request.ts';
+import { formatPlace } from '../../../replication/token.ts';
+import { count } from '../../../lib/text.ts';
+import type { Context } from '../command.ts';
+import { describeHolders, holderFields, type HolderFields } from './holders.ts';
+import { opening } from './opening.ts';
+import { refuseReplicaOptions } from './replica-options.ts';
+import { nodeWords, regionWords } from './completes.ts';
+import { completing, text } from '../params.ts';
+import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
+import type { Style } from '../style.ts';
+
+/** `--region`, an option of all commands on keys. */
+export const regionOption = completing(
+  regionWords,
+  text(
+    'NAME',
+    'the region of the client, which decides how long its messages take; without it, there is no distance',
+  ),
+);
+
+/** The options of every write. */
+export const writeOptions = {
+  at: completing(nodeWords, text('NODE', 'send the write only to this node, and to no other if it refuses')),
+  region: regionOption,
+  ...sessionOptions,
+};
+
+export interface SessionInput extends SessionWords {
+  readonly region: string | null;
+}
+
+/** The user of a command on keys: the session, and the cluster's history of single commands. */
+export interface User {
+  readonly session: Session;
+  readonly history: ManualHistory;
+  readonly cluster: ClusterConnection;
+}
+
+/**
+ * Opens the session of the user in `--as`, or an anonymous one, for one operation. The session of a named user is saved
+ * for the next command.
+ */
+export async function withUser<T>(
+  context: Context,
+  input: SessionInput,
+  use: (user: User) => Promise<T>,
+): Promise<T> {
+  const { as } = input;
+  const asked = guaranteesIn(input);
+  const showEpoch = showsEpoch(input);
+  const cluster = await openCluster(opening(context));
+  const held = as === null ? null : await holdUser(as, cluster, context.timeoutMs);
+  try {
+    const { dir, spec } = cluster;
+    const history = new ManualHistory({
+      dir,
+      nodes: spec.nodes,
+      life: cluster.life(),
+      rules: modeRules(spec),
+      as,
+      process: takeProcess(held),
+    });
+    const session = openSession(cluster, {
+      as,
+      guarantees: keptGuarantees(asked, cluster, input.guarantee === null),
+      showEpoch,
+      region: input.region,
+      waitMs: input.wait,
+      state: held?.record?.state ?? null,
+      chance: context.chance,
+      keep: (state, done) => {
+        if (held !== null)
+          keepUser(held, { state, process: done ? history.process : null }, { cluster, done });
+      },
+    });
+    try {
+      if (input.token !== null) session.learn(await tokenIn(context, input.token, cluster));
+      return await use({ session, history, cluster });
+    } catch (error) {
+      throw await explained(error, cluster, placeIn(cluster, input.region));
+    } finally {
+      session.close();
+    }
+  } finally {
+    held?.release();
+    cluster.close();
+  }
+}
+
+/**
+ * Imports the code only for a named user: the lock on a session uses SQLite, which other commands should not have to
+ * load.
+ */
+async function holdUser(as: string, cluster: ClusterConnection, withinMs: number): Promise<HeldIdentity> {
+  const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
+  return holdIdentity({ cluster, as, withinMs });
+}
+
+/**
+ * Takes the process number of the user in the history, until the operation has ended. If this command is killed, its
+ * operation stays open in the history, and a process does only one operation at a time. So the next command must not
+ * use the same number. Null: a new number.
+ */
+function takeProcess(held: HeldIdentity | null): number | null {
+  if (held?.record == null) return null;
+  const { process, state } = held.record;
+  try {
+    held.keep({ state, process: null });
+    return process;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Saves the session. If that fails after the operation was done, the error is `not-saved`, because the operation stays
+ * done.
+ */
+function keepUser(
+  held: HeldIdentity,
+  record: IdentityRecord,
+  { cluster, done }: { readonly cluster: ClusterConnection; readonly done: boolean },
+): void {
+  try {
+    held.keep(record);
+  } catch (error) {
+    if (!done) throw error;
+    const { detail } = toReplabError(error).facts;
+    throw new ReplabError('not-saved', { cluster: cluster.name, name: 'a session', detail: detail ?? null });
+  }
+}
+
+export interface Written {
+  readonly cluster: string;
+  readonly answered: SessionWrite;
+  /** The fields that `--json` shows for every write. */
+  readonly json: HolderFields & {
+    readonly cluster: string;
+    readonly node: NodeId;
+    readonly shard: number;
+    readonly at: PositionView | null;
+    readonly copies: number;
+    readonly of: number;
+    readonly as: string | null;
+    /** The number of the write in its session, which is its idempotency key. Real engines have none. */
+    readonly seq: number | null;
+    readonly lost: readonly Lost[];
+  };
+  /**
+   * `1@n1/3, on 2 of 3 nodes`, or `confirmed by 2 of 3 replicas` if there is no leader. If nothing was written, it is
+   * `nothing changed`.
+   */
+  readonly place: string;
+  /** Whether a deletion left values that its user had not read; null in a mode where that cannot happen. */
+  readonly hasOthers: boolean | null;
+  /** The key keeps a newer value than this write, so the write is already lost. */
+  readonly isOverruled: boolean;
+}
+
+export interface WriteInput extends SessionInput {
+  readonly at: string | null;
+  readonly w?: string | null;
+}
+
+/**
+ * Writes keys, and records the write as `recorded` in the history. If the write takes long, the progress line names the
+ * nodes that it waits for.
+ */
+export async function writeKeys(
+  context: Context,
+  op: WriteOp,
+  recorded: RecordedOp,
+  input: WriteInput,
+  ended: (done: SessionWrite) => RecordedEnd['type'] = () => 'ok',
+): Promise<Written> {
+  return withUser(context, input, async ({ session, history, cluster }) => {
+    refuseReplicaOptions({ w: input.w }, cluster);
+    const rules = modeRules(cluster.spec);
+    const { replicas: of } = rules;
+    const hasWriter = (rules.writer ?? rules.regional) !== undefined;
+    const shard = shardOfOp(op, cluster.spec.shards);
+    const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
+    const region = at === null ? input.region : null;
+    // This comes first, because a failed question must not turn an acknowledged write into an error.
+    const outage =
+      region === null ? null : rules.regional?.describeOutage(await cluster.recentSnapshot(), region);
+    const awaited = at ?? `the ${rules.writer?.noun ?? 'replicas'}`;
+    context.progress(`waiting for ${awaited} to acknowledge the write`);
+    const parts = typeof input.w === 'string' ? { level: input.w } : {};
+    const write = () => session.write(op, { at, withinMs: context.timeoutMs, parts });
+    const answered = await history.record(recorded, write, (done) => ({
+      type: ended(done),
+      value: historyValues(siblingsIn(done)) ?? recorded.value,
+      node: done.node,
+      at: formatPlace(done.shard, done.at),
+    }));
+    const position = viewAnswerPlace(cluster, answered.at);
+    const { node, copies, lost } = answered;
+    const holders = holderFields(answered, cluster.spec);
+    const seq = session.as === null || isOnRealEngine(cluster.spec) ? null : answered.seq;
+    const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
+    const why =
+      typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
+    return {
+      cluster: cluster.name,
+      answered,
+      json: {
+        cluster: cluster.name,
+        node,
+        shard,
+        at: position,
+        copies,
+        of,
+        as: session.as,
+        seq,
+        lost,
+        ...holders,
+      },
+      // Without a leader, the deletion of a key that no replica knows writes nothing.
+      place:
+        op.kind === 'del' && !isOnRealEngine(cluster.spec) && samePosition(answered.at, zeroPosition)
+          ? 'nothing changed'
+          : `${nameWrite(cluster, answered)}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
+      hasOthers: rules.leavesValues?.(op, answered) ?? null,
+      isOverruled: rules.isOverruled(cluster.spec, op, answered),
+    };
+  });
+}
+
+/** The position of a write. Real engines without a common log give none, so the node stands for it. */
+export function nameWrite(
+  cluster: ClusterConnection,
+  { at, node }: Pick<SessionWrite, 'at' | 'node'>,
+): string {
+  return viewAnswerPlace(cluster, at)?.text ?? node;
+}
+
+/** A note about the writes that the session had seen and that the cluster has lost. */
+export function lostNote(lost: readonly Lost[]): string {
+  return lost
+    .map(
+      ({ token, forkedAt, perhaps }) =>
+        `the cluster ${perhaps ? 'may have lost' : 'lost'} the write ${token}, which this session had seen: the log has other entries after ${forkedAt}`,
+    )
+    .join('; ');
+}
+
+/**
+ * For a role such as `@leader`, this asks the nodes, and the role in the shard of the key counts. For the name of a
+ * node, any snapshot is enough.
+ */
+export async function nodeNamed(
+  selector: string,
+  cluster: ClusterConnection,
+  shard: number,
+  { chance }: Context,
+): Promise<NodeId> {
+  const snapshot = await snapshotFor(selector, cluster);
+  return selectNode(selector, shardFor(selector, snapshot, shard), { chance });
+}
+
+/** The command line that shows a key. */
+export function lookAt(key: string): string {
+  return `get ${key.startsWith('-') ? '-- ' : ''}${quoteWord(key)}`;
+}
+
+export function writtenText(place: string, style: Style): string {
+  return `${style.good('ok')} ${place}`;
+}

@@ -1,0 +1,55 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { explainReadError, ReplabError } from '../../../cluster/control/errors.ts';
+import { decodeFile } from '../../../lib/decode-file.ts';
+import { inputLimits } from '../../../lib/input-limits.ts';
+import { ownFile } from './own-files.ts';
+
+/** The lab with which new users should begin. */
+export const firstLab = 'leader-follower';
+
+/** The folder of the labs that come with replab. */
+export function ownLabs(): string {
+  return ownFile('labs');
+}
+
+/** Names of the labs in a folder. Throws `no-labs` when it cannot be read. */
+export function labNames(dir: string): readonly string[] {
+  // `notes.md` lists the topics of a course, unless a lab has this name.
+  const others = isLab(findLabFile(dir, 'notes')) ? ['README'] : ['README', 'notes'];
+  try {
+    const names = readdirSync(dir).flatMap((file) => /^(.*)\.md$/is.exec(file)?.[1] ?? []);
+    return [...new Set(names)].filter((name) => !others.includes(name)).toSorted();
+  } catch (error) {
+    throw new ReplabError('no-labs', { dir, detail: explainReadError(error) });
+  }
+}
+
+/** The path of a lab in a folder, in whichever case its extension is. The file may not exist. */
+export function findLabFile(dir: string, name: string): string {
+  const paths = ['md', 'MD', 'Md', 'mD'].map((extension) => join(dir, `${name}.${extension}`));
+  return paths.find((path) => existsSync(path)) ?? paths[0]!;
+}
+
+/**
+ * Names of the labs in the current folder. Names that replab's own labs also have are left out, because they mean those
+ * labs.
+ */
+export function labsHere(): readonly string[] {
+  const taken = labNames(ownLabs());
+  return labNames('.').filter((name) => !taken.includes(name) && isLab(findLabFile('.', name)));
+}
+
+/** A Markdown file is a lab if it has a `replab` block. */
+export function isLab(path: string): boolean {
+  try {
+    const file = statSync(path);
+    if (!file.isFile() || file.size > inputLimits.lab.bytes) return false;
+    const bytes = readFileSync(path);
+    const read = decodeFile(bytes);
+    // A lab in a wrong encoding counts too, so that the list can say what is wrong with it.
+    return ('text' in read ? read.text : bytes).includes('\n```replab');
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,45 @@
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { builtInEngine, findModeOf, type EngineAndMode } from '../../../cluster/engines/engines.ts';
+import type { ModePreset } from '../../../replication/mode.ts';
+import { replicationModes } from '../../../replication/modes.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import { fixed } from './completes.ts';
+import { completing, parseWordOf, text } from '../params.ts';
+
+const presets = replicationModes.flatMap((mode) => mode.presets);
+const names = presets.map(({ name }) => name);
+
+/** `--preset`, an option of `up` and `set`. */
+export const presetOption = completing(
+  fixed(...names),
+  text(
+    'NAME',
+    `several settings at once: ${names.join(', ')}; a setting that you name wins`,
+    parseWordOf(...names),
+  ),
+);
+
+export const modePresetNotes: readonly string[] = presets.map(
+  (preset) => `\`--preset ${preset.name}\` stands for ${formatPreset(preset)}: ${preset.summary}.`,
+);
+
+/** `failover=quorum sync=majority`. */
+export function formatPreset({ settings }: ModePreset): string {
+  return Object.entries(settings)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(' ');
+}
+
+/** The settings of the mode's preset with this name; none without a name. */
+export function expandPreset(name: string | null, cluster: EngineAndMode, command: string): ModeOptions {
+  if (name === null) return {};
+  const mode = findModeOf(cluster)!;
+  const preset = mode.presets.find((one) => one.name === name);
+  if (preset !== undefined) return preset.settings;
+  const own = mode.presets.map((one) => one.name).join(', ') || 'none';
+  const message =
+    cluster.engine === builtInEngine
+      ? `The mode ${mode.name} has no preset ${JSON.stringify(name)}; it has ${own}.`
+      : `The engine ${cluster.engine} has no preset ${JSON.stringify(name)} in the mode ${mode.name}; it has ${own}. \`replab engines ${cluster.engine}\` lists its settings.`;
+  throw new ReplabError('usage', { command, message });
+}

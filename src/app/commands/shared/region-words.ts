@@ -1,0 +1,35 @@
+import { regionOfNode, type RegionsSnapshot } from '../../../cluster/client/multi-leader/view.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
+import { isNodeId, nodeList } from '../../../replication/node-id.ts';
+import type { Context } from '../command.ts';
+import { nodeWords, regionWords, type Completes } from './completes.ts';
+
+export const regionOrNodeWords: Completes = {
+  kind: 'words',
+  separators: '',
+  words: (known, before) =>
+    [regionWords, nodeWords]
+      .flatMap((one) => (one.kind === 'words' ? one.words(known, before) : []))
+      .filter(({ word }) => word !== 'all'),
+};
+
+/** The region that a word names: by its name, by one of its nodes, or by a selector. */
+export function selectRegion(word: string, snapshot: RegionsSnapshot, context: Context): RegionView {
+  const { cluster, regions } = snapshot;
+  if (isNodeId(word) || word.startsWith('@'))
+    return regionOfNode(snapshot, selectNode(word, snapshot, context));
+  const found = regions.find(({ name }) => name === word);
+  if (found !== undefined) return found;
+  throw new ReplabError('no-such-region', {
+    cluster,
+    region: word,
+    regions: regions.map(({ name }) => name).join(', '),
+  });
+}
+
+/** `eu (n1 and n2)`, or `n3` if the node is a region of its own. */
+export function nameRegion({ name, nodes }: RegionView): string {
+  return name === nodes[0] ? name : `${name} (${nodeList(nodes)})`;
+}

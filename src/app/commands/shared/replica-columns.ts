@@ -1,0 +1,51 @@
+import { type EngineAndMode, findModeOf } from '../../../cluster/engines/engines.ts';
+import type { NodeView } from '../../../model/snapshot.ts';
+import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../../replication/observer.ts';
+
+export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaField, 'lasts'> {
+  /** `?` while the node does not answer. */
+  cell(node: NodeView): Cell;
+}
+
+/** The columns that tables of a mode's replicas have. */
+export function columnsOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
+  return fieldsOf(cluster).flatMap(inTables);
+}
+
+/** The columns of the live screen. */
+export function screenColumnsOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
+  return fieldsOf(cluster).flatMap((field) => {
+    const { screen } = field;
+    return screen === undefined ? inTables(field) : screen.map((column) => columnOf(field, column));
+  });
+}
+
+/** All fields that can be shown for one replica. */
+export function shownReplicaOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
+  return fieldsOf(cluster).flatMap((field) => {
+    const { cell, name, title = name } = field;
+    return cell === undefined ? [] : [columnOf(field, { title: title.toLowerCase(), cell })];
+  });
+}
+
+function fieldsOf(cluster: EngineAndMode): readonly ReplicaField[] {
+  return findModeOf(cluster)?.fields.replica ?? [];
+}
+
+function inTables(field: ReplicaField): readonly ReplicaColumn[] {
+  const { title, means, cell } = field;
+  if (title === undefined || cell === undefined) return [];
+  return [columnOf(field, { title, ...(means && { means }), cell })];
+}
+
+function columnOf({ lasts }: ReplicaField, column: ScreenColumn): ReplicaColumn {
+  const cell = (node: NodeView): Cell => {
+    const facts: ShownReplica = { ...node };
+    return node.role === null ? '?' : column.cell(facts);
+  };
+  return { ...column, ...(lasts && { lasts }), cell };
+}
+
+export function textOfCell(cell: Cell): string {
+  return typeof cell === 'string' ? cell : cell.text;
+}

@@ -1,0 +1,62 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { findModeOf } from '../../../cluster/engines/engines.ts';
+import { levelForm, levelOf, levelsText, levelWords } from '../../../replication/levels.ts';
+import { replicationModes } from '../../../replication/modes.ts';
+import type { Accepted } from '../../../replication/accepted.ts';
+import type { Option } from '../command.ts';
+import { nodeWords, ofPlaceholder } from './completes.ts';
+import { completing, flag, text, UsageError } from '../params.ts';
+
+function levelOption(summary: string): Option<string | null> {
+  return completing(
+    ofPlaceholder(levelForm)!,
+    text(levelForm, `${summary} (${modesWith('level')})`, parseLevel),
+  );
+}
+
+function parseLevel(word: string): string {
+  if (levelOf(word, 1) !== null) return word;
+  throw new UsageError(levelsText, levelWords);
+}
+
+/** The modes that understand this part of a request, for help. */
+function modesWith(part: Accepted['parts'][number]): string {
+  return replicationModes
+    .filter(({ accepted }) => accepted.parts.includes(part))
+    .map(({ name }) => name)
+    .join(', ');
+}
+
+/** `--w`, an option for writes of one key. */
+export const writeLevel = levelOption('how many replicas must have the write before it is acknowledged');
+
+/** The options that choose the replicas for a read. */
+export const replicaOptions = {
+  r: levelOption('how many replicas must answer'),
+  replicas: completing(
+    nodeWords,
+    text(
+      'NODE,…',
+      `read only these replicas of the key, and wait for all of them unless there is --r (${modesWith('replicas')})`,
+    ),
+  ),
+  all: flag(`show the versions that each replica has (${modesWith('replicas')})`),
+};
+
+/** Throws `unsupported` if one of these options was given, and the mode of the cluster does not have them. */
+export function refuseReplicaOptions(
+  given: Readonly<Record<string, unknown>>,
+  { name: cluster, spec }: ClusterConnection,
+): void {
+  const isLeftOut = (value: unknown): boolean => value === undefined || value === null || value === false;
+  const option = Object.keys(given).find((name) => !isLeftOut(given[name]));
+  if (option === undefined || findModeOf(spec)?.accepted.parts.includes('level') === true) return;
+  const hasSync = findModeOf(spec)!.options.some(({ name }) => name === 'sync');
+  const instead =
+    option === 'w'
+      ? `${hasSync ? 'the setting `sync`' : 'the mode'} says how many nodes a write waits for`
+      : 'one node answers a read, and `--read` says which one';
+  const detail = `The mode ${spec.mode} has no option \`--${option}\`: ${instead}`;
+  throw new ReplabError('unsupported', { cluster, detail, advice: `Leave out \`--${option}\`.` });
+}

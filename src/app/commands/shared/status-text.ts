@@ -1,0 +1,134 @@
+import { findModeOf, findRealEngine } from '../../../cluster/engines/engines.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { clientAt } from '../../../model/place.ts';
+import { eachShard, shardCount } from '../../../model/shard-view.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import { fold } from '../../../lib/fold.ts';
+import { count } from '../../../lib/text.ts';
+import { faultTable } from './fault-text.ts';
+import { columnsOf } from './replica-columns.ts';
+import { isReplaced, leads } from './replica-state.ts';
+import type { Style } from '../style.ts';
+import { table, type TableCell } from './table.ts';
+import { verdictLine } from './verdict.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+/** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
+export function statusText(snapshot: Snapshot, style: Style, columns = Infinity): string {
+  const folded = (line: string): string => fold(escapeControls(line), columns).join('\n');
+  const about = [aboutLine(snapshot), ...distanceLine(snapshot), ...addressLine(snapshot)];
+  const parts = [
+    [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
+    nodeTable(snapshot, style),
+  ];
+  const past = findModeOf(snapshot)?.fields.recount?.(snapshot) ?? [];
+  if (past.length > 0) parts.push(past.map(folded).join('\n'));
+  const { notes } = snapshot.health;
+  if (notes.length > 0) parts.push(notes.map((line) => style.caution(folded(line))).join('\n'));
+  const burdens = snapshot.nodes.flatMap(burdenLine);
+  if (burdens.length > 0) parts.push(burdens.join('\n'));
+  if (snapshot.faults.length > 0) parts.push(faultTable(snapshot.faults, snapshot.tMs, style));
+  return parts.join('\n\n');
+}
+
+/** The clock error of a node, and the requests that wait there. Empty if there are none. */
+function burdenLine({ id, clockErrorMs, waiting }: NodeView): readonly string[] {
+  const error = clockErrorMs ?? 0;
+  const off = `clock ${formatDuration(Math.abs(error))} ${error > 0 ? 'ahead' : 'behind'}`;
+  const { requests, oldestMs } = waiting;
+  const words = [
+    ...(error === 0 ? [] : [off]),
+    ...((requests ?? 0) === 0
+      ? []
+      : [`${count(requests!, 'request')} waiting, the first for ${formatDuration(oldestMs!)}`]),
+  ];
+  return words.length === 0 ? [] : [`${id}  ${words.join(', ')}`];
+}
+
+function aboutLine(snapshot: Snapshot): string {
+  const { mode, nodes, options, tMs, divergence, events } = snapshot;
+  const shards = shardCount(snapshot);
+  const engine = findRealEngine(snapshot.engine);
+  return [
+    ...(engine === null ? [] : [engine.title]),
+    mode,
+    count(nodes.length, 'node'),
+    ...(shards === 1 ? [] : [count(shards, 'shard')]),
+    ...(findModeOf(snapshot)?.fields.briefOptions?.(options) ?? []),
+    `up ${upTime(tMs)}`,
+    // The verdict already names the nodes that are behind.
+    ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
+    `event ${events}`,
+  ].join(' · ');
+}
+
+/** `cluster address 127.0.0.1:41000`. Only `--json` has the addresses for clients in regions. */
+function addressLine({ address, addresses }: Snapshot): readonly string[] {
+  if (address !== null) return [`cluster address ${address}`];
+  const each = addresses
+    .filter(({ region }) => region === null)
+    .map((one) => `shard ${one.shard} ${one.address}`);
+  return each.length === 0 ? [] : [`cluster addresses: ${each.join(', ')}`];
+}
+
+/** `round trips: us-eu 80ms, us-ap 216ms`; nothing without regions. */
+function distanceLine({ nodes, links }: Snapshot): readonly string[] {
+  const regions = Object.keys(nodes[0]?.address.clientAt ?? {});
+  const oneWay = (from: string, to: string): number | null => {
+    const there = nodes.find(({ region }) => region === to)?.id;
+    return links.find((link) => link.from === clientAt(from) && link.to === there)?.latencyMs ?? null;
+  };
+  const words = regions.flatMap((a, i) =>
+    regions.slice(i + 1).flatMap((b) => {
+      const ms = oneWay(a, b) ?? oneWay(b, a);
+      return ms === null ? [] : [`${a}-${b} ${formatDuration(2 * ms)}`];
+    }),
+  );
+  return words.length === 0 ? [] : [`round trips: ${words.join(', ')}`];
+}
+
+/** The time is rounded to seconds, because users do not need the age of a cluster in milliseconds. */
+function upTime(tMs: number): string {
+  return formatDuration(Math.max(1, Math.round(tMs / 1000)) * 1000);
+}
+
+function nodeTable(snapshot: Snapshot, style: Style): string {
+  const placed = snapshot.nodes.some(({ region }) => region !== null);
+  const shards = eachShard(snapshot);
+  const sharded = shards.length > 1;
+  const replicas = snapshot.nodes.flatMap((_, i) =>
+    shards.map((shard) => ({ shard, node: shard.nodes[i]! })),
+  );
+  const columns = columnsOf(snapshot);
+  const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
+  const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), 'KEYS', 'PORT'];
+  const rows = replicas.map(({ shard, node }, i): TableCell[] => [
+    { text: node.id, paint: 'bold' },
+    ...(placed ? [node.region ?? '-'] : []),
+    ...(sharded ? [String(i % shards.length)] : []),
+    stateCell(node, shard),
+    ...columns.map(({ cell }) => cell(node)),
+    node.keys === null ? '?' : String(node.keys),
+    portOf(node),
+  ]);
+  return table(titles, rows, style, [titles.length - 2, titles.length - 1]);
+}
+
+/** The port of the node for Redis clients. */
+function portOf({ address }: NodeView): string {
+  return address.client === null ? '-' : address.client.slice(address.client.lastIndexOf(':') + 1);
+}
+
+/** The role of a node that works normally, or else its problem. */
+function stateCell(node: NodeView, shard: Snapshot): TableCell {
+  const { state, role, stopped, troubles, busyMs } = node;
+  if (state !== 'running')
+    return { text: state, paint: state === 'killed' || state === 'stopped' ? 'bad' : 'caution' };
+  if (node.probeError != null) return { text: 'error', paint: 'caution' };
+  if (role === null) return { text: `silent ${formatDuration(busyMs)}`, paint: 'caution' };
+  if (stopped !== null) return { text: 'halted', paint: 'bad' };
+  if (leads(node, shard)) return { text: role, paint: 'good' };
+  if (isReplaced(node, shard)) return { text: role, paint: 'bad' };
+  const [trouble] = troubles ?? [];
+  return trouble === undefined ? role : { text: trouble, paint: 'caution' };
+}

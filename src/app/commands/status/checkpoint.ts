@@ -1,0 +1,117 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { tryReading } from '../../../cluster/client/node-reader.ts';
+import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { requireTables } from '../../../cluster/client/sql.ts';
+import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { positionView } from '../../../replication/position-view.ts';
+import { formatPosition, samePosition } from '../../../replication/position.ts';
+import type { Checkpoint } from '../../../replication/store.ts';
+import { defineCommand } from '../command.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, several } from '../params.ts';
+import type { Style } from '../style.ts';
+import { table } from '../shared/table.ts';
+
+/** A text says why the node has made no checkpoint. */
+type NodeFile = readonly [NodeId, Checkpoint | string];
+
+interface Verdict {
+  /** Null: it is not known. */
+  readonly identical: boolean | null;
+  readonly summary: string;
+}
+
+export const checkpointCommand = defineCommand({
+  name: 'checkpoint',
+  summary: "move SQLite's write-ahead log into the database file of each node, and compare the files",
+  notes: [
+    'Under `--log wal`, nodes at one position have the same file, byte for byte. Run `replab wait caught-up` first. With other logs the files need not be equal, so replab does not compare them. With several shards, the command uses the first one, which has the tables.',
+    'Exit 1: files at one position differ. Exit 2: a node has made no checkpoint. `identical` in `--json` is null if the answer is not known.',
+  ],
+  args: { nodes: completing(nodeWords, several('NODE', 'nodes or selectors; the default is all', false)) },
+  options: {},
+  examples: [
+    { run: 'replab checkpoint', does: 'show the database file of every node' },
+    { run: 'replab checkpoint n1 n2 --json', does: 'describe the files of two nodes' },
+  ],
+  run: (context, { args }) =>
+    withCluster(opening(context), async (cluster) => {
+      requireBuiltInNodes(cluster, '`checkpoint`');
+      requireTables(cluster, '`checkpoint`');
+      const snapshot = await cluster.freshSnapshot();
+      const ids = selectNodes(args.nodes.length === 0 ? ['@all'] : args.nodes, snapshot, context);
+      const files = await Promise.all(
+        snapshot.nodes
+          .filter(({ id }) => ids.includes(id))
+          .map(async (view): Promise<NodeFile> => [
+            view.id,
+            await tryReading(view, cluster.name, (reader) => reader.checkpoint()),
+          ]),
+      );
+      const verdict = compareFiles(files);
+      const isComplete = files.every(([, file]) => typeof file !== 'string');
+      const json = {
+        schema: 'replab.checkpoint/1',
+        cluster: cluster.name,
+        ...verdict,
+        nodes: files.map(jsonOf),
+      };
+      const exit = isComplete ? exitCodes.ok : exitCodes.inconclusive;
+      return {
+        kind: 'document',
+        json,
+        exit: verdict.identical === false ? exitCodes.violated : exit,
+        text: (style) => `${paintVerdict(verdict, style)}\n\n${tabulateFiles(files, style)}`,
+      };
+    }),
+});
+
+function compareFiles(all: readonly NodeFile[]): Verdict {
+  const unknown = (why: string): Verdict => ({
+    identical: null,
+    summary: `the files are not compared: ${why}`,
+  });
+  const files = all.flatMap(([, file]) => (typeof file === 'string' ? [] : [file]));
+  const [first] = files;
+  if (first?.sha256 === null) return unknown('only a wal log makes them identical');
+  const absent = all.flatMap(([id, file]) => (typeof file === 'string' ? [id] : []));
+  if (first === undefined || absent.length > 0)
+    return unknown(`there is no checkpoint of ${absent.join(', ')}`);
+  if (files.length === 1) return unknown('there is only one');
+  if (files.some(({ at }) => !samePosition(at, first.at)))
+    return unknown('the nodes are at different positions');
+  const identical = files.every(({ sha256 }) => sha256 === first.sha256);
+  return {
+    identical,
+    summary: `the files ${identical ? 'are identical' : 'differ'} at ${formatPosition(first.at)}`,
+  };
+}
+
+function paintVerdict({ identical, summary }: Verdict, style: Style): string {
+  return identical === null ? summary : style[identical ? 'good' : 'bad'](summary);
+}
+
+function jsonOf([node, file]: NodeFile) {
+  return typeof file === 'string'
+    ? { node, at: null, file: null, bytes: null, pageSize: null, sha256: null, reason: file }
+    : { node, ...file, at: positionView(file.at), reason: null };
+}
+
+function tabulateFiles(files: readonly NodeFile[], style: Style): string {
+  const rows = files.map(([node, one]) =>
+    typeof one === 'string'
+      ? [node, '?', '?', '?', '?', one]
+      : [
+          node,
+          formatPosition(one.at),
+          String(one.bytes),
+          String(one.pageSize),
+          one.sha256?.slice(0, 16) ?? '-',
+          one.file,
+        ],
+  );
+  return table(['NODE', 'AT', 'BYTES', 'PAGE SIZE', 'SHA-256', 'FILE'], rows, style, [2, 3]);
+}

@@ -1,0 +1,159 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
+import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/view.ts';
+import { listConflicts } from '../../../cluster/client/multi-leader/list-conflicts.ts';
+import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
+import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import { wordOf } from '../../../cluster/control/error-row.ts';
+import { builtInEngine } from '../../../cluster/engines/engines.ts';
+import { count } from '../../../lib/text.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';
+import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
+import { policyIn } from '../../../replication/multi-leader/settings.ts';
+import { nodeList } from '../../../replication/node-id.ts';
+import { defineCommand, type DocumentResult } from '../command.ts';
+import { conflictPaints, describeWriter, describeWritten } from './conflict-words.ts';
+import { opening } from '../shared/opening.ts';
+import { flag, integerOr, optional } from '../params.ts';
+import { quoted } from '../shared/quoted.ts';
+import type { Style } from '../style.ts';
+import { table, type TableCell } from '../shared/table.ts';
+import { showEngineConflicts } from './engine-conflicts.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
+
+export const conflictsCommand = defineCommand({
+  name: 'conflicts',
+  summary: 'list the writes that leaders made concurrently, and how each conflict was resolved',
+  notes: [
+    `For multi-leader clusters. Two writes of a key conflict if neither leader had the other write; version vectors show that, and clocks play no part. A leader finds the conflict when the second write arrives, if it still has the first. So two writes are not listed if each was replaced or deleted before they met. \`up --conflict\` says what reads show then:\n${Object.entries(
+      conflictPolicies,
+    )
+      .map(([name, { summary }]) => `  ${name.padEnd(policyWidth)}  ${summary}`)
+      .join('\n')}`,
+    'A conflict is `resolved` while reads show one value, `open` while they show several, and `replaced` after a later write. It is `diverged` if the handler gave nodes different answers. A `put` replaces all versions; under `record`, a `put --as USER` replaces only those that this user has read, and is refused if there are increments that the user has not read. Under `lww-wall`, the list also has writes that lost against an earlier one.',
+    'With `custom=FILE`, the file is TypeScript or JavaScript without imports. Its function gets the versions, the oldest first, each with `value`, `node`, `region` and `time`, and returns a string:\n  export default (versions, key) => versions[0].value;',
+    'The handler runs at each leader in a process of its own, without files, clock or random numbers, for at most 200 ms. These limits guard against mistakes; run only files that you trust. `console.log` prints nothing there, but this command shows the text of an error that it throws. If it fails, reads show all values. Each node reads the file when it starts, and then tries those keys again.',
+    `Each region remembers its last ${keptConflicts} conflicts, and those whose versions still exist. Long values are cut. \`replab help multi-leader\` has examples.`,
+    'A real engine keeps no versions. There, the command shows the transactions at which nodes have halted, and the counters of the engine if it has any.',
+  ],
+  args: {
+    key: optional('KEY', 'list only the conflicts of this key, with up to 500 characters of each value'),
+  },
+  options: {
+    open: flag('list only the conflicts that need a write: open and diverged ones'),
+    limit: integerOr('how many conflicts to show, the newest first', 0, 1_000_000, 20),
+  },
+  examples: [
+    { run: 'replab conflicts', does: 'list the newest conflicts (multi-leader)' },
+    {
+      run: 'replab conflicts title --json',
+      does: 'show all facts about the conflicts of one key (multi-leader)',
+    },
+  ],
+  run: (context, { args: { key }, options }) =>
+    withCluster(opening(context), async (cluster) => {
+      const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
+      if (snapshot.engine !== builtInEngine)
+        return showEngineConflicts(snapshot as Snapshot as MeshSnapshot, { key, ...options });
+      context.progress('reading the conflicts of all nodes');
+      const { read, silent } = await readClusterRows(snapshot, key ?? '');
+      const all = listConflicts(read, readRegionSettings(snapshot)).filter(
+        (one) => (key ?? one.key) === one.key && (!options.open || needsWrite(one)),
+      );
+      const conflicts = all.slice(0, options.limit);
+      const lost = new Set(
+        all.flatMap(({ versions }) => versions.flatMap((one) => (one.lost ? [one.at] : []))),
+      ).size;
+      const open = all.filter(needsWrite).length;
+      const doubts = [
+        ...(silent.length > 0
+          ? [`${nodeList(silent.map(({ node }) => node))} did not answer, and may have more`]
+          : []),
+        ...(snapshot.nodes.some(({ behind }) => (behind ?? 0) > 0)
+          ? ['some changes have not reached all nodes, so more conflicts may appear']
+          : []),
+        ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
+          ? ['there were more, which the regions no longer remember']
+          : []),
+        ...(read.some(({ totals }) => totals.hasMerged)
+          ? ['leaders have merged whole states, which shows only conflicts between the last versions']
+          : []),
+      ];
+      const none = `no ${options.open ? 'open ' : ''}conflict found`;
+      return {
+        kind: 'document',
+        json: {
+          schema: 'replab.conflicts/1',
+          cluster: cluster.name,
+          policy: policyIn(snapshot.options),
+          total: all.length,
+          open,
+          lost,
+          complete: doubts.length === 0,
+          conflicts,
+        },
+        ...adviseOn(all, cluster.name, all.length === 0 && key === null && !options.open),
+        text: (style) =>
+          [
+            [
+              all.length === 0
+                ? none
+                : `${count(all.length, 'conflict')}: ${open} open, ${count(lost, 'write')} lost`,
+              ...doubts.map((line) => style.caution(line)),
+            ].join('\n'),
+            ...conflicts.map((one) =>
+              tabulateConflict(one, style, key === null ? quoted : (value) => JSON.stringify(value)),
+            ),
+            ...(all.length > conflicts.length
+              ? [style.dim(`and ${all.length - conflicts.length} more; see --limit`)]
+              : []),
+          ].join('\n\n'),
+      };
+    }),
+});
+
+function adviseOn(
+  conflicts: readonly ListedConflict[],
+  cluster: string,
+  hasNone: boolean,
+): Pick<DocumentResult, 'note' | 'next'> {
+  if (hasNone)
+    return {
+      note: () => 'for a conflict, cut two leaders apart, write one key at both, and heal',
+      next: ['replab help multi-leader'],
+    };
+  const open = conflicts.filter(needsWrite);
+  const next = open.slice(0, 1).map(({ key }) => `replab put -c ${cluster} ${wordOf(key)} VALUE`);
+  if (open.every(({ error }) => error === null)) return { next };
+  return {
+    note: () => 'correct the handler and restart all nodes, or replace the values by a write',
+    next: [`replab restart -c ${cluster} all`, ...next],
+  };
+}
+
+function needsWrite({ state }: ListedConflict): boolean {
+  return state === 'open' || state === 'diverged';
+}
+
+function tabulateConflict(
+  { key, state, versions, result, resolution, error }: ListedConflict,
+  style: Style,
+  quote: typeof quoted,
+): string {
+  const rows = versions.map((one): readonly TableCell[] => [
+    `  ${one.at}`,
+    describeWriter(one),
+    new Date(one.time).toISOString().slice(-13, -1),
+    one.lost ? { text: 'lost', paint: 'bad' } : 'kept',
+    describeWritten(one, quote),
+  ]);
+  return [
+    `${style.bold(quoted(key))}  ${style[conflictPaints[state]](state)}: ${resolution}`,
+    table(['  VERSION', 'WRITTEN BY', 'WRITTEN AT', 'OUTCOME', 'VALUE'], rows, style),
+    `  ${state === 'replaced' ? 'result before that write' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
+    ...(error === null ? [] : [style.caution(`  ${escapeControls(error)}`)]),
+  ].join('\n');
+}

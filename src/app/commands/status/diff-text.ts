@@ -1,0 +1,165 @@
+import type { ClusterDiff, KeyDiff, NodeDiff, NodeResult } from '../../../cluster/client/diff-cluster.ts';
+import { positionView } from '../../../replication/position-view.ts';
+import { formatPosition } from '../../../replication/position.ts';
+import { count } from '../../../lib/text.ts';
+import { tabulateTableDiffs } from './diff-tables-text.ts';
+import { quoted } from '../shared/quoted.ts';
+import type { Style } from '../style.ts';
+import { table, type TableCell } from '../shared/table.ts';
+
+/**
+ * With one shard, its differences are those of the cluster. With several, `shards` contains the differences of each.
+ */
+export function diffsJson(diffs: readonly ClusterDiff[], limit: number) {
+  const all = diffs.map((diff, shard) => ({ shard, ...diffJson(diff, limit) }));
+  if (diffs.length === 1) return diffJson(diffs[0]!, limit);
+  return { state: worstState(diffs.flatMap(({ nodes }) => nodes)), shards: all };
+}
+
+export function diffsText(diffs: readonly ClusterDiff[], limit: number, style: Style): string {
+  return diffs
+    .map((diff, shard) => {
+      const text = diffText(diff, limit, style);
+      return diffs.length === 1 ? text : `shard ${shard}: ${text}`;
+    })
+    .join('\n\n');
+}
+
+/** The likely cause of a divergence under these options; empty if they suggest none. */
+export function explainDivergence(options: Readonly<Record<string, string>>): string {
+  if (options['log'] !== 'statement') return '';
+  return 'Under a statement log, each node runs the statements again and can get other results. With --log logical, the leader sends the rows.';
+}
+
+/** The state of a cluster is the worst state of its nodes. */
+export function worstState(nodes: readonly NodeResult[]): NodeResult['state'] {
+  const states = nodes.map(({ state }) => state);
+  return (['diverged', 'unknown', 'behind'] as const).find((state) => states.includes(state)) ?? 'equal';
+}
+
+export function diffJson({ reference, nodes }: ClusterDiff, limit: number) {
+  return {
+    state: worstState(nodes),
+    reference: reference === null ? null : referenceJson(reference),
+    nodes: nodes.map((node) =>
+      node.state === 'unknown'
+        ? {
+            node: node.node,
+            state: node.state,
+            reason: node.reason,
+            at: null,
+            keys: null,
+            differing: null,
+            differences: [],
+          }
+        : {
+            node: node.node,
+            state: node.state,
+            reason: node.forked ? 'forked' : null,
+            at: node.at === null ? null : positionView(node.at),
+            keys: node.size,
+            differing: node.keys.length,
+            differences: node.keys.slice(0, limit),
+            ...(node.tables && {
+              tables: { differing: node.tables.length, differences: node.tables.slice(0, limit) },
+            }),
+            ...(node.mayHaveDiverged && { mayHaveDiverged: true }),
+          },
+    ),
+  };
+}
+
+function referenceJson({ node, at, keys, leads, tables, scope }: NonNullable<ClusterDiff['reference']>) {
+  return {
+    node,
+    at: at === null ? null : positionView(at),
+    keys,
+    leads,
+    ...(tables && { tables }),
+    ...(scope !== undefined && { scope }),
+  };
+}
+
+const paints = { equal: 'good', behind: 'caution', diverged: 'bad', unknown: 'caution' } as const;
+
+export function diffText({ reference, nodes }: ClusterDiff, limit: number, style: Style): string {
+  const state = worstState(nodes);
+  const against =
+    reference === null
+      ? 'no node can be read'
+      : `compared with ${reference.about}, ${describeReference(reference)}${reference.scope === undefined ? '' : `; only ${reference.scope} counts`}`;
+  const hasPositions = reference?.at !== null;
+  const rows = nodes.map((node): TableCell[] => [
+    { text: node.node, paint: 'bold' },
+    { text: node.state, paint: paints[node.state] },
+    ...(hasPositions ? [node.state === 'unknown' || node.at === null ? '?' : formatPosition(node.at)] : []),
+    node.state === 'unknown' ? '?' : String(node.size),
+    node.state === 'unknown' ? node.reason : differenceText(node),
+  ]);
+  const parts = [
+    `${style[paints[state]](state)}  ${style.dim(against)}`,
+    table(['NODE', 'STATE', ...(hasPositions ? ['AT'] : []), 'KEYS', 'DIFFERENCES'], rows, style, [
+      hasPositions ? 3 : 2,
+    ]),
+  ];
+  const keys = nodes.flatMap((node) => (node.state === 'unknown' ? [] : keyRows(node, limit)));
+  if (keys.length > 0)
+    parts.push(
+      table(['NODE', 'KEY', 'WHY', referenceTitle(reference), 'NODE HAS', 'CHANGED AT'], keys, style),
+    );
+  parts.push(...tabulateTableDiffs(nodes, { limit, referenceTitle: referenceTitle(reference) }, style));
+  return parts.join('\n\n');
+}
+
+function referenceTitle(reference: ClusterDiff['reference']): string {
+  if (reference?.leads === true) return 'LEADER HAS';
+  return reference?.node == null ? 'MERGED' : `${reference.node} HAS`;
+}
+
+/** `3 keys, 12 rows in 2 tables`. */
+export function describeReference({ keys, tables }: NonNullable<ClusterDiff['reference']>): string {
+  if (tables === undefined) return count(keys, 'key');
+  const part = tables.publish === null ? '' : `; only the published part counts (${tables.publish})`;
+  const rows = `${count(tables.rows, 'row')} in ${count(tables.count, 'table')}${part}`;
+  return keys === 0 ? rows : `${count(keys, 'key')}, ${rows}`;
+}
+
+/** `2 keys, 1 difference in tables`; empty if nothing differs. */
+export function countDifferences({ keys, tables = [] }: NodeDiff): string {
+  const inTables = tables.length === 0 ? [] : [`${count(tables.length, 'difference')} in tables`];
+  return [...(keys.length === 0 ? [] : [count(keys.length, 'key')]), ...inTables].join(', ');
+}
+
+function differenceText(node: NodeDiff): string {
+  const found = countDifferences(node);
+  if (node.forked) return `${found || '0 keys'}; its log has entries that the leader lacks`;
+  if (found === '') return node.state === 'behind' ? 'none, but the node lacks entries' : 'none';
+  if (node.hasHalted) return `${found}; it has halted`;
+  return node.mayHaveDiverged && node.state === 'behind'
+    ? `${found}; compare again when it has caught up`
+    : found;
+}
+
+function keyRows({ node, keys }: Exclude<NodeResult, { state: 'unknown' }>, limit: number): TableCell[][] {
+  const rows = keys
+    .slice(0, limit)
+    .map((key): TableCell[] => [
+      { text: node, paint: 'bold' },
+      key.key,
+      { text: key.willConflict ? 'will conflict' : key.state, paint: paints[key.state] },
+      shown(key.reference),
+      shown(key.node),
+      key.changedAt ?? '-',
+    ]);
+  const more = keys.length - limit;
+  return more > 0 ? [...rows, [node, { text: `and ${more} more`, paint: 'dim' }, '', '', '', '']] : rows;
+}
+
+function shown(value: KeyDiff['node']): string {
+  return value === null
+    ? 'none'
+    : [value]
+        .flat()
+        .map((one) => quoted(one))
+        .join(' ');
+}

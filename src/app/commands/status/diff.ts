@@ -1,0 +1,48 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { diffShards } from '../../../cluster/client/diff-cluster.ts';
+import { adviseOnHalt } from '../../../cluster/client/engines/halts.ts';
+import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { defineCommand } from '../command.ts';
+import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
+import { opening } from '../shared/opening.ts';
+import { integerOr } from '../params.ts';
+
+export const diffCommand = defineCommand({
+  name: 'diff',
+  summary: 'compare the data of the nodes, keys and tables: exit 0 equal, 1 diverged, 2 behind or not known',
+  notes: [
+    'replab reads each node at one position of its log, and compares it with the leader. If no node leads, it compares with the node that has the newest log. Faults do not affect this.',
+    '`behind`: the node has exactly the data that the leader had at this position, and gets the rest when it catches up. `diverged`: the node has data that the log of the leader does not explain.',
+    "Tables are compared row by row, and the type of a value counts: 1, 1.0 and '1' differ. Their definitions count too: types, defaults, constraints and indexes. Under `--publish`, only the published part counts. If a node lacks entries that change tables, or entries of a log without old values, it is `behind` although it may have diverged too (`mayHaveDiverged` in `--json`).",
+    'On a real engine, `diverged` needs a forked log, or the same position with other data. Any other node that differs is `behind`, with `mayHaveDiverged`. If replab cannot read all data, or not within `--timeout`, the result is `unknown` and says why. An attached PostgreSQL is compared only in the database of its URL. `replab help comparing` says what counts on each engine.',
+    'In the mode `leaderless`, there is no log. replab compares each node with what all nodes have together. `behind`: the node lacks versions of its keys, which reads of these keys or `replab repair` bring to it. A node for which hints wait is never called equal.',
+    'In the mode `multi-leader`, replab compares each node with the one that has the most changes. `diverged`: both have the same changes, and still differ.',
+  ],
+  args: {},
+  options: { limit: integerOr('how many different keys and rows to show for each node', 0, 1_000_000, 20) },
+  examples: [{ run: 'replab diff', does: 'show which keys differ, and why' }],
+  run(context, { options: { limit } }) {
+    const endMs = performance.now() + context.timeoutMs;
+    return withCluster(opening(context), async (cluster) => {
+      const snapshot = await cluster.freshSnapshot();
+      const patience = { withinMs: endMs - performance.now(), signal: context.signal };
+      const diffs = await diffShards(cluster, snapshot, patience);
+      const halts = snapshot.nodes.flatMap(({ id }) => adviseOnHalt(id, snapshot) ?? []);
+      const state = worstState(diffs.flatMap(({ nodes }) => nodes));
+      return {
+        kind: 'document',
+        json: { schema: 'replab.diff/1', cluster: cluster.name, ...diffsJson(diffs, limit) },
+        exit: exits[state],
+        note: () => (state === 'diverged' ? explainDivergence(cluster.spec.options) : halts.join('\n')),
+        text: (style) => diffsText(diffs, limit, style),
+      };
+    });
+  },
+});
+
+const exits = {
+  equal: exitCodes.ok,
+  diverged: exitCodes.violated,
+  behind: exitCodes.inconclusive,
+  unknown: exitCodes.inconclusive,
+} as const;

@@ -1,0 +1,99 @@
+import { existsSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { onlyCluster, recordOrThrow, summarizeClusters } from '../../../cluster/control/attach.ts';
+import { readRecord } from '../../../cluster/control/cluster-record.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { labPlaces, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
+import { listLabPlaces } from '../../../cluster/control/lab-places.ts';
+import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { hasRecording, readRecording } from '../../../cluster/recording/read-recording.ts';
+import type { Recording } from '../../../cluster/recording/recording.ts';
+import { clusterNamePattern } from '../../../model/spec.ts';
+import type { Context } from '../command.ts';
+import type { Candidate, Completes } from '../shared/completes.ts';
+import { historiesOf, historyFile, isLoadId } from '../shared/histories.ts';
+import { labPageFile } from '../../report/lab-page.ts';
+
+export const runSummary =
+  'the folder that a lab has kept, the name of a cluster, or the id of a load such as l1';
+
+export interface FoundRun {
+  /** The folder with the recording. */
+  readonly dir: string;
+  /** The id of a load; null: the whole run. */
+  readonly load: string | null;
+}
+
+/**
+ * `given` is the folder that a lab has kept, the name of that folder, the name of a cluster, or the id of a load. Null:
+ * the cluster of `-c`, or the only one. Throws `no-such-run`, and the errors of a missing cluster or history.
+ */
+export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: string | null): FoundRun {
+  const { root } = context;
+  if (given === null || isLoadId(given)) {
+    const name = context.cluster ?? onlyCluster(root);
+    const dir = clusterDir(root, name);
+    recordOrThrow(readRecord(dir), name, root);
+    if (given !== null) historyFile({ root, cluster: name }, given);
+    return { dir, load: given };
+  }
+  const ofCluster = clusterNamePattern.test(given) ? [clusterDir(rootOfCluster(root, given), given)] : [];
+  const dir = [...ofCluster, join(labPlaces(root), given), given].find(
+    (one) => isFolder(one) && (hasRecording(one) || existsSync(join(one, labPageFile))),
+  );
+  if (dir !== undefined) return { dir, load: null };
+  const names = listRuns(root).map(({ word }) => word);
+  throw new ReplabError('no-such-run', {
+    run: given,
+    exists: existsSync(given),
+    names: names.slice(-5).join(', '),
+  });
+}
+
+function isFolder(path: string): boolean {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    return false;
+  }
+}
+
+export interface OpenRun extends FoundRun {
+  readonly recording: Recording;
+  /** The time of the load, or of the whole recording. */
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export function openRun({ dir, load }: FoundRun): OpenRun {
+  const recording = readRecording(dir);
+  const { events, endMs } = recording;
+  const findTime = (name: string): number | undefined =>
+    load === null ? undefined : events.find((one) => one.name === name && one.fields['id'] === load)?.tMs;
+  return {
+    dir,
+    load,
+    recording,
+    fromMs: findTime('load-started') ?? 0,
+    toMs: findTime('load-stopped') ?? endMs,
+  };
+}
+
+function listRuns(root: string): readonly Candidate[] {
+  return [
+    ...listLabPlaces(root)
+      .filter(({ state }) => state === 'kept')
+      .map(({ dir }) => ({ word: basename(dir), means: 'a kept run of a lab' })),
+    ...summarizeClusters(root).map(({ name }) => ({ word: name, means: 'a cluster' })),
+  ];
+}
+
+export const runWords: Completes = {
+  kind: 'words',
+  separators: '',
+  words({ root, cluster }) {
+    const name = cluster()?.spec.name;
+    const loads = name === undefined ? [] : historiesOf(clusterDir(root, name)).filter(isLoadId);
+    return [...loads.map((word) => ({ word, means: 'a load' })), ...listRuns(root)];
+  },
+};

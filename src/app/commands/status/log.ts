@@ -1,0 +1,193 @@
+import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { openNodeReader } from '../../../cluster/client/node-reader.ts';
+import { selectNode } from '../../../cluster/client/selectors.ts';
+import { chooseLog } from '../../../cluster/client/single-leader/choose-log.ts';
+import { followLog, listLog } from '../../../cluster/client/single-leader/log-follower.ts';
+import { withLeaders } from '../../../cluster/client/single-leader/snapshot.ts';
+import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ofShard, shardCount } from '../../../model/shard-view.ts';
+import { type SingleLeaderSnapshot, hasSingleLeader } from '../../../model/single-leader/snapshot.ts';
+import { readLogFormat } from '../../../replication/log-kinds.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { type CommandResult, defineCommand, type Context } from '../command.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, flag, integer, optional } from '../params.ts';
+import { checkedShard, shardOption } from '../shared/shards.ts';
+import { listChanges } from './log/change-lines.ts';
+import { afterOption, type Cursor } from './log/cursor.ts';
+import { describeItems, listDiscarded } from './log/entry-items.ts';
+import { openServerLog } from './log/server-log.ts';
+import { sumUpLog } from './log/totals.ts';
+
+const shownAtFirst = 20;
+
+interface LogOptions {
+  readonly after: Cursor | null;
+  readonly limit: number | null;
+  readonly shard: number | null;
+  readonly follow: boolean;
+  readonly discarded: boolean;
+  readonly sizes: boolean;
+  readonly totals: boolean;
+  readonly cdc: boolean;
+}
+
+export const logCommand = defineCommand({
+  name: 'log',
+  summary: 'print the replication log of a node in a readable form',
+  notes: [
+    `Without --after, the command prints the newest ${shownAtFirst} entries. A position such as 1@n1/12 consists of the epoch, 1@n1 (its number and its leader), and the index in the log, 12. In 3@n1.2/5, n1 has its second disk: \`reset\` and \`kill --wipe\` replace a disk.`,
+    'A log may begin later than at index 1: nodes trim old entries (`--log-keep`), and a new node gets a snapshot instead of them. A line says so if entries that you asked for are gone.',
+    '--discarded lists the entries that nodes discarded when they began to follow another leader, and whether the write had been acknowledged. `perhaps acknowledged` means that the process that knew it has ended. If no running node has the value of a lost write, only its position is shown. `replab lost` also reads the disks of nodes that are down.',
+    'A line shortens long values and lists; --json has the whole entry, with `bytes` and `rows`. The size is that of the entry as JSON, in which pages are base64. --totals adds up the entries of writes, in the whole log unless --after or --limit narrows it: `writes`, `bytes`, `rows`, `pages`, `bytesPerWrite`, `rowsPerWrite` and `pagesPerWrite`.',
+    '--cdc (change data capture) prints one line of JSON for each change, from the beginning of the log: `op` is insert, update or delete with `table`, `old` and `new`, or schema with `sql`. Keys are rows of the table kv. `last` marks the last change of a transaction. `--after CURSOR` continues exactly after the line with this `cursor`, and refuses the cursor of another log; a bare position or index is not checked for that. --cdc needs `up --log logical` or `--log trigger`, because the other logs contain no rows.',
+    'On a real engine, the lines are the records of its own log: the offset, the position as the engine writes it, the type and the contents. --cdc, --discarded, --totals and --sizes need the built-in nodes.',
+    'Without a node, --cdc --follow moves to the new leader after a failover. It also prints writes that are not acknowledged yet. It never skips a change: if a failover has discarded its position, or the log is trimmed beyond it, it ends with exit code 8 and says where to continue.',
+  ],
+  args: {
+    node: completing(
+      nodeWords,
+      optional('NODE', 'a node, or a selector that matches one; the default is the leader'),
+    ),
+  },
+  options: {
+    after: afterOption,
+    limit: integer(
+      'N',
+      'show at most this many entries, the newest ones; with --cdc, the first changes',
+      1,
+      1_000_000,
+    ),
+    follow: flag('continue, and print new entries as they arrive'),
+    discarded: flag('show the entries that nodes discarded, of all nodes and shards unless you name one'),
+    sizes: flag('show the size of each entry in bytes'),
+    totals: flag('add up the bytes, rows and pages of the writes, instead of listing them'),
+    cdc: flag('print each changed row as a line of JSON, with a cursor to continue from'),
+    shard: shardOption('the shard whose log to show (default 0)'),
+  },
+  examples: [
+    { run: 'replab log', does: 'the newest entries of the leader' },
+    { run: 'replab log n2 --after 1@n1/1 --json', does: 'all entries of n2 after a position, as JSON lines' },
+    { run: 'replab log --discarded', does: 'the entries that nodes have cut off their logs' },
+    { run: 'replab log --totals', does: 'the bytes and rows per write, to compare kinds of log' },
+    {
+      run: 'replab log --cdc --shard 0 --after 1@n1/1',
+      does: 'the changed rows after a position or a cursor',
+    },
+    { run: 'replab log --shard 1', does: 'the log of shard 1, from its leader' },
+  ],
+  endless: ({ options }) => options.follow && !(options.cdc && options.limit !== null),
+  async run(context, { args, options }): Promise<CommandResult> {
+    checkOptions(options);
+    const cluster = await openCluster(opening(context));
+    try {
+      if (isOnRealEngine(cluster.spec)) return await readEngineLog(context, cluster, args.node, options);
+      const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
+      const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      const shard = chooseShard(options, snapshot);
+      const asked = { ...options, node, shard, signal: context.signal };
+      if (options.discarded) {
+        const items = closing(listDiscarded(snapshot, { ...asked, shard: options.shard }), cluster);
+        return { kind: 'stream', items, empty: 'No node has discarded an entry.' };
+      }
+      if (!options.cdc) return await readLog(cluster, snapshot, asked);
+      return { kind: 'stream', items: closing(listChanges(cluster, asked), cluster), paced: options.follow };
+    } catch (error) {
+      cluster.close();
+      throw error;
+    }
+  },
+});
+
+const exclusions = [
+  ['cdc', 'discarded'],
+  ['cdc', 'totals'],
+  ['cdc', 'sizes'],
+  ['totals', 'discarded'],
+  ['totals', 'follow'],
+] as const;
+
+function checkOptions(options: LogOptions): void {
+  const pair = exclusions.find((names) => names.every((name) => options[name]));
+  if (pair !== undefined)
+    throw new ReplabError('usage', { message: `--${pair[0]} cannot be combined with --${pair[1]}.` });
+  if (!options.cdc && typeof options.after?.done === 'number')
+    throw new ReplabError('usage', { message: 'A cursor inside a transaction needs --cdc.' });
+}
+
+function chooseShard({ after, shard, cdc }: LogOptions, snapshot: SingleLeaderSnapshot): number {
+  const named = after?.shard ?? shard;
+  if (shard !== null && named !== shard)
+    throw new ReplabError('usage', {
+      message: `The cursor belongs to shard ${named}, not to shard ${shard}.`,
+    });
+  // A program that silently got only shard 0 would miss changes.
+  if (named === null && cdc && shardCount(snapshot) > 1) {
+    const message = `Each of the ${shardCount(snapshot)} shards has its own changes: choose one with --shard. Tables are in shard 0.`;
+    throw new ReplabError('usage', { message });
+  }
+  return checkedShard(named ?? 0, snapshot);
+}
+
+async function readEngineLog(
+  { chance, signal }: Context,
+  cluster: ClusterConnection,
+  selector: string | null,
+  options: LogOptions,
+): Promise<CommandResult> {
+  for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
+    if (options[name]) requireBuiltInNodes(cluster, `--${name}`, `Leave out \`--${name}\`.`);
+  const snapshot = await cluster.freshSnapshot();
+  checkedShard(options.shard ?? 0, snapshot);
+  const named = selector === null ? null : selectNode(selector, snapshot, { chance });
+  const view = hasSingleLeader(snapshot)
+    ? chooseLog(snapshot, named)
+    : (snapshot.nodes.find(({ id, role }) => (named === null ? role !== null : id === named)) ??
+      snapshot.nodes[0]!);
+  const limit = options.limit ?? (options.after === null ? shownAtFirst : null);
+  const items = closing(await openServerLog(cluster, view, { ...options, limit, signal }), cluster);
+  return { kind: 'stream', items, empty: 'There are no entries after this position.', paced: options.follow };
+}
+
+async function readLog(
+  cluster: ClusterConnection,
+  snapshot: SingleLeaderSnapshot,
+  asked: LogOptions & { readonly node: NodeId | null; readonly shard: number; readonly signal: AbortSignal },
+): Promise<CommandResult> {
+  const { after, shard, follow, totals } = asked;
+  const view = chooseLog(ofShard(snapshot, shard), asked.node);
+  const reader = openNodeReader(view, { cluster: cluster.name, shard });
+  const last = view.received?.index ?? 0;
+  const limit = asked.limit ?? (after === null && !totals ? shownAtFirst : last);
+  const at = after?.at ?? 0;
+  const from = at === 'end' ? last : Math.max(typeof at === 'number' ? at : at.index, last - limit);
+  const items = follow ? followLog(reader, from, asked.signal) : listLog(reader, from, last);
+  if (totals) {
+    const log = readLogFormat(cluster.spec.options, view.id).kind;
+    return await sumUpLog(closing(items, reader, cluster), {
+      cluster: cluster.name,
+      node: view.id,
+      shard,
+      log,
+    });
+  }
+  return {
+    kind: 'stream',
+    items: closing(describeItems(items, view.id, shard, asked.sizes), reader, cluster),
+    empty: 'There are no entries after this position.',
+    paced: follow,
+  };
+}
+
+async function* closing<T>(
+  items: AsyncIterable<T>,
+  ...opened: readonly { close(): void }[]
+): AsyncGenerator<T> {
+  try {
+    yield* items;
+  } finally {
+    for (const one of opened) one.close();
+  }
+}

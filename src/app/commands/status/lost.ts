@@ -1,0 +1,66 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
+import type { LostReport } from '../../../model/lost-report.ts';
+import { defineCommand } from '../command.ts';
+import { opening } from '../shared/opening.ts';
+import { flag, integer } from '../params.ts';
+import { isRestorable } from './lost/later-writes.ts';
+import { formatLost } from './lost/lost-text.ts';
+import { restoreKept } from './lost/restore.ts';
+
+export const lostCommand = defineCommand({
+  name: 'lost',
+  summary: 'list the acknowledged writes that are gone: key, value, client and time; exit 1 if there are any',
+  notes: [
+    'replab reads the disks of all nodes, also of dead and cut-off ones, and the histories of its own clients. So it finds the writes of any Redis client. CLIENT is the user (`--as`), `manual` for other single commands, or a load and its process (`l1/3`); a plain Redis client has no name.',
+    'STATE `stranded`: an old leader or its follower still has the write, but the cluster has gone on without it. `discarded`: this node has rejoined. `kept`: it has rejoined under `--rejoin keep`. `gone`: only a history has the write.',
+    'A write counts as acknowledged once the leader has sent `ok`. `perhaps acknowledged` means that the leader died before replab learned whether it had, or that the write timed out and was replicated later: its client then got `ok` only if it repeated the write.',
+    '`status` counts only from the answers of nodes, and says "at least" if this list can be longer. `check` and `load` count only the writes of one history.',
+    'On a real engine, replab knows only the writes of `put`, `del`, `incr`, `cas` and `load`, and compares them with the log and the values of the leader. STATE `missing`: the leader has lost the write. `undecided`: the write was near the fork of the logs, and its key has changed since.',
+    'So after a failover of a real engine, the list is complete only if no other client can have written: `url` has never printed the password, `sql` and the library have not written, and the cluster is not attached. A switchover by replab and an election of etcd lose no write of any client.',
+    'Exit 0: no acknowledged write is lost. Exit 1: some are. Exit 2: replab cannot know, for example after a disk was wiped; it says why.',
+    '`--restore` writes the kept writes back, once, as new writes of the user `lost-restore`; the list then marks them as restored. It skips a key that was written or deleted since. If the log is trimmed too far to show that, it refuses with exit 8 and writes nothing; with `--force` it writes each such key that has the same value as before the lost write. It exits with 1 if it skips anything.',
+    'Stop other writers during `--restore`: it does not notice a write that leaves the same value while it runs.',
+    'A lost SQL transaction, and an entry of pages under `--log wal`, counts as one write, and is listed as `replab log` shows it. `--restore` writes only keys back, and says why it leaves out the rest: SQL, pages, and an `incr` under `--log statement`.',
+  ],
+  args: {},
+  options: {
+    limit: integer('N', 'show at most this many rows of the table, the last ones', 1, 1_000_000),
+    restore: flag('write back the writes that nodes have kept under --rejoin keep'),
+    force: flag('with --restore: also write keys that may have a newer write which the log does not show'),
+  },
+  examples: [
+    { run: 'replab lost', does: 'list the lost writes, or confirm that there are none' },
+    { run: 'replab lost --json', does: 'the same with whole values, for a script' },
+    { run: 'replab lost --restore', does: 'write the kept writes back' },
+  ],
+  run: (context, { options }) =>
+    withCluster(opening(context), async (cluster) => {
+      if (options.force && !options.restore) throw usageError('lost', '--force needs --restore.');
+      // Help and completion load this command too, and should not have to load SQLite.
+      const { findLostWrites } = await import('./lost/find-lost.ts');
+      const { findServerLosses } = await import('./lost/server-losses.ts');
+      if (options.restore)
+        requireBuiltInNodes(cluster, '--restore', 'Write the lost values again with `replab put`.');
+      const find = () =>
+        isOnRealEngine(cluster.spec)
+          ? findServerLosses(cluster)
+          : findLostWrites(cluster, (line) => context.progress(line));
+      const report = await find();
+      if (options.restore) return await restoreKept(context, report, find, options.force);
+      return {
+        kind: 'document',
+        json: { schema: 'replab.lost/1', cluster: cluster.name, ...report },
+        exit: exitOf(report),
+        text: (style) => formatLost(report, options.limit, style),
+        next: report.writes.some(isRestorable) ? [`replab lost -c ${cluster.name} --restore`] : [],
+      };
+    }),
+});
+
+function exitOf({ count, complete }: LostReport): ExitCode {
+  if (count > 0) return exitCodes.violated;
+  return complete ? exitCodes.ok : exitCodes.inconclusive;
+}

@@ -1,0 +1,99 @@
+import { createReadStream } from 'node:fs';
+import { createInterface } from 'node:readline';
+import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
+import type { Position } from '../../../../replication/position.ts';
+import { parseShards } from '../../../../replication/token.ts';
+import { historiesOf } from '../../shared/histories.ts';
+
+/** A write for which one of replab's own clients has recorded `ok`. */
+export interface RecordedWrite {
+  readonly shard: number;
+  readonly at: Position;
+  readonly client: string;
+  readonly operation: string;
+  readonly key: string | null;
+  readonly value: string | null;
+}
+
+export interface RecordedLine {
+  readonly load?: { readonly workload: string };
+  readonly life?: string;
+  /** The line cannot be read, and has no other fields. */
+  readonly isDamaged?: true;
+  readonly type?: string;
+  readonly at?: string;
+  /** Nanoseconds since the history began. */
+  readonly time?: number;
+  readonly process?: number;
+  readonly session?: string;
+  readonly f?: string;
+  readonly key?: string | null;
+  readonly value?: unknown;
+}
+
+export function describeDamagedHistory(history: string): string {
+  return `the history ${history} has lines that cannot be read`;
+}
+
+/** Finds writes in the histories since the last `reset`. It reads line by line, because they can be large. */
+export async function findRecordedWrites(
+  cluster: ClusterConnection,
+  isChosen: (shard: number, at: Position) => boolean,
+  isWanted = (text: string): boolean => text.includes('"at":'),
+): Promise<{ readonly found: readonly RecordedWrite[]; readonly damage: readonly string[] }> {
+  const damage = new Set<string>();
+  const found: RecordedWrite[] = [];
+  for (const history of historiesOf(cluster.dir)) {
+    const file = paths.history(cluster.dir, history);
+    for await (const line of readHistoryLines(file, cluster.life(), isWanted)) {
+      if (line.isDamaged) damage.add(describeDamagedHistory(history));
+      if (line.type !== 'ok') continue;
+      const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
+      if (at === undefined || !isChosen(Number(shard), at)) continue;
+      const { session, process, f = '', key = null, value = null } = line;
+      found.push({
+        shard: Number(shard),
+        at,
+        client: session ?? (history === manualHistory ? history : `${history}/${process}`),
+        operation: f,
+        key,
+        value: value === null || typeof value === 'string' ? value : JSON.stringify(value),
+      });
+    }
+  }
+  return { found, damage: [...damage] };
+}
+
+/** Yields nothing for a history of other data. `isWanted` saves the time to parse a line. */
+export async function* readHistoryLines(
+  file: string,
+  life: string,
+  isWanted: (text: string) => boolean,
+): AsyncGenerator<RecordedLine> {
+  const input = createReadStream(file);
+  try {
+    let [isHeader, wasDamaged] = [true, false];
+    for await (const text of createInterface({ input })) {
+      // The last line is torn while a load writes it, so damage counts only once another line follows.
+      if (wasDamaged) yield { isDamaged: true };
+      const line = isHeader || isWanted(text) ? parseLine(text) : undefined;
+      if (isHeader && line?.life !== life) {
+        if (line === null) yield { isDamaged: true };
+        return;
+      }
+      [isHeader, wasDamaged] = [false, line === null && text.trim() !== ''];
+      if (line) yield line;
+    }
+  } finally {
+    input.destroy();
+  }
+}
+
+function parseLine(text: string): RecordedLine | null {
+  try {
+    return JSON.parse(text) as RecordedLine;
+  } catch {
+    return null;
+  }
+}

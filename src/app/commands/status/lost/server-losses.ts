@@ -1,0 +1,183 @@
+import { statSync } from 'node:fs';
+import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
+import { describeOutdated } from '../../../../cluster/client/condition.ts';
+import { askDirectly } from '../../../../cluster/client/engines/drivers.ts';
+import { readServerKeys } from '../../../../cluster/client/engines/server-keys.ts';
+import { explainUnread } from '../../../../cluster/client/exchange-errors.ts';
+import { historyValue } from '../../../../cluster/client/manual-history.ts';
+import { awaitBranch } from '../../../../cluster/client/single-leader/engines/places.ts';
+import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
+import { ReplabError } from '../../../../cluster/control/errors.ts';
+import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
+import { explainUnseenClients } from '../../../../cluster/control/unseen-clients.ts';
+import { findRealEngine } from '../../../../cluster/engines/engines.ts';
+import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
+import { listProbeErrors } from '../../../../model/snapshot.ts';
+import { parsePosition } from '../../../../replication/position.ts';
+import {
+  findCommonOffset,
+  findPlace,
+  type Lineage,
+} from '../../../../replication/single-leader/engines/lineage.ts';
+import type { LogPlace } from '../../../../replication/single-leader/engines/status.ts';
+import { workloads, type WorkloadName } from '../../../../verify/workloads/workloads.ts';
+import { historiesOf } from '../../shared/histories.ts';
+import { describeDamagedHistory, readHistoryLines, type RecordedLine } from './recorded-writes.ts';
+
+/** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
+interface Attempted {
+  line: RecordedLine;
+  readonly start: number;
+  end: number;
+  /** A position that the log had reached before the write began. */
+  readonly floor: string | undefined;
+}
+
+interface Leader {
+  readonly id: string;
+  readonly lineage: Lineage;
+  readonly end: LogPlace;
+  readonly keys: ReadonlyMap<string, string>;
+}
+
+type Fate = 'kept' | 'lost' | 'unknown';
+
+/**
+ * replab cannot read the disks of a real engine, so it judges the writes in the histories of its clients. The recorded
+ * position of a write may be later than the write. So a log without this position does not yet prove a loss.
+ */
+export async function findServerLosses(cluster: ClusterConnection): Promise<LostReport> {
+  const snapshot = withLeaders(await cluster.freshSnapshot(), 'log that shows lost writes');
+  const none = { count: 0, perhaps: 0, writes: [], unlisted: [] };
+  const outdated = describeOutdated(snapshot);
+  if (outdated !== null) return { ...none, complete: false, unknown: [outdated] };
+  const view = snapshot.nodes.find(({ id }) => id === snapshot.leaders.find(({ newest }) => newest)?.id);
+  let leader: Leader | null = null;
+  let cause = '';
+  try {
+    const end = view && (await askDirectly(cluster, view, (driver) => driver.locate())).place;
+    if (view && end) {
+      const lineage = await awaitBranch(cluster, snapshot, end);
+      leader = { id: view.id, lineage, end, keys: await readServerKeys(cluster, snapshot, view, '') };
+    }
+  } catch (error) {
+    if (!(error instanceof ReplabError)) throw error;
+    cause = `: ${explainUnread(error)}`;
+  }
+  const why =
+    view === undefined
+      ? ['no leader answers', ...listProbeErrors(snapshot.nodes)].join('; ')
+      : `replab cannot read the keys of ${view.id}, the leader${cause}`;
+  if (leader === null) return { ...none, complete: false, unknown: [why] };
+  if (snapshot.lost.acknowledged === 0 && snapshot.lost.complete)
+    return { ...none, complete: true, unknown: [] };
+  const judged = [];
+  for (const history of historiesOf(cluster.dir)) judged.push(await judgeHistory(cluster, history, leader));
+  const writes = judged.flatMap((one) => one.writes);
+  const count = writes.filter(({ state }) => state === 'missing').length;
+  const perhaps = writes.length - count;
+  const unseen = explainUnseenWrites(cluster);
+  const unknown = unseen === null ? [] : [`${unseen}, and replab does not see their writes`];
+  unknown.push(...judged.flatMap(({ damage }) => damage));
+  const complete = perhaps === 0 && unknown.length === 0;
+  return { count, perhaps, complete, writes, unlisted: [], unknown, onlyRecorded: true };
+}
+
+function explainUnseenWrites({ attached, spec, dir }: ClusterConnection): string | null {
+  if (attached !== undefined) return 'an attached cluster has other clients';
+  const { title, nameHost } = findRealEngine(spec.engine)!;
+  const needsPassword = nameHost === undefined;
+  return needsPassword ? explainUnseenClients(dir) : `other clients of ${title} need no password`;
+}
+
+async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {
+  const file = paths.history(cluster.dir, history);
+  const { attempts, workload, isDamaged } = await readAttempts(file, cluster.life());
+  // The times of the manual history count from the creation of its file.
+  const beganMs = history === manualHistory ? statSync(file).birthtimeMs : null;
+  const byKey = Map.groupBy(attempts, ({ line }) => line.key ?? null);
+  const values = new Map<string, unknown>();
+  const valueOf = (key: string): unknown => {
+    if (workload === undefined) return historyValue(leader.keys.get(key) ?? null);
+    if (!values.has(key)) values.set(key, workloads[workload as WorkloadName].inPage(key, leader.keys));
+    return values.get(key);
+  };
+  const acknowledged = attempts.filter(({ end }) => end < Infinity);
+  const writes = acknowledged.flatMap((write): LostChange[] => {
+    const { session, process, f = '', key = null, value = null, at = '' } = write.line;
+    let fate = judgeByPlace(write, leader);
+    if (fate === 'unknown' && key !== null)
+      fate = judgeByValue(write, valueOf(key), [...byKey.get(key)!, ...(byKey.get(null) ?? [])]);
+    if (fate === 'kept') return [];
+    const client = session ?? (history === manualHistory ? history : `${history}/${process}`);
+    const text = value === null || typeof value === 'string' ? value : JSON.stringify(value);
+    const state = fate === 'lost' ? 'missing' : 'undecided';
+    const { time: sinceNs } = write.line;
+    const time =
+      beganMs === null || sinceNs === undefined ? null : new Date(beganMs + sinceNs / 1e6).toISOString();
+    const unread = { was: null, wasKnown: false, entry: null, time, since: null };
+    const own = { shard: 0, at, key, value: text, operation: f, client };
+    return [{ ...own, ...unread, acknowledged: true, state, nodes: [leader.id] }];
+  });
+  return { writes, damage: isDamaged ? [describeDamagedHistory(history)] : [] };
+}
+
+async function readAttempts(file: string, life: string) {
+  const open = new Map<number | undefined, Attempted>();
+  const attempts = new Set<Attempted>();
+  let [number, floor, workload]: [number, string | undefined, string | undefined] = [0, undefined, undefined];
+  let isDamaged = false;
+  for await (const line of readHistoryLines(file, life, () => true)) {
+    number += 1;
+    isDamaged ||= line.isDamaged === true;
+    workload ??= line.load?.workload;
+    if (line.f === 'read' || typeof line.process !== 'number') continue;
+    const write = open.get(line.process);
+    if (line.type === 'invoke') {
+      const begun = { line, start: number, end: Infinity, floor };
+      open.set(line.process, begun);
+      attempts.add(begun);
+    } else if (write !== undefined && line.type === 'fail') attempts.delete(write);
+    else if (write !== undefined && line.type === 'ok') {
+      [write.line, write.end] = [line, number];
+      floor = line.at;
+    }
+  }
+  return { attempts: [...attempts], workload, isDamaged };
+}
+
+/** A write is lost for certain if its branch had already gone past the fork when the write began. */
+function judgeByPlace({ line, floor }: Attempted, { lineage, end }: Leader): Fate {
+  const [place, before] = [line.at, floor].map((text) => {
+    const position = parsePosition(text ?? '');
+    return position && findPlace(lineage, position);
+  });
+  if (!place || lineage.some((one) => one.branch === place.branch && one.isRewritten)) return 'unknown';
+  // On the leader's own branch, a later place is a write that came after the leader was asked.
+  if (place.branch === end.branch) return 'kept';
+  const common = findCommonOffset(lineage, end, place);
+  if (common === null) return 'unknown';
+  if (common >= place.offset) return 'kept';
+  const beganAfterFork = before?.branch === place.branch && before.offset >= common;
+  return beganAfterFork && line.f !== 'delete' && before.offset < place.offset ? 'lost' : 'unknown';
+}
+
+/** `others`: all writes that may have changed the key. */
+function judgeByValue(write: Attempted, now: unknown, others: readonly Attempted[]): Fate {
+  const { f, value } = write.line;
+  if ((f === 'add' || f === 'append') && Array.isArray(now)) return now.includes(value) ? 'kept' : 'lost';
+  const left = findValueLeft(write);
+  if (left === undefined) return now === null && others.length === 1 ? 'lost' : 'unknown';
+  if (left === now) return 'kept';
+  const mayExplain = (other: Attempted): boolean => [undefined, now].includes(findValueLeft(other));
+  const explaining = others.filter((other) => other !== write && mayExplain(other));
+  // A value that no history explains comes from another client, which may have replaced this write.
+  if (now !== null && explaining.length === 0) return 'unknown';
+  return explaining.some((other) => other.end > write.start) ? 'unknown' : 'lost';
+}
+
+/** The value of the key after the write; undefined if it depends on the value before. */
+function findValueLeft({ line: { f, value = null } }: Attempted): unknown {
+  if (f === 'cas' && Array.isArray(value)) return value[1];
+  return f === 'write' || f === 'delete' ? value : undefined;
+}

@@ -1,0 +1,123 @@
+import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import packageJson from '../../../../package.json' with { type: 'json' };
+import { readCommandLog } from '../../../cluster/control/command-log.ts';
+import { ReplabError, usageError, userFileError } from '../../../cluster/control/errors.ts';
+import { readTextOrNull } from '../../../cluster/recording/files.ts';
+import { hasRecording } from '../../../cluster/recording/read-recording.ts';
+import { formatDuration } from '../../../lib/duration.ts';
+import type { PageRun, TimeRange } from '../../page/page-data.ts';
+import { renderPage } from '../../page/render-page.ts';
+import { describeClusterRun } from '../../report/cluster-run.ts';
+import type { CheckRecorded } from '../../report/judge-histories.ts';
+import { addLabPage, labPageFile, parseLabPage } from '../../report/lab-page.ts';
+import { buildTimeline, type CountedTimeline } from '../../report/timeline.ts';
+import { checkInThread } from '../shared/check-thread.ts';
+import type { Context } from '../command.ts';
+import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { replaceUserFile } from './user-file.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+
+type Working = Pick<Context, 'progress' | 'signal'> & Partial<Pick<Context, 'announce'>>;
+
+/** The most operations in the diagrams of a run, and as many messages. A lab's page is handed out, so it has to stay small. */
+const mostDrawn = { lab: 6000, other: 100_000 };
+/** The time for each claim. */
+const budgetMs = 3000;
+
+/** The recordings of a run, the oldest first. Only a lab can have several, or none. */
+function listRunClusters({ dir, load }: FoundRun): readonly OpenRun[] {
+  const others = join(dir, 'clusters');
+  const names = existsSync(others) ? readdirSync(others) : [];
+  return [dir, ...names.map((name) => join(others, name))]
+    .filter((one) => hasRecording(one))
+    .map((one) => openRun({ dir: one, load }))
+    .toSorted((a, b) => a.recording.originMs - b.recording.originMs);
+}
+
+/** `name` is fit for a file. Throws `usage` if `range` is given and leaves no time. */
+export async function describeRecordedRun(
+  context: Working,
+  found: FoundRun,
+  range: TimeRange | null = null,
+): Promise<{ readonly run: PageRun; readonly timelines: readonly CountedTimeline[]; readonly name: string }> {
+  const all = listRunClusters(found);
+  const clusters = range === null ? all : narrowRuns(all, range);
+  const labFile = join(found.dir, labPageFile);
+  const lab = parseLabPage(readTextOrNull(labFile) ?? '');
+  if (lab === null && existsSync(labFile))
+    context.announce?.(`${labFile} is damaged or of another version, so the page lacks the text of the lab.`);
+  const timelines = await buildTimelines(context, clusters, lab !== null && range === null ? 'lab' : 'other');
+  if (lab !== null) {
+    const origins = clusters.map(({ recording }) => recording.originMs);
+    return { run: addLabPage(lab, timelines, origins), timelines, name: basename(resolve(found.dir)) };
+  }
+  const first = clusters[0] ?? openRun(found);
+  const { name } = first.recording.spec;
+  const run = describeClusterRun(first, readCommandLog(first.dir), timelines);
+  return { run, timelines, name: first.load === null ? name : `${name}-${first.load}` };
+}
+
+function narrowRuns(all: readonly OpenRun[], range: TimeRange): readonly OpenRun[] {
+  const narrowed = all
+    .map((one) => ({
+      ...one,
+      fromMs: Math.max(one.fromMs, range.fromMs),
+      toMs: Math.min(one.toMs, range.toMs),
+    }))
+    .filter(({ fromMs, toMs }) => fromMs < toMs);
+  if (narrowed.length > 0 || all.length === 0) return narrowed;
+  const times = `${formatDuration(all[0]!.fromMs)} to ${formatDuration(all[0]!.toMs)}`;
+  throw usageError('report', `--from and --to leave no time: the run lasts from ${times}.`);
+}
+
+async function buildTimelines(
+  context: Working,
+  clusters: readonly OpenRun[],
+  kind: keyof typeof mostDrawn,
+): Promise<readonly CountedTimeline[]> {
+  const check: CheckRecorded = async ({ name, text }) => {
+    const request = { format: null, kind: null, initial: undefined, claims: null, exported: false };
+    try {
+      return (await checkInThread(context, { ...request, file: name, text, budgetMs })).report;
+    } catch (error) {
+      if (!(error instanceof ReplabError && ['bad-history', 'over-limit'].includes(error.code))) throw error;
+      return `${String(error.facts['detail'])}.`;
+    }
+  };
+  const most = Math.floor(mostDrawn[kind] / clusters.length);
+  const timelines: CountedTimeline[] = [];
+  for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most }));
+  return timelines;
+}
+
+/** Throws before the work, and not after it, if the file cannot be written. It leaves an existing file as it is. */
+export function requireWritable(command: string, file: string): void {
+  if (existsSync(file) && statSync(file).isDirectory())
+    throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
+  // A slip such as `-o notes.md` must not replace another kind of file.
+  if (!/\.html?$/i.test(file))
+    throw usageError(command, `The name of a page ends in .html, and ${file} does not.`);
+  try {
+    accessSync(dirname(file), constants.W_OK);
+  } catch (error) {
+    throw userFileError(command, file, error);
+  }
+}
+
+/** Returns the size of the page in bytes. */
+export async function writePageFile(
+  command: string,
+  file: string,
+  runs: readonly PageRun[],
+): Promise<number> {
+  const title = runs.length === 1 ? runs[0]!.title : `${runs.length} runs`;
+  const page = await renderPage({ title, version: packageJson.version, runs });
+  replaceUserFile(command, file, page);
+  return Buffer.byteLength(page);
+}
+
+export function describePageFile(file: string, bytes: number): string {
+  return `wrote ${escapeControls(file)} (${describeBytes(bytes)}): open it in a browser`;
+}

@@ -1,0 +1,46 @@
+import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { defineCommand } from '../command.ts';
+import { clientRules } from '../../../cluster/client/modes.ts';
+import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
+import { explainDivergence } from './diff-text.ts';
+import { opening } from '../shared/opening.ts';
+import { statusText } from '../shared/status-text.ts';
+
+export const statusCommand = defineCommand({
+  name: 'status',
+  summary:
+    'show the state of the cluster: the role of each node, the nodes that lack data, and the faults in force',
+  notes: [
+    '`replab help terms` explains the words and signs in the table.',
+    'replab asks all nodes when the command runs; faults do not affect this. `?` (null in JSON) means that a value is not known.',
+    'PORT is where clients reach the node on 127.0.0.1. Any Redis client can use it: `redis-cli -p PORT get x`. Network faults apply there.',
+    '`--json` prints everything that is known, and `replab expect` checks statements about this document.',
+  ],
+  args: {},
+  options: {},
+  examples: [
+    { run: 'replab status', does: 'show the state as a table' },
+    { run: 'replab status --json', does: 'print all details as JSON' },
+  ],
+  run: (context) =>
+    withCluster(opening(context), async (cluster) => {
+      const snapshot = await cluster.freshSnapshot();
+      const { losses } = clientRules(snapshot);
+      const { notes } = snapshot.health;
+      const listing = notes.length === 0 || losses === null ? [] : [losses.list(cluster.name)];
+      const remedies = listRemedies(
+        snapshot,
+        (one) => one.level === 'bad' || one.node !== null || needsSetting(one),
+      );
+      const cause = snapshot.divergence.state === 'diverged' ? explainDivergence(cluster.spec.options) : '';
+      return {
+        kind: 'document',
+        json: snapshot,
+        text: (style, columns) => statusText(snapshot, style, columns),
+        note: () => cause,
+        next: [
+          ...new Set([...remedies, ...listing, ...(cause === '' ? [] : [`replab diff -c ${cluster.name}`])]),
+        ],
+      };
+    }),
+});

@@ -1,0 +1,96 @@
+import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
+import { usageError } from '../../../cluster/control/errors.ts';
+import { parseDuration } from '../../../lib/duration.ts';
+import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
+import { opening } from '../shared/opening.ts';
+import { completing, span, flag, oneOf, text, UsageError } from '../params.ts';
+import { runSummary, runWords } from './find-run.ts';
+import { pushed } from '../shared/streams.ts';
+import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
+import { openReplay } from './watch-replay.ts';
+
+/** The views, in the order of their keys. */
+export const viewNames = ['overview', 'links', 'keys', 'events', 'map'] as const;
+export type ViewName = (typeof viewNames)[number];
+
+const atOption: Option<number | null> = {
+  placeholder: 'TIME',
+  summary: 'with --replay: begin at this time of the run, such as 3.5s',
+  fallback: null,
+  parse(given) {
+    if (given === undefined) return null;
+    // The screen and `events` show times with a plus.
+    const ms = parseDuration(given.replace(/^\+/, ''));
+    if (ms === null) throw new UsageError('a time of the run, such as 3.5s or 2m');
+    // A time with two decimals is probably copied from there, so it includes all that is shown with this time.
+    return /\.\d\ds$/.test(given) ? ms + 4.99 : ms;
+  },
+};
+
+export const watchCommand = defineCommand({
+  name: 'watch',
+  summary: 'show the cluster live on a screen, with keys that kill, isolate and heal nodes',
+  notes: [
+    'On the screen, `?` lists the keys, and `q` leaves the screen while the cluster goes on. A key that changes something also shows the command that does the same.',
+    'If there is no terminal, or with `--plain`, the command prints lines: each event, and the state of the cluster when it changes. With `--json` it prints a snapshot per line when something changes.',
+    '`--replay` plays a recorded run in the same views, and changes no cluster. Space pauses, `b` reverses, `-` and `+` set the speed, and `n` goes to the next event. Long times in which nothing happens are skipped. The contents of nodes are not recorded, so the view `keys` lists the operations of clients.',
+    'A replay prints its lines or snapshots without waiting. With `--once` it shows the time of `--at`, or else the end.',
+  ],
+  args: {},
+  options: {
+    view: oneOf('VIEW', `the first view: ${viewNames.join(', ')}`, viewNames, 'overview'),
+    every: span('the shortest time between two updates', 250),
+    once: flag('show the current state once, and end'),
+    plain: flag('print lines instead of a screen'),
+    ascii: flag('use only ASCII characters'),
+    replay: completing(runWords, text('RUN', `play a recorded run: ${runSummary}`)),
+    at: atOption,
+  },
+  examples: [
+    { run: 'replab watch', does: 'open the screen; `q` leaves it' },
+    { run: 'replab watch --once --view links', does: 'print the links once' },
+    { run: 'replab watch --json', does: 'print a snapshot per line when something changes' },
+    { run: 'replab watch --replay c1', does: 'play what has happened in the cluster c1' },
+    { run: 'replab watch --replay c1 --once --view events', does: 'print the last frame of that replay' },
+  ],
+  endless: ({ options }) => !options.once,
+  unwindMs: 1000,
+  async run(context, { options: { every, replay, at, ...options } }) {
+    if (replay !== null) return openReplay(context, replay, at, { everyMs: every, ...options });
+    if (at !== null)
+      throw usageError('watch', '--at names a time of a recorded run, so it needs --replay RUN.');
+    const cluster = await openCluster(opening(context));
+    return {
+      kind: 'screen',
+      cluster,
+      invoke: context.invoke,
+      options: { everyMs: every, named: context.cluster !== null, ...options },
+      stream: () => (options.once ? onceStream(cluster) : stream(cluster, every)),
+    };
+  },
+});
+
+function onceStream(cluster: ClusterConnection): StreamResult {
+  const items = pushed<StreamItem>(async (push) => {
+    push(snapshotItem(await cluster.freshSnapshot().finally(() => cluster.close())));
+  });
+  return { kind: 'stream', items };
+}
+
+function stream(cluster: ClusterConnection, everyMs: number): StreamResult {
+  const seen = pushed<Watched>((push) => follow(cluster, everyMs, push).finally(() => cluster.close()));
+  return { kind: 'stream', items: watchLines(seen) };
+}
+
+/** Pushes new events and snapshots until the cluster ends. */
+async function follow(
+  cluster: ClusterConnection,
+  everyMs: number,
+  push: (seen: Watched) => void,
+): Promise<void> {
+  const { events: after } = await cluster.recentSnapshot();
+  await Promise.all([
+    cluster.request('events', { after, follow: true }, { onItem: (event) => push({ event }) }),
+    cluster.request('watch', { everyMs }, { onItem: (snapshot) => push({ snapshot }) }),
+  ]);
+}
