@@ -16,7 +16,7 @@ import { skeleton } from '../../src/app/lab/skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles, warnOfUnreadAnswers } from '../../src/app/lab/skipped.ts';
 import { loadSinkRule } from '../../src/cluster/client/single-leader/sink/rule.ts';
 import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
-import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors.ts';
+import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors/errors.ts';
 import { readRecordedEvents } from '../../src/cluster/recording/read-events.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import { closestWord } from '../../src/lib/closest-word.ts';

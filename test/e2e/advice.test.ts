@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { errorTable, type ErrorCode } from '../../src/cluster/control/error-table.ts';
-import { describeRow } from '../../src/cluster/control/errors.ts';
+import { errorTable, type ErrorCode } from '../../src/cluster/control/errors/error-table.ts';
+import { describeRow } from '../../src/cluster/control/errors/errors.ts';
 import { until } from '../support/until.ts';
 import { advice } from './advice/advice.ts';
 import { newUser, type User, type SaidWithCode } from './advice/user.ts';

@@ -10,8 +10,8 @@ import {
   waitGone,
   type ProcessIdentity,
 } from '../../src/cluster/control/process-identity.ts';
-import { exitCodes } from '../../src/cluster/control/exit-codes.ts';
-import { errorTable } from '../../src/cluster/control/error-table.ts';
+import { exitCodes } from '../../src/cluster/control/errors/exit-codes.ts';
+import { errorTable } from '../../src/cluster/control/errors/error-table.ts';
 import { tempDir, until } from '../support/until.ts';
 import { clusterDirIn, identitiesIn, recordIn } from './remains.ts';
 import { cluster, shell, type Shell } from './replab.ts';

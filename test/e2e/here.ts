@@ -4,7 +4,7 @@ import { vi } from 'vitest';
 import type * as Execute from '../../src/app/cli/execute.ts';
 import type { ResultDocument } from '../../src/app/cli/document.ts';
 import type { Interrupts } from '../../src/app/cli/run.ts';
-import type { ErrorCode } from '../../src/cluster/control/error-table.ts';
+import type { ErrorCode } from '../../src/cluster/control/errors/error-table.ts';
 import type * as Library from '../../src/app/library/index.ts';
 import { root } from '../support/root.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exitCodes } from '../../src/cluster/control/exit-codes.ts';
+import { exitCodes } from '../../src/cluster/control/errors/exit-codes.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';

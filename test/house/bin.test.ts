@@ -16,7 +16,7 @@ import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { isNewEnough } from '../../bin/needs.js';
 import { errorDocumentOf } from '../../src/app/cli/document.ts';
-import { ReplabError } from '../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../src/cluster/control/errors/errors.ts';
 import { root } from '../support/root.ts';
 import { tempDir, until } from '../support/until.ts';
 

@@ -1,6 +1,11 @@
 import type { DocumentResult } from '../commands/command.ts';
-import { describeError, exitCodeOf, type ReplabError } from '../../cluster/control/errors.ts';
-import { exitCodes, outcomeOf, type ExitCode, type OutcomeName } from '../../cluster/control/exit-codes.ts';
+import { describeError, exitCodeOf, type ReplabError } from '../../cluster/control/errors/errors.ts';
+import {
+  exitCodes,
+  outcomeOf,
+  type ExitCode,
+  type OutcomeName,
+} from '../../cluster/control/errors/exit-codes.ts';
 
 /** The result of a command line as one JSON document, with its exit code. */
 export interface ResultDocument {

@@ -3,7 +3,7 @@ import { saveNameFault } from '../../cluster/control/saved-results.ts';
 import { parseDuration, waitable } from '../../lib/duration.ts';
 import type { AnyInput, Command } from '../commands/command.ts';
 import type { Globals } from './host.ts';
-import { usageError } from '../../cluster/control/errors.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
 
 /** The name as given, which can be empty in REPLAB_CLUSTER. */
 export function givenCluster({ cluster }: Globals): string | undefined {

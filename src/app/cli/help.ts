@@ -3,7 +3,7 @@ import { commandNames, commands, groups } from '../commands/commands.ts';
 import { firstLab } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
 import { readTopics } from '../commands/shared/topics.ts';
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
 import { globalsOfCommand } from './global-options.ts';

@@ -5,7 +5,7 @@ import { readable } from './readable.ts';
 import { createProgress } from './progress.ts';
 import { readPromptedLines, readTypedLines } from './typed-lines.ts';
 import { commands } from '../commands/commands.ts';
-import { ReplabError, describeError } from '../../cluster/control/errors.ts';
+import { ReplabError, describeError } from '../../cluster/control/errors/errors.ts';
 import { parseWords } from './parse.ts';
 import { route } from './route.ts';
 

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { onlyCluster } from '../../cluster/control/attach.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../cluster/control/state-dir.ts';
 import { appendToCommandLog } from '../../cluster/control/command-log.ts';
 import { quoteLiterally } from '../../lib/shell-words.ts';

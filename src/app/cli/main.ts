@@ -1,5 +1,5 @@
-import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/errors.ts';
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { ReplabError, exitCodeOf, toReplabError } from '../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { ownFile } from '../commands/shared/own-files.ts';
 import { plain } from '../commands/style.ts';
 import { calledAs, calledElsewhere } from './called-as.ts';

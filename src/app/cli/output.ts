@@ -1,6 +1,6 @@
 import type { DocumentResult, StreamResult } from '../commands/command.ts';
 import { plain, type Style } from '../commands/style.ts';
-import { describeError, type ReplabError } from '../../cluster/control/errors.ts';
+import { describeError, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';

@@ -1,7 +1,7 @@
 import { Command as Parser, CommanderError, Option as Flag } from 'commander';
 import type { AnyInput, Command } from '../commands/command.ts';
 import { UsageError } from '../commands/params.ts';
-import { ReplabError, usageError } from '../../cluster/control/errors.ts';
+import { ReplabError, usageError } from '../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { didYouMean, meantByExtra, meantByValue, meantOption } from './meant.ts';
 import { globalsOfCommand, type GlobalName } from './global-options.ts';

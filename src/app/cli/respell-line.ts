@@ -1,4 +1,4 @@
-import { usageError } from '../../cluster/control/errors.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
 import { describePasted, retypePasted } from '../../lib/pasted.ts';
 import { isUnitOf } from '../../lib/spelling.ts';
 import type { Command } from '../commands/command.ts';

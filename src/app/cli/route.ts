@@ -1,7 +1,7 @@
 import { isCommandName, type CommandName } from '../commands/commands.ts';
 import { readTopics, type Topic } from '../commands/shared/topics.ts';
 import { didYouMean, meantCommand } from './meant.ts';
-import { usageError } from '../../cluster/control/errors.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
 import { wordsTaken } from './global-options.ts';
 import { respellCommand, respellOption } from '../commands/line-names.ts';
 import { findSpelled, isUnitOf } from '../../lib/spelling.ts';

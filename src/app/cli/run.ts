@@ -1,5 +1,5 @@
 import type { AnyInput, Command, Context, CommandResult } from '../commands/command.ts';
-import { exitCodeOf, ReplabError } from '../../cluster/control/errors.ts';
+import { exitCodeOf, ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
 import { formatDuration, longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';

@@ -1,5 +1,5 @@
 import type { LabRequest } from '../commands/command.ts';
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { blocksOf, labelOfLab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/progress.ts';
 import { foldLine } from '../../lib/fold.ts';

@@ -1,4 +1,4 @@
-import { usageError } from '../../cluster/control/errors.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
 import type { AnyInput, Command } from '../commands/command.ts';
 import type { Host } from './host.ts';
 

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
-import type { ExitCode } from '../../cluster/control/exit-codes.ts';
+import type { ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { Chance } from '../../lib/chance.ts';
 import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { dirname, join } from 'node:path';
 import type { Elsewhere, Invoked } from '../commands/command.ts';
-import { exitCodes, outcomeOf, type ExitCode } from '../../cluster/control/exit-codes.ts';
+import { exitCodes, outcomeOf, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { Invoke } from './lab-run.ts';
 
 /**

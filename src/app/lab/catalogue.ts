@@ -3,7 +3,7 @@ import { basename, dirname, relative, resolve } from 'node:path';
 import { explainUnreadable, readUserFile } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { findLabFile, labNames, labsHere, ownLabs, isLab } from '../commands/shared/lab-names.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Lab } from './lab.ts';

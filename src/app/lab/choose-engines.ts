@@ -1,4 +1,4 @@
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { findRealEngine } from '../../cluster/engines/engines.ts';
 import { requireInstallation } from '../../cluster/engines/real/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';

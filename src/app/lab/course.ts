@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { chaptersOf, explanationsOf, type Chapter, type Lab } from './lab.ts';
 import { LabRun, type RunSettings, type LabStep } from './lab-run.ts';
 import { filledText, playChapter } from './play.ts';

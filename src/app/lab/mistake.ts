@@ -1,4 +1,4 @@
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 
 /** An error in the file of a lab. `expected` is a sentence. */
 export function mistake(file: string, line: number, expected: string): ReplabError {

@@ -1,5 +1,5 @@
-import { describeError, toReplabError } from '../../cluster/control/errors.ts';
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { describeError, toReplabError } from '../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { BlockMark, CommandLine } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { labClusterName, labPlaces, stateOfPlace } from '../../cluster/control/lab-cluster.ts';
 import { placeRecord } from '../../cluster/control/lab-places.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
-import { stateFileError } from '../../cluster/control/errors.ts';
+import { stateFileError } from '../../cluster/control/errors/errors.ts';
 import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/control/state-dir.ts';
 import { copyRecording } from '../../cluster/recording/read-recording.ts';
 import type { Lab } from './lab.ts';

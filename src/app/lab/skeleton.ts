@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DocumentResult } from '../commands/command.ts';
 import { labNames, ownLabs, findLabFile } from '../commands/shared/lab-names.ts';
-import { ReplabError, userFileError } from '../../cluster/control/errors.ts';
+import { ReplabError, userFileError } from '../../cluster/control/errors/errors.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { labNameFault } from './catalogue.ts';
 

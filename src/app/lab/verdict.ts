@@ -1,4 +1,4 @@
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 
 /** The result of a command, a question or a whole lab. */
 export type LabVerdict = 'passed' | 'failed' | 'inconclusive' | 'mistake' | 'broken' | 'interrupted';

@@ -7,7 +7,7 @@ import type { ConditionName } from '../../cluster/client/conditions.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { HitView, Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { splitWords } from '../../lib/shell-words.ts';
 import type { Role } from '../../replication/single-leader/status.ts';
 import type { Client, ClientOptions } from './client.ts';

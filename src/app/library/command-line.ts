@@ -1,7 +1,7 @@
 import { execute } from '../cli/execute.ts';
 import type { Host } from '../cli/host.ts';
 import { route } from '../cli/route.ts';
-import { errorFromWire, ReplabError } from '../../cluster/control/errors.ts';
+import { errorFromWire, ReplabError } from '../../cluster/control/errors/errors.ts';
 
 /** The output of `--json`, with the exit code and the outcome. For a stream, `items` has all its documents. */
 export interface Document {

@@ -8,7 +8,7 @@ import { showCounts } from '../../cluster/client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
 import { checkSqlScript } from '../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../cluster/control/unseen-clients.ts';
 import { createChance } from '../../lib/chance.ts';
 import { waitable } from '../../lib/duration.ts';

@@ -13,7 +13,7 @@ export type {
 } from './client.ts';
 export { Cluster } from './cluster.ts';
 export type { Fault, FaultOptions, UpOptions } from './options.ts';
-export { ReplabError } from '../../cluster/control/errors.ts';
+export { ReplabError } from '../../cluster/control/errors/errors.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
 export type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';

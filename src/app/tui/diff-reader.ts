@@ -1,7 +1,7 @@
 import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
 import type { EngineCluster } from '../../cluster/client/engines/drivers.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { toReplabError } from '../../cluster/control/errors.ts';
+import { toReplabError } from '../../cluster/control/errors/errors.ts';
 import type { DiffView } from './scene.ts';
 
 /** The largest share of the time that reading the keys of all nodes may take. */

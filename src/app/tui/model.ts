@@ -1,10 +1,10 @@
-import { forcibleErrors } from '../../cluster/control/single-leader/errors.ts';
+import { forcibleErrors } from '../../cluster/control/errors/single-leader-errors.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { eachShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ViewName } from '../commands/status/watch.ts';
-import type { ErrorDescription } from '../../cluster/control/errors.ts';
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import type { ErrorDescription } from '../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { connectivityOf } from '../../faults/connectivity.ts';
 import { eventRows } from './event-rows.ts';
 import { frameOf, isSmall } from './frame.ts';

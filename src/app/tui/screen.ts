@@ -1,6 +1,6 @@
 import type { ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
-import { ReplabError } from '../../cluster/control/errors.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
@@ -8,7 +8,7 @@ import { OnTerminal, type ScreenIo, sizeOf } from './on-terminal.ts';
 import { painterOf } from './painter.ts';
 import { Renderer } from './renderer.ts';
 import type { KeyEffect } from './view-state.ts';
-import { exitCodes } from '../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 
 /**
  * Shows a cluster until the user leaves, the cluster ends or the signal aborts. Returns a text that says why the screen

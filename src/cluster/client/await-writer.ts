@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { clientRules } from './modes.ts';
 

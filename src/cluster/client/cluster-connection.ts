@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { attach, helloMs, onlyCluster } from '../control/attach.ts';
 import { readRecord } from '../control/cluster-record.ts';
 import type { RequestOptions } from '../control/client.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Method, Methods } from '../control/message.ts';
 import { stateRoot } from '../control/state-dir.ts';
 import { explained } from './explain.ts';

@@ -2,7 +2,7 @@ import { clientAt, regionOfClient, type ClientPlace } from '../../model/place.ts
 import { regionNames } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { namesShard } from './selectors.ts';

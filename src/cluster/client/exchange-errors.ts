@@ -1,7 +1,7 @@
 import { unreachable } from '../../lib/assert.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { errorOfFailure, type Exchange } from './speech.ts';
 

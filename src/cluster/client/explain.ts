@@ -1,10 +1,10 @@
 import { clientPlace, type ClientPlace } from '../../model/place.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { ErrorCode } from '../control/error-table.ts';
-import { ReplabError } from '../control/errors.ts';
+import type { ErrorCode } from '../control/errors/error-table.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { errorsWithoutWriter } from '../control/single-leader/errors.ts';
+import { errorsWithoutWriter } from '../control/errors/single-leader-errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { isDown } from './cluster-view.ts';
 import { clientRules } from './modes.ts';

@@ -4,7 +4,7 @@ import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { findRealEngine } from '../engines/engines.ts';
 import { awaitWriter, type Attempt } from './await-writer.ts';

@@ -1,6 +1,6 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { isOnRealEngine } from './engines/drivers.ts';
 import { clientRules } from './modes.ts';
 import { openNodeReader, type ReaderOf } from './node-reader.ts';

@@ -13,8 +13,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { errorTable } from '../control/error-table.ts';
-import { ReplabError, stateFileError } from '../control/errors.ts';
+import { errorTable } from '../control/errors/error-table.ts';
+import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import type { Header } from '../../verify/history/operation.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';

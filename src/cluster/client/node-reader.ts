@@ -1,5 +1,5 @@
 import type { NodeView } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { Entry } from '../../replication/entry.ts';

@@ -4,7 +4,7 @@ import { parseHolders } from '../../node/process/resp-outcome.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { parsePosition } from '../../replication/position.ts';
 import type { HeldHint, Outcome, Result, Version } from '../../replication/request.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { ClientOp } from './speech.ts';
 
 /** `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */

@@ -1,6 +1,6 @@
 import { ofShard, shardCount } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Chance } from '../../lib/chance.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { findMode, replicationModes } from '../../replication/modes.ts';

@@ -2,7 +2,7 @@ import type { ClientPlace } from '../../model/place.ts';
 import { longestRoundTripMs } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { createChance, type Chance } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position } from '../../replication/position.ts';

@@ -9,7 +9,7 @@ import {
   type WriteOp,
 } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
-import { errorOfOutcome, ReplabError } from '../control/errors.ts';
+import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import type { Unanswered } from '../engines/unanswered.ts';
 import { writerUnknown } from './single-leader/refusals.ts';

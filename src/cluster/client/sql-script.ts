@@ -1,7 +1,7 @@
 /** Checks a text of SQL before it is sent, for what a server would refuse without naming the cause. */
 import { inputLimits } from '../../lib/input-limits.ts';
 import { findInvisible } from '../../lib/pasted.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { tooDeep } from '../control/user-files.ts';
 
 interface Dialect {

@@ -4,7 +4,7 @@ import { isKeyword, tokenizeSql } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { findModeOf, findRealEngine } from '../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { hasOneWriter } from './modes.ts';

@@ -4,7 +4,7 @@ import { unreachable } from '../../lib/assert.ts';
 import { waitable } from '../../lib/duration.ts';
 import { connectControl, type ControlClient } from './client.ts';
 import { isRunByFirstRelease, readRecord, type ClusterRecord, type ReadRecord } from './cluster-record.ts';
-import { ReplabError } from './errors.ts';
+import { ReplabError } from './errors/errors.ts';
 import { labRoots } from './lab-cluster.ts';
 import { isAlive, processStateOf } from './process-identity.ts';
 import { endProcesses } from './leftovers.ts';

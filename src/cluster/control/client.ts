@@ -1,5 +1,5 @@
 import { createConnection, type Socket } from 'node:net';
-import { errorFromWire, ReplabError } from './errors.ts';
+import { errorFromWire, ReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, ControlRequest, Method, Methods } from './message.ts';
 

@@ -5,7 +5,7 @@ import { isNewerFormat } from '../../lib/format-version.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
-import { stateFileError } from './errors.ts';
+import { stateFileError } from './errors/errors.ts';
 import type { ProcessIdentity } from './process-identity.ts';
 import type { Configuration } from '../../replication/layout.ts';
 import type { RecordingFacts } from './recording-facts.ts';

@@ -5,7 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { markOf, readRecord, writeRecord, type ClusterRecord } from './cluster-record.ts';
 import { lockDir, type DirLock } from './dir-lock.ts';
 import { entryFile } from './entries.ts';
-import { ReplabError } from './errors.ts';
+import { ReplabError } from './errors/errors.ts';
 import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } from './process-identity.ts';
 import { clusterDir, noSuchCluster, removeClusterDir } from './state-dir.ts';
 

@@ -2,7 +2,7 @@ import { timingSafeEqual } from 'node:crypto';
 import { chmodSync, renameSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
-import { ReplabError, toReplabError } from './errors.ts';
+import { ReplabError, toReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, Method, Methods } from './message.ts';
 import { isParamsOf } from './params.ts';

@@ -7,7 +7,7 @@ import { clusterNamePattern } from '../../model/spec.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { lifeOf, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { readRecord, type ReadRecord } from './cluster-record.ts';
-import { ReplabError, stateFileError } from './errors.ts';
+import { ReplabError, stateFileError } from './errors/errors.ts';
 import { namedFile, namesOfFiles } from './file-names.ts';
 import { whyNotPrivate, refuseUnsafe, whyRootUnsafe, whyUnsafe } from './trust.ts';
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { attach, helloMs, recordOrThrow } from './attach.ts';
 import { readRecord, type ClusterRecord } from './cluster-record.ts';
 import { waitable } from '../../lib/duration.ts';
-import { ReplabError } from './errors.ts';
+import { ReplabError } from './errors/errors.ts';
 import { killIdentity, waitGone } from './process-identity.ts';
 import { endProcesses, keepCluster, processesOf, removeCluster } from './leftovers.ts';
 import { clusterDir, finishRemoval } from './state-dir.ts';

@@ -1,5 +1,5 @@
 import { existsSync, lstatSync, realpathSync, type Stats } from 'node:fs';
-import { ReplabError } from './errors.ts';
+import { ReplabError } from './errors/errors.ts';
 
 /** Throws `directory-unsafe` if `unsafe` gives a reason. */
 export function refuseUnsafe(path: string, unsafe: Unsafe | null): void {

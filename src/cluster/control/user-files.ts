@@ -9,7 +9,7 @@ import {
   type NestingLimit,
 } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
-import { describeError, explainReadError, ReplabError } from './errors.ts';
+import { describeError, explainReadError, ReplabError } from './errors/errors.ts';
 
 /** `source`: the path, or `Standard input`. */
 export function decodeUserText(bytes: Uint8Array, source: string, options: DecodeOptions = {}): string {

@@ -1,5 +1,5 @@
-import type { ErrorCode } from '../control/error-table.ts';
-import { ReplabError, stateFileError } from '../control/errors.ts';
+import type { ErrorCode } from '../control/errors/error-table.ts';
+import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { StoreError, type StoreErrorCode } from '../../node/store/store-error.ts';
 
 interface DiskFacts {

@@ -13,7 +13,7 @@ import { parseGuarantees } from '../client/session/guarantees.ts';
 import { parseReadPolicy } from '../client/session/read-policy.ts';
 import { firstState, type SessionCounts } from '../client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../client/speech.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import type { WriteWatch } from './modes.ts';
 

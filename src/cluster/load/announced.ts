@@ -1,6 +1,6 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { ReplabError, toReplabError, stateFileError } from '../control/errors.ts';
+import { ReplabError, toReplabError, stateFileError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import type { Facts } from '../control/message.ts';
 import { paths } from '../control/state-dir.ts';

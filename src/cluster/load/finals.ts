@@ -5,7 +5,7 @@ import { readLogRecords } from '../client/log-records.ts';
 import { clientRules } from '../client/modes.ts';
 import { openNodeReader, type NodeReader } from '../client/node-reader.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { LogRecord, Operation } from '../../verify/history/operation.ts';
 import type { FinalPage, Generator, Workload } from '../../verify/workloads/workload.ts';
 import { doubtSilentNodes, type FinalPlan, type FinalReading } from './final-reading.ts';

@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
-import { stateFileError } from '../control/errors.ts';
+import { stateFileError } from '../control/errors/errors.ts';
 import { logLine } from '../../verify/history/logs.ts';
 import type { Header, LogRecord, Operation, OperationOutcome } from '../../verify/history/operation.ts';
 import { happenedLine, type Happening } from '../../verify/history/setup.ts';

@@ -4,8 +4,8 @@
  * process ends with the load, or when the channel closes because the supervisor has ended.
  */
 import { openCluster } from '../client/cluster-connection.ts';
-import { ReplabError, toReplabError } from '../control/errors.ts';
-import { exitCodes } from '../control/exit-codes.ts';
+import { ReplabError, toReplabError } from '../control/errors/errors.ts';
+import { exitCodes } from '../control/errors/exit-codes.ts';
 import type { FromLoad, ToLoad } from '../control/load-message.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { runAnnounced } from './announced.ts';

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { openAxisClock } from '../client/axis-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { modeRules } from '../client/mode-rules.ts';
-import { type ReplabError, toReplabError } from '../control/errors.ts';
+import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
 import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import { paths } from '../control/state-dir.ts';
 import type { SubjectKind } from '../../verify/checkers/subject.ts';

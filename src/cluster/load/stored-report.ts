@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { isNewerFormat } from '../../lib/format-version.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { paths } from '../control/state-dir.ts';
 import type { LoadDocument } from './announced.ts';
 

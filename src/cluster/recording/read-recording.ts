@@ -4,7 +4,7 @@ import { inputLimits } from '../../lib/input-limits.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import { isSpec, readRecord } from '../control/cluster-record.ts';
-import { ReplabError, stateFileError } from '../control/errors.ts';
+import { ReplabError, stateFileError } from '../control/errors/errors.ts';
 import { snapshotJournal } from '../control/recording-facts.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { tooLarge } from '../control/user-files.ts';

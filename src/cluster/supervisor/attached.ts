@@ -1,7 +1,7 @@
 import type { FaultParams } from '../../faults/fault.ts';
 import { isClientPlace, type Place } from '../../model/place.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Handlers } from '../control/server.ts';
 import { AttachedServer } from '../engines/attached/attached-server.ts';
 import { viewAttachedServer } from '../engines/attached/attachment.ts';

@@ -15,7 +15,7 @@ import {
   type ReadRecord,
 } from '../control/cluster-record.ts';
 import type { DirLock } from '../control/dir-lock.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { identify } from '../control/process-identity.ts';
 import { endProcesses, lockCluster } from '../control/leftovers.ts';
 import {

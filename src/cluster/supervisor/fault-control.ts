@@ -1,6 +1,6 @@
 import type { FaultView, HitView } from '../../model/snapshot.ts';
 import { builtInEngine, type ClusterSpec } from '../../model/spec.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { EndedFault, Methods } from '../control/message.ts';
 import type { ActiveFault, FaultParams } from '../../faults/fault.ts';
 import { sameConditions } from '../../faults/conditions.ts';

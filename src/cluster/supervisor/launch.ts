@@ -7,7 +7,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { connectControl, type ControlClient } from '../control/client.ts';
 import { readRecord, type ReadRecord } from '../control/cluster-record.ts';
-import { errorFromWire, ReplabError } from '../control/errors.ts';
+import { errorFromWire, ReplabError } from '../control/errors/errors.ts';
 import { keepCluster, removeCluster } from '../control/leftovers.ts';
 import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../control/state-dir.ts';
 import { entryFile } from '../control/entries.ts';

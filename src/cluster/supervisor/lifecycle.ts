@@ -1,4 +1,4 @@
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { endProcesses } from '../control/leftovers.ts';
 import { removeClusterDir } from '../control/state-dir.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { errorFromWire, ReplabError } from '../control/errors.ts';
+import { errorFromWire, ReplabError } from '../control/errors/errors.ts';
 import type { FromLoad, ToLoad } from '../control/load-message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { identify, markVariable, type ProcessIdentity } from '../control/process-identity.ts';

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Changed, Facts, Methods } from '../control/message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { maxNodes } from '../../model/spec.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 
 /** The limits of the system for this process and its children. Null: no limit, or not known. */
 export interface MachineLimits {

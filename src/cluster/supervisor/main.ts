@@ -4,8 +4,8 @@
  * command ends it. If it is bound to its launcher, it also ends with that.
  */
 import { basename } from 'node:path';
-import { ReplabError, toReplabError } from '../control/errors.ts';
-import { exitCodes } from '../control/exit-codes.ts';
+import { ReplabError, toReplabError } from '../control/errors/errors.ts';
+import { exitCodes } from '../control/errors/exit-codes.ts';
 import { startProxy } from '../proxy/host.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { startSupervisor, type Supervisor } from './supervisor.ts';

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Methods, NodeAction } from '../control/message.ts';
 import type { MethodCall, Handlers } from '../control/server.ts';
 import { diskName, type NodeId } from '../../replication/node-id.ts';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
 import { toDiskError } from '../engines/disk-failure.ts';
 import { findOlderFiles, migrateFile } from '../engines/replab/migrate.ts';

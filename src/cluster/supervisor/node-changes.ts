@@ -4,7 +4,7 @@ import { regionNames, regionOf } from '../../model/regions.ts';
 import { builtInEngine, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { compareNodes, diskOf, isNodeId, type NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';

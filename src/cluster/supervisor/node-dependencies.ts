@@ -1,5 +1,5 @@
 import { codeOfStoreError } from '../engines/disk-failure.ts';
-import { ReplabError, saysNoFreePort } from '../control/errors.ts';
+import { ReplabError, saysNoFreePort } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { BootError, type Engine, type LostUnsynced } from '../engines/engine.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
 import {
   nothingSynced,

@@ -1,5 +1,5 @@
 import type { NodeState } from '../../replication/observer.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { LostUnsynced, NodeProcess, NodeReady } from '../engines/engine.ts';
 import type { ProcessIdentity } from '../control/process-identity.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';

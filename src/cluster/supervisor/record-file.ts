@@ -1,7 +1,7 @@
 import { setImmediate as immediate } from 'node:timers/promises';
 import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
 import type { DirLock } from '../control/dir-lock.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import type { ProcessIdentity } from '../control/process-identity.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { newLife } from '../control/cluster-record.ts';
-import { describeError, ReplabError, toReplabError } from '../control/errors.ts';
+import { describeError, ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { forgetUsers, makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import { diskName } from '../../replication/node-id.ts';

@@ -1,7 +1,7 @@
 import { rmSync, statfsSync } from 'node:fs';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import { ReplabError, describeError } from '../control/errors.ts';
+import { ReplabError, describeError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
@@ -12,7 +12,7 @@ import { bringUp, takeDown } from './lifecycle.ts';
 import { type Life, createHandlers } from './methods.ts';
 import type { MigrationWatch } from './migrate-cluster.ts';
 import { dirname } from 'node:path';
-import type { ErrorCode } from '../control/error-table.ts';
+import type { ErrorCode } from '../control/errors/error-table.ts';
 import type { Installation } from '../engines/real/real-engine.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { limitToAttached } from './attached.ts';

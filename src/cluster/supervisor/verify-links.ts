@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { isClientPlace } from '../../model/place.ts';
 import type { LinkView } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { ReplabError } from '../control/errors.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 import { listSockets } from '../proxy/process-sockets.ts';
 import type { RunningCluster } from './cluster.ts';
 

@@ -9,7 +9,7 @@ import {
 } from '../../../src/app/cli/output.ts';
 import type { DocumentResult } from '../../../src/app/commands/command.ts';
 import { plain } from '../../../src/app/commands/style.ts';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChance } from '../../../src/lib/chance.ts';
 
 function captured(over: Partial<Output> = {}) {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { parseWords } from '../../../src/app/cli/parse.ts';
 import { globalsOfCommand } from '../../../src/app/cli/global-options.ts';
 import { commandNames, commands, type CommandName } from '../../../src/app/commands/commands.ts';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 
 async function parse(name: CommandName, ...words: readonly string[]) {
   return parseWords(await commands[name].load(), words);

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Interrupts } from '../../../src/app/cli/run.ts';
 import { runCommand } from '../../../src/app/cli/run.ts';
 import type { Command, Context, CommandResult } from '../../../src/app/commands/command.ts';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChance } from '../../../src/lib/chance.ts';
 import { until } from '../../support/until.ts';
 

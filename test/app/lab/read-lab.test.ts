@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { blocksOf, chaptersOf, type Lab } from '../../../src/app/lab/lab.ts';
 import { readLab } from '../../../src/app/lab/read-lab.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { awaitWriter } from '../../../src/cluster/client/await-writer.ts';
 import { errorsDuringElection } from '../../../src/cluster/client/single-leader/elections.ts';
-import type { ErrorCode } from '../../../src/cluster/control/error-table.ts';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { clusterAt } from './cluster-at.ts';
 import { sample } from './sample.ts';
 

@@ -6,7 +6,7 @@ import {
   selectorForms,
   selectorNames,
 } from '../../../src/cluster/client/selectors.ts';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChance, type Chance } from '../../../src/lib/chance.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
 import { at, node, sample, silent } from './sample.ts';

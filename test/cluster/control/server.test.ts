@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate as immediate } from 'node:timers/promises';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { connectControl } from '../../../src/cluster/control/client.ts';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { serveControl, type Handlers } from '../../../src/cluster/control/server.ts';
 import { tempDir } from '../../support/until.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { toReplabError } from '../../../src/cluster/control/errors.ts';
+import { toReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { reservePorts } from '../../../src/cluster/engines/real/reserve-ports.ts';
 
 /** Ports that are released when the test ends, or earlier. */

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { ReplabError } from '../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { HistoryMistake } from '../../../src/verify/history/mistake.ts';
 import { readHistory } from '../../../src/verify/history/read-history.ts';
 import { HistoryFile } from '../../../src/cluster/load/history-file.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { ReplabError } from '../../../src/cluster/control/errors.ts';
+import type { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { isAlive } from '../../../src/cluster/control/process-identity.ts';
 import { clusterDir } from '../../../src/cluster/control/state-dir.ts';
 import { tempDir, until } from '../../support/until.ts';

@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../../../src/cluster/control/error-table.ts';
+import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.ts';
 import { changeAdvice } from './change-advice.ts';
 import { clusterAdvice } from './cluster-advice.ts';
 import { conflictAdvice } from './conflict-advice.ts';

@@ -1,4 +1,4 @@
-import type { changeErrors } from '../../../src/cluster/control/change-errors.ts';
+import type { changeErrors } from '../../../src/cluster/control/errors/change-errors.ts';
 import { onCluster, type Advice } from './recipe.ts';
 
 export const changeAdvice: Readonly<Record<keyof typeof changeErrors, Advice>> = {

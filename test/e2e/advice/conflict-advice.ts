@@ -1,4 +1,4 @@
-import type { conflictErrors } from '../../../src/cluster/control/multi-leader/errors.ts';
+import type { conflictErrors } from '../../../src/cluster/control/errors/multi-leader-errors.ts';
 import { onCluster, type Advice } from './recipe.ts';
 
 const two = '--mode multi-leader --nodes 2';

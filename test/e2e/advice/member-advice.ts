@@ -1,4 +1,4 @@
-import type { memberErrors } from '../../../src/cluster/control/member-errors.ts';
+import type { memberErrors } from '../../../src/cluster/control/errors/member-errors.ts';
 import { onCluster, oneNode, type Advice } from './recipe.ts';
 
 export const memberAdvice: Readonly<Record<keyof typeof memberErrors, Advice>> = {

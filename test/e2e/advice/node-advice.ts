@@ -1,7 +1,7 @@
 import { openResp } from '../../../src/cluster/engines/resp-connection.ts';
 import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
-import type { nodeErrors } from '../../../src/cluster/control/node-errors.ts';
-import type { leaderErrors } from '../../../src/cluster/control/single-leader/errors.ts';
+import type { nodeErrors } from '../../../src/cluster/control/errors/node-errors.ts';
+import type { leaderErrors } from '../../../src/cluster/control/errors/single-leader-errors.ts';
 import type { User } from './user.ts';
 import { oneNode, waiting, type Advice, type Recipe } from './recipe.ts';
 

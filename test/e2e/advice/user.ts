@@ -1,5 +1,5 @@
-import type { ErrorCode } from '../../../src/cluster/control/error-table.ts';
-import { exitCodes } from '../../../src/cluster/control/exit-codes.ts';
+import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.ts';
+import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
 import type { Said } from '../here.ts';
 import { shell, type Shell } from '../replab.ts';
 import { wordsOf } from './ways-out.ts';

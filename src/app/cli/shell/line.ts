@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
 import { withPasted } from '../../../lib/pasted.ts';

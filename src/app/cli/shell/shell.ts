@@ -1,8 +1,8 @@
 import { decodeUserText } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ShellResult } from '../../commands/command.ts';
-import { exitCodeOf, toReplabError } from '../../../cluster/control/errors.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { exitCodeOf, toReplabError } from '../../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { makePrivateDir, stateRoot } from '../../../cluster/control/state-dir.ts';
 import { execute } from '../execute.ts';
 import type { Host } from '../host.ts';

@@ -1,5 +1,5 @@
-import { describeError, toReplabError } from '../../../cluster/control/errors.ts';
-import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
+import { describeError, toReplabError } from '../../../cluster/control/errors/errors.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import type { Check, MachineFinding, Level } from './doctor/check.ts';

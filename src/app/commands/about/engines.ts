@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { builtInEngine, engineNames, findRealEngine } from '../../../cluster/engines/engines.ts';
 import type { Installation, RealEngine } from '../../../cluster/engines/real/real-engine.ts';
 import { readEnginePath } from '../../../cluster/engines/real/find-program.ts';

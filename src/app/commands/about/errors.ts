@@ -1,5 +1,5 @@
-import { errorTable, type ErrorCode } from '../../../cluster/control/error-table.ts';
-import { describeRow, ReplabError } from '../../../cluster/control/errors.ts';
+import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
+import { describeRow, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';

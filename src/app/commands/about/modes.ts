@@ -1,6 +1,6 @@
 import { replicationModes, findMode } from '../../../replication/modes.ts';
 import type { LossTable, Mode } from '../../../replication/mode.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { maxNodes } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';

@@ -1,5 +1,5 @@
 import { onlyCluster } from '../../../cluster/control/attach.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { flag } from '../params.ts';
 

@@ -6,8 +6,8 @@ import { decodeUserText, tooLarge, checkJsonDepth } from '../../../cluster/contr
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
-import { ReplabError, userFileError } from '../../../cluster/control/errors.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import { ReplabError, userFileError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory } from '../../../cluster/control/state-dir.ts';
 import { historyFormats } from '../../../verify/history/read-history.ts';
 import type { Value } from '../../../verify/history/value.ts';

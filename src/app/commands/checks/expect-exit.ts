@@ -1,5 +1,5 @@
-import { usageError } from '../../../cluster/control/errors.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { tooDeep } from '../../../cluster/control/user-files.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';

@@ -1,6 +1,6 @@
 import { openCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { Beside } from '../../../cluster/client/expectation/expectation.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readSaved } from '../../../cluster/control/saved-results.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';

@@ -7,7 +7,7 @@ import {
 } from '../../../cluster/client/expectation/expectation.ts';
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 
 /**
  * The result of an expectation. This file is separate from the command, so that the command can be declared without

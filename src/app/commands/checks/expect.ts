@@ -1,7 +1,7 @@
 import { anyMode } from '../../../model/snapshot-shape.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { JudgedExpectation } from './expect-judge.ts';
-import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
 import { openInputs } from './expect-inputs.ts';

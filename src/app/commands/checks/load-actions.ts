@@ -1,5 +1,5 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../cluster/control/state-dir.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';
 import { readLoadReport } from '../../../cluster/load/stored-report.ts';

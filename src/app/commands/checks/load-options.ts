@@ -9,7 +9,7 @@ import {
   refusePolicy,
 } from '../../../cluster/client/session/read-policy.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
 import { findModeOf } from '../../../cluster/engines/engines.ts';

@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';
 import { workloads, workloadNames, type WorkloadName } from '../../../verify/workloads/workloads.ts';

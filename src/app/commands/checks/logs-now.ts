@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';

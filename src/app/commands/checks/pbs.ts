@@ -1,5 +1,5 @@
 import { setImmediate as immediate } from 'node:timers/promises';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { createRng } from '../../../lib/rng.ts';
 import { measuredLatencies } from '../../../model/measured-latency.ts';
 import {

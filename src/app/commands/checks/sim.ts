@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
-import { ReplabError } from '../../../cluster/control/errors.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { simulatedLogKinds, type SimulatedLogKind } from '../../../verify/sim/memory-data.ts';
 import { describeOptions, type SimOptions } from '../../../verify/sim/options.ts';

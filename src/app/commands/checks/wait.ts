@@ -5,7 +5,7 @@ import { clientRules } from '../../../cluster/client/modes.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
 import { nodeMissing, waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Facts } from '../../../cluster/control/message.ts';
 import { findRealEngine } from '../../../cluster/engines/engines.ts';
 import { formatDuration } from '../../../lib/duration.ts';

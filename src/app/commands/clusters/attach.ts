@@ -1,5 +1,5 @@
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { formatServerAddress, ownKeyPrefix } from '../../../cluster/engines/attached/attachment.ts';
 import { contactServers } from '../../../cluster/engines/attached/first-contact.ts';

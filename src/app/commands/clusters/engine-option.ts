@@ -1,5 +1,5 @@
 import type { ClusterSummary } from '../../../cluster/control/attach.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import {
   builtInEngine,
   engineNames,

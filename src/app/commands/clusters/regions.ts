@@ -14,7 +14,7 @@ import {
   type LatencyMatrix,
   type Regions,
 } from '../../../model/regions.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
 import { readTextFile } from '../shared/input.ts';

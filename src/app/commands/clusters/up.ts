@@ -4,7 +4,7 @@ import {
   type ClusterRecord,
 } from '../../../cluster/control/cluster-record.ts';
 import { summarizeClusters } from '../../../cluster/control/attach.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';

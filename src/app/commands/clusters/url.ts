@@ -2,7 +2,7 @@ import { withCluster, type ClusterConnection } from '../../../cluster/client/clu
 import { placeIn, targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
 import { findClientEndpoint } from '../../../cluster/client/engines/drivers.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { findRealEngine } from '../../../cluster/engines/engines.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';

@@ -1,7 +1,7 @@
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/speech.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';

@@ -1,5 +1,5 @@
 import { valueIn } from '../../../cluster/client/speech.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';

@@ -10,7 +10,7 @@ import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import { viewAnswerPlace } from '../shared/answer-place.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { showVersions } from './get-versions.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';

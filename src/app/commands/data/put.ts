@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { maxKeyBytes, maxValueBytes } from '../../../replication/limits.ts';

@@ -1,6 +1,6 @@
 import { needsUser, parseReadPolicy, type ReadPolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { SessionRead } from '../../../cluster/client/session/contract.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { lostNote } from '../shared/key-value.ts';
 
 interface ReadWords {

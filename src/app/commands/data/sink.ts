@@ -1,5 +1,5 @@
 import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
-import { usageError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { describeRepeatedField } from '../../../lib/repeated-fields.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';

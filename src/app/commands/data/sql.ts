@@ -4,7 +4,7 @@ import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/s
 import { resultAs } from '../../../cluster/client/speech.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
-import { usageError, ReplabError } from '../../../cluster/control/errors.ts';
+import { usageError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { inputLimits, describeSize } from '../../../lib/input-limits.ts';

@@ -16,7 +16,7 @@ import {
   type SessionToken,
   type ShardToken,
 } from '../../../cluster/client/session/token.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { identitiesIn } from '../../../cluster/control/state-dir.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { hasControls } from '../../../lib/controls.ts';

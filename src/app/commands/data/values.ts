@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeUserText } from '../../../cluster/control/user-files.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';

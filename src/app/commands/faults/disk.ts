@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/control/state-dir.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

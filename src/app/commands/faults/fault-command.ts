@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import type { FaultKindName, FaultParams, ParamsOf } from '../../../faults/fault.ts';
 import { regionNames } from '../../../model/regions.ts';

@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { FaultParams, NodeFaultName } from '../../../faults/fault.ts';
 import { parseFault } from '../../../faults/faults.ts';
 import { meantWord } from '../../../faults/meant.ts';

@@ -9,7 +9,7 @@ import {
   withRegions,
 } from '../../../cluster/client/multi-leader/view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';

@@ -4,7 +4,7 @@ import { clientRules } from '../../../cluster/client/modes.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/single-leader/join.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { parseRate } from '../../../faults/measures.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { CheckReport, CheckRequest } from '../../../verify/checkers/check-report.ts';
 import type { FromChecker } from './check-worker.ts';
 import type { Context } from '../command.ts';

@@ -1,7 +1,7 @@
 import { openNodeReader } from '../../../cluster/client/node-reader.ts';
 import { shardCount } from '../../../model/shard-view.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { DiscardedEntry } from '../../../replication/discarded.ts';
 import { nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';
 import {

@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { onlyCluster } from '../../../cluster/control/attach.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, manualHistory, paths } from '../../../cluster/control/state-dir.ts';
 import type { Completes } from './completes.ts';
 import type { Context } from '../command.ts';

@@ -2,7 +2,7 @@ import { closeSync, constants, createReadStream, fstatSync, openSync } from 'nod
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { isatty, ReadStream } from 'node:tty';
-import { explainReadError, ReplabError } from '../../../cluster/control/errors.ts';
+import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeUserText, tooLarge } from '../../../cluster/control/user-files.ts';
 import type { DecodeOptions } from '../../../lib/decode-file.ts';
 import type { InputLimit } from '../../../lib/input-limits.ts';

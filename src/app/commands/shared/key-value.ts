@@ -18,7 +18,7 @@ import { selectNode } from '../../../cluster/client/selectors.ts';
 import { explained } from '../../../cluster/client/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/speech.ts';
 import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
-import { ReplabError, toReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { regionOf } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { explainReadError, ReplabError } from '../../../cluster/control/errors.ts';
+import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { ownFile } from './own-files.ts';

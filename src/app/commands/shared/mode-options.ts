@@ -5,7 +5,7 @@ import type { ModeFace, OptionSpec } from '../../../replication/mode.ts';
 import { checkOptions, defaultOf } from '../../../replication/check-options.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
 import { builtInEngine, realEngines } from '../../../cluster/engines/engines.ts';

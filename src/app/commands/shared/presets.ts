@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { builtInEngine, findModeOf, type EngineAndMode } from '../../../cluster/engines/engines.ts';
 import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';

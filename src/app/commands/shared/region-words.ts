@@ -1,6 +1,6 @@
 import { regionOfNode, type RegionsSnapshot } from '../../../cluster/client/multi-leader/view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { isNodeId, nodeList } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';

@@ -5,7 +5,7 @@ import {
   type Guarantee,
 } from '../../../cluster/client/session/guarantees.ts';
 import { badToken, parseToken, type SessionToken } from '../../../cluster/client/session/token.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { parseShards } from '../../../replication/token.ts';

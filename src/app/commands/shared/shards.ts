@@ -1,6 +1,6 @@
 import { shardCount } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import { shardWords } from './completes.ts';
 import { completing, integer } from '../params.ts';

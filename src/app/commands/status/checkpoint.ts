@@ -3,7 +3,7 @@ import { requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts'
 import { tryReading } from '../../../cluster/client/node-reader.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import { formatPosition, samePosition } from '../../../replication/position.ts';

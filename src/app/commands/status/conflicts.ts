@@ -4,7 +4,7 @@ import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/
 import { listConflicts } from '../../../cluster/client/multi-leader/list-conflicts.ts';
 import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
 import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
-import { wordOf } from '../../../cluster/control/error-row.ts';
+import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { builtInEngine } from '../../../cluster/engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';

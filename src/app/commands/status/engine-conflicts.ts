@@ -1,5 +1,5 @@
 import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/view.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { findRealEngine } from '../../../cluster/engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { onlyCluster, recordOrThrow, summarizeClusters } from '../../../cluster/control/attach.ts';
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { labPlaces, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
 import { listLabPlaces } from '../../../cluster/control/lab-places.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';

@@ -5,7 +5,7 @@ import { selectNode } from '../../../cluster/client/selectors.ts';
 import { chooseLog } from '../../../cluster/client/single-leader/choose-log.ts';
 import { followLog, listLog } from '../../../cluster/client/single-leader/log-follower.ts';
 import { withLeaders } from '../../../cluster/client/single-leader/snapshot.ts';
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import { type SingleLeaderSnapshot, hasSingleLeader } from '../../../model/single-leader/snapshot.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';

@@ -1,7 +1,7 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
-import { usageError } from '../../../cluster/control/errors.ts';
-import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
 import { opening } from '../shared/opening.ts';

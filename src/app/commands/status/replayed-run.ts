@@ -1,4 +1,4 @@
-import { usageError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';

@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:f
 import { basename, dirname, join, resolve } from 'node:path';
 import packageJson from '../../../../package.json' with { type: 'json' };
 import { readCommandLog } from '../../../cluster/control/command-log.ts';
-import { ReplabError, usageError, userFileError } from '../../../cluster/control/errors.ts';
+import { ReplabError, usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
 import { readTextOrNull } from '../../../cluster/recording/files.ts';
 import { hasRecording } from '../../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../../lib/duration.ts';

@@ -1,4 +1,4 @@
-import { usageError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Context, ReplayResult, StreamItem } from '../command.ts';
 import { countUntil, prepareReplay, type ReplayedRun } from './replayed-run.ts';
 import { findRun, openRun } from './find-run.ts';

@@ -1,5 +1,5 @@
 import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
-import { usageError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
 import { opening } from '../shared/opening.ts';

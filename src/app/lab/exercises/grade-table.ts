@@ -1,7 +1,7 @@
 import type { DocumentResult } from '../../commands/command.ts';
 import type { Style } from '../../commands/style.ts';
 import { table, type TableCell } from '../../commands/shared/table.ts';
-import { exitCodes, type ExitCode } from '../../../cluster/control/exit-codes.ts';
+import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import { foldLine } from '../../../lib/fold.ts';
 import { answerWords, type AnswerVerdict, type JudgedAnswer } from './task.ts';
 

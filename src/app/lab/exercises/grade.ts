@@ -3,7 +3,7 @@ import packageJson from '../../../../package.json' with { type: 'json' };
 import { count } from '../../../lib/text.ts';
 import type { DocumentResult, LabAsked } from '../../commands/command.ts';
 import { labNames, ownLabs } from '../../commands/shared/lab-names.ts';
-import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
+import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { LabAid } from '../aid.ts';
 import type { LabSettingsOf } from '../course.ts';
 import type { Lab } from '../lab.ts';

@@ -1,8 +1,8 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as wait } from 'node:timers/promises';
-import { describeError, ReplabError } from '../../../cluster/control/errors.ts';
-import type { ErrorCode } from '../../../cluster/control/error-table.ts';
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { describeError, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { formatDuration, waitable } from '../../../lib/duration.ts';
 import type { CourseSettings } from '../course.ts';
 import type { CommandLine, Lab } from '../lab.ts';

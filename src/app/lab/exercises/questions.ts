@@ -1,4 +1,4 @@
-import { usageError } from '../../../cluster/control/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { Course, type LabSettingsOf } from '../course.ts';
 import { chaptersOf, explanationsOf, hintsOf, type Chapter, type Lab, type Question } from '../lab.ts';
 import type { LabStep } from '../lab-run.ts';

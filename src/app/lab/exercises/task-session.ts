@@ -1,4 +1,4 @@
-import { exitCodes } from '../../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { count } from '../../../lib/text.ts';
 import type { CourseSettings } from '../course.ts';
 import type { CommandLine, Lab } from '../lab.ts';

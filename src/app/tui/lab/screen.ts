@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Course } from '../../lab/course.ts';
 import type { LabProgress } from '../../lab/progress.ts';
 import type { ScreenSource } from '../app.ts';

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ReplayResult } from '../../commands/command.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
 import { painterOf } from '../painter.ts';

@@ -1,7 +1,7 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { readRecord } from '../../control/cluster-record.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { Driver, EngineContents } from '../../engines/real/driver.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
 import { clientRules, hasOneWriter } from '../modes.ts';

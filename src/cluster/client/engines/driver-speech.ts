@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import type { Driver, DriverOutcome } from '../../engines/real/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';

@@ -2,7 +2,7 @@ import { longestTimerMs } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { readRecord } from '../../control/cluster-record.ts';
 import { recordOrThrow } from '../../control/attach.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { stateRoot } from '../../control/state-dir.ts';
 import { findRealEngine } from '../../engines/engines.ts';
 import type { Driver } from '../../engines/real/driver.ts';

@@ -1,6 +1,6 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { endCause } from '../../control/error-row.ts';
+import { endCause } from '../../control/errors/error-row.ts';
 import { findingTrouble } from '../trouble.ts';
 import { isOnRealEngine } from './drivers.ts';
 

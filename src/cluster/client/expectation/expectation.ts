@@ -4,7 +4,7 @@ import { ExpressionError, parse } from './ast.ts';
 import { checkPaths } from './check-paths.ts';
 import { type ExpectationVerdict, judgeExpression } from './judge.ts';
 import { type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';
-import { outcomeNames } from '../../control/exit-codes.ts';
+import { outcomeNames } from '../../control/errors/exit-codes.ts';
 import { builtInEngine, findRealMode } from '../../engines/engines.ts';
 
 /** A checked expression. */

@@ -5,7 +5,7 @@ import type { LeaderlessReplicaReport } from '../../../replication/leaderless/ob
 import { Ring } from '../../../replication/leaderless/ring.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 
 /** Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `hints`. */
 export function readPlacement(

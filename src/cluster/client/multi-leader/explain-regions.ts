@@ -1,7 +1,7 @@
 import { clientPlace } from '../../../model/place.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findHome } from '../../../replication/multi-leader/homes.ts';
-import type { ReplabError } from '../../control/errors.ts';
+import type { ReplabError } from '../../control/errors/errors.ts';
 import type { Facts } from '../../control/message.ts';
 import { troubleOf } from '../trouble.ts';
 import { readRegionSettings, withRegions } from './view.ts';

@@ -11,7 +11,7 @@ import { multiLeaderSettings, type MultiLeaderSettings } from '../../../replicat
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { findRealEngine } from '../../engines/engines.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { clientRules } from '../modes.ts';
 

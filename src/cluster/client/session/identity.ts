@@ -2,7 +2,7 @@ import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { lockFile } from '../../control/dir-lock.ts';
-import { ReplabError, stateFileError } from '../../control/errors.ts';
+import { ReplabError, stateFileError } from '../../control/errors/errors.ts';
 import { encodeFileName, namedFile } from '../../control/file-names.ts';
 import { makePrivateDir, paths } from '../../control/state-dir.ts';
 import { formatDuration } from '../../../lib/duration.ts';

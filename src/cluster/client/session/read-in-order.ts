@@ -1,5 +1,5 @@
-import type { ErrorCode } from '../../control/error-table.ts';
-import { ReplabError } from '../../control/errors.ts';
+import type { ErrorCode } from '../../control/errors/error-table.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Answered } from '../key-value.ts';
 

@@ -4,7 +4,7 @@ import { hash48 } from '../../../lib/hash.ts';
 import type { ClientPlace } from '../../../model/place.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { byDistance, byPreference } from '../cluster-view.ts';
 import { hasOneWriter, clientRules, type ClientRules } from '../modes.ts';
 import { observedRoles, selectNode } from '../selectors.ts';

@@ -1,5 +1,5 @@
 import { coversContext, joinContexts } from '../../../replication/context.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { Answered, ReadOptions } from '../key-value.ts';
 import { keysOf, type ClientOp, type RequestParts } from '../speech.ts';
 import { mergeContexts, type Contexts } from './token.ts';

@@ -8,7 +8,7 @@ import {
   type Position,
 } from '../../../replication/position.ts';
 import { furthest, isShardName, withSeen, type ShardPositions } from '../../../replication/token.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Guarantee } from './guarantees.ts';
 

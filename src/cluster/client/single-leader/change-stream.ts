@@ -17,7 +17,7 @@ import {
 } from '../../../replication/position.ts';
 import { changesOf } from '../../../replication/rows.ts';
 import type { LogHistory } from '../../../replication/survival.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { catchTrimmed, openNodeReader, type NodeReader } from '../node-reader.ts';
 import { chooseLog } from './choose-log.ts';

@@ -1,7 +1,7 @@
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { observedRoles } from '../selectors.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClientRules } from '../modes.ts';
 import { diffLogs } from './diff-logs.ts';
 import { canElect, errorsDuringElection } from './elections.ts';

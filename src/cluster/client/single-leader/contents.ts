@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { compareText } from '../../../lib/text.ts';
 import { comparePositions, samePosition } from '../../../replication/position.ts';
 import type { LogContents } from './diff-contents.ts';

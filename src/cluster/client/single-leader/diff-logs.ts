@@ -1,5 +1,5 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { Entry } from '../../../replication/entry.ts';
 import {
   comparePositions,

@@ -1,6 +1,6 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { isAutomatic } from '../../../replication/single-leader/failover-options.ts';
-import type { ErrorCode } from '../../control/error-table.ts';
+import type { ErrorCode } from '../../control/errors/error-table.ts';
 import { isDown } from '../cluster-view.ts';
 import { withLeaders } from './snapshot.ts';
 

@@ -1,7 +1,7 @@
 import type { ClientPlace } from '../../../model/place.ts';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import { compareEpochs, parseEpoch, type Epoch } from '../../../replication/position.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../cluster-view.ts';
 import { isOnRealEngine, tryDriver } from '../engines/drivers.ts';

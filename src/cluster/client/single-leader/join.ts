@@ -4,7 +4,7 @@ import type { ClusterEvent } from '../../../model/event.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardsOf } from '../../../replication/shard.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { isDown } from '../cluster-view.ts';
 import { waitFor } from '../wait-for.ts';

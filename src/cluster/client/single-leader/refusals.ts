@@ -1,5 +1,5 @@
 import type { RefusedCode } from '../../../replication/request.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { Facts } from '../../control/message.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { hasSingleLeader, type SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 
 /**
  * Gives access to the fields that only clusters with a leader have. Throws `unsupported` for another cluster. `what`:

@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { lookup } from 'node:dns/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ReplabError, usageError } from '../../control/errors.ts';
+import { ReplabError, usageError } from '../../control/errors/errors.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { findRealEngine, findRealMode } from '../engines.ts';
 import type { Driver } from '../real/driver.ts';

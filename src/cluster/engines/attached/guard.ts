@@ -1,5 +1,5 @@
 import { isWrite, namedKeys, type Op } from '../../../replication/request.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { ownKeyPrefix } from './attachment.ts';
 import type { Attachment } from '../../control/attachment.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';

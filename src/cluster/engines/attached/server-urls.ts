@@ -1,5 +1,5 @@
 import { maxNodes } from '../../../model/spec.ts';
-import { usageError } from '../../control/errors.ts';
+import { usageError } from '../../control/errors/errors.ts';
 import { readServerUrl, type EngineServers } from '../urls/read-url.ts';
 import { formatServerAddress } from './attachment.ts';
 

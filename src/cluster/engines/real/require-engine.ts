@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { findRealMode } from '../engines.ts';
 import { readEnginePath } from './find-program.ts';
 import type { Installation, RealEngine } from './real-engine.ts';

@@ -1,6 +1,6 @@
 import { cp, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { nothingSynced, type Engine } from '../engine.ts';
 import { ServerProcess, type ServerWorld } from './server-process.ts';
 

@@ -6,7 +6,7 @@ import type { DiskId, NodeId } from '../../../replication/node-id.ts';
 import { zeroPosition } from '../../../replication/position.ts';
 import type { OperatorCommand, ReplicaStatus } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import {
   descendantsOf,
   identify,

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { formatServerAddress } from '../attached/attachment.ts';
 import type { Endpoint } from '../real/real-engine.ts';
 import { RedisConnection } from './connection.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { identify, markVariable } from '../../control/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../../node/store/disk-files.ts';
 import type { Engine } from '../engine.ts';

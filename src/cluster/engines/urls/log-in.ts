@@ -1,5 +1,5 @@
 import type { Endpoint } from '../../control/attachment.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { hideLogin } from '../attached/attachment.ts';
 import type { UrlServer } from './url-parts.ts';
 

@@ -1,4 +1,4 @@
-import { usageError } from '../../control/errors.ts';
+import { usageError } from '../../control/errors/errors.ts';
 import { realEngines } from '../engines.ts';
 import type { RealEngine } from '../real/real-engine.ts';
 import { splitUrl, UrlError, type UrlContext, type UrlServer } from './url-parts.ts';

@@ -1,5 +1,5 @@
 import { inputLimits } from '../../../lib/input-limits.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { readUserFile } from '../../control/user-files.ts';
 import { UrlError } from './url-parts.ts';
 

@@ -10,7 +10,7 @@ import { leaderlessConditions } from '../../client/leaderless/conditions.ts';
 import { findVersions, readVersions, type NodeVersions } from '../../client/leaderless/read-versions.ts';
 import { readPlacement, readReplicaReport } from '../../client/leaderless/view.ts';
 import { waitFor } from '../../client/wait-for.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { FinalPlan } from '../final-reading.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { readPlacement } from '../../client/leaderless/view.ts';
 import { openNodeSpeech } from '../../client/node-speech.ts';
 import { errorOfFailure, isDone, valueIn, type ClientOp, type Speech } from '../../client/speech.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 
 /** More clients would make the processes busy, and their own time would blur the delays. */
 const clients = 40;

@@ -4,7 +4,7 @@ import { count } from '../../../lib/text.ts';
 import { MovePlan, type MoveStep, type MoveWait } from '../../../replication/leaderless/move-plan.ts';
 import { findOptionsMistake, leaderlessSettings } from '../../../replication/leaderless/settings.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { MovedKeys } from '../../control/message.ts';
 import { announceConfiguration, orderReplica, readConfiguration } from '../configuration.ts';
 import type { ChangeCall, MemberOperator, OperatorDependencies, Released, Removal } from '../operator.ts';

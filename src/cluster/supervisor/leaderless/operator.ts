@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { keepConfiguration } from '../configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../operator.ts';
 import { KeyMover } from './key-mover.ts';

@@ -4,7 +4,7 @@ import { count } from '../../../lib/text.ts';
 import type { RepairRound } from '../../../replication/leaderless/status.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { Methods } from '../../control/message.ts';
 import { orderReplica, readConfiguration } from '../configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../operator.ts';

@@ -5,7 +5,7 @@ import { RegionMap } from '../../../replication/multi-leader/topology.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatEpoch } from '../../../replication/position.ts';
 import { currentLeader, successorOf } from '../../../replication/single-leader/operator/promotion.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { Methods } from '../../control/message.ts';
 import { keepConfiguration, orderReplica, readConfiguration } from '../configuration.ts';
 import type { ClusterOperator, Led, OperatorDependencies } from '../operator.ts';

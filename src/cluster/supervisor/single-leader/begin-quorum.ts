@@ -2,7 +2,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
 import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { OperatorDependencies } from '../operator.ts';
 import { beginPauses } from '../../control/growing-pause.ts';
 import { readCuts } from './cuts.ts';

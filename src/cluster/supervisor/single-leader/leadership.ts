@@ -1,4 +1,4 @@
-import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
+import { errorOfOutcome, ReplabError } from '../../control/errors/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import { formatPosition, parseEpoch } from '../../../replication/position.ts';
 import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';

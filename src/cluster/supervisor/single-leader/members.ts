@@ -12,7 +12,7 @@ import {
   type LedShard,
 } from '../../../replication/single-leader/operator/removal.ts';
 import { parseSettings } from '../../../replication/single-leader/settings.ts';
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type {
   ClusterOperator,
   Led,

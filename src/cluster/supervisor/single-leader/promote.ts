@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
+import { errorOfOutcome, ReplabError } from '../../control/errors/errors.ts';
 import type { Facts, Methods } from '../../control/message.ts';
 import type { MethodCall } from '../../control/server.ts';
-import { forcibleErrors } from '../../control/single-leader/errors.ts';
+import { forcibleErrors } from '../../control/errors/single-leader-errors.ts';
 import { describeJoin, viewJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import { nodeOfDisk, type NodeId } from '../../../replication/node-id.ts';
 import {

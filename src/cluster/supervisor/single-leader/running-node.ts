@@ -1,4 +1,4 @@
-import { ReplabError } from '../../control/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ManagedNode } from '../node.ts';
 import type { OperatorDependencies } from '../operator.ts';

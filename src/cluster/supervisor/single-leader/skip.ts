@@ -1,4 +1,4 @@
-import { errorOfOutcome, ReplabError } from '../../control/errors.ts';
+import { errorOfOutcome, ReplabError } from '../../control/errors/errors.ts';
 import type { Methods } from '../../control/message.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';

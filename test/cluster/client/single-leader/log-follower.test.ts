@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { followLog, type LogItem } from '../../../../src/cluster/client/single-leader/log-follower.ts';
-import { ReplabError } from '../../../../src/cluster/control/errors.ts';
+import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import type { Entry } from '../../../../src/replication/entry.ts';
 
 function entry(index: number, chain: number): Entry {

@@ -8,7 +8,7 @@ import {
 import type { PlacedDocument } from '../../../../cluster/client/single-leader/sink/rule.ts';
 import { type DocumentKey, type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
 import { openSinkStore } from '../../../../cluster/client/single-leader/sink/stores.ts';
-import { ReplabError } from '../../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../../cluster/control/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';
 import type { Context, DocumentResult } from '../../command.ts';

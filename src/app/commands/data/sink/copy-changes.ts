@@ -12,7 +12,7 @@ import { findAbandoned, readSinkProgress } from '../../../../cluster/client/sing
 import { loadSinkRule } from '../../../../cluster/client/single-leader/sink/rule.ts';
 import { type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
-import { ReplabError } from '../../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
 import { positionView } from '../../../../replication/position-view.ts';
 import type { CommandResult, Context, StreamItem } from '../../command.ts';

@@ -1,6 +1,6 @@
 import type { SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
 import type { PlacedDocument } from '../../../../cluster/client/single-leader/sink/rule.ts';
-import { exitCodes } from '../../../../cluster/control/exit-codes.ts';
+import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count } from '../../../../lib/text.ts';
 import { epochView, positionView, type PositionView } from '../../../../replication/position-view.ts';
 import { formatEpoch, formatPosition } from '../../../../replication/position.ts';

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import type { Hash48 } from '../../../../lib/hash.ts';
 import { formatPosition, parsePosition, type Position } from '../../../../replication/position.ts';
 import type { Option } from '../../command.ts';

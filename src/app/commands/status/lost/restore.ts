@@ -1,7 +1,7 @@
 import { historyValue } from '../../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../../cluster/client/speech.ts';
-import { ReplabError } from '../../../../cluster/control/errors.ts';
-import { exitCodes } from '../../../../cluster/control/exit-codes.ts';
+import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
+import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count, someOf } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { formatPlace } from '../../../../replication/token.ts';

@@ -7,7 +7,7 @@ import { explainUnread } from '../../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../../../../cluster/client/single-leader/engines/places.ts';
 import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
-import { ReplabError } from '../../../../cluster/control/errors.ts';
+import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
 import { explainUnseenClients } from '../../../../cluster/control/unseen-clients.ts';
 import { findRealEngine } from '../../../../cluster/engines/engines.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { compareEpochs, type Epoch } from '../../../../replication/position.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { LoggedTransaction } from '../change-stream.ts';
 import { changedDocuments } from './documents.ts';
 import { StoreTransaction, type SinkDocument } from './store-transaction.ts';

@@ -3,7 +3,7 @@ import type { NodeView } from '../../../../model/snapshot.ts';
 import { readLogFormat } from '../../../../replication/log-kinds.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { paths } from '../../../control/state-dir.ts';
 import { inspectRows } from '../../../engines/replab/inspect.ts';
 import type { ClusterConnection } from '../../cluster-connection.ts';

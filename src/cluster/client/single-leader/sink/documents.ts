@@ -1,5 +1,5 @@
 import type { ColumnValue, Row } from '../../../../replication/entry.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { DecodedChange } from '../change-stream.ts';
 import { ownPrefix, type StoreTransaction } from './store-transaction.ts';
 import { RowNotes, rowsOf, type DocumentChange, type RowNote } from './row-notes.ts';

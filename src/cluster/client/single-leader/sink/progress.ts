@@ -12,7 +12,7 @@ import {
   type Position,
 } from '../../../../replication/position.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { ownPrefix, type StoreTransaction } from './store-transaction.ts';
 
 export interface SinkSource {

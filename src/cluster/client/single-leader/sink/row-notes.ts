@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { PlacedDocument, SinkRule } from './rule.ts';
 import { nameOf, ownPrefix, type SinkDocument, type StoreTransaction } from './store-transaction.ts';
 import type { DocumentKey } from './store.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Row } from '../../../../replication/entry.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { explainUnreadable } from '../../../control/user-files.ts';
 import { importUserModule } from './import-module.ts';
 import { isDocument, ownPrefix, type SinkDocument } from './store-transaction.ts';

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { checkJsonDepth } from '../../../control/user-files.ts';
 import type { DocumentKey, DocumentSwap, SinkStore, StoredText } from './store.ts';
 

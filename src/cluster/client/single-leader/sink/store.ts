@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
 
 export interface DocumentKey {

@@ -1,5 +1,5 @@
 import { namedFile } from '../../../control/file-names.ts';
-import { ReplabError, usageError } from '../../../control/errors.ts';
+import { ReplabError, usageError } from '../../../control/errors/errors.ts';
 import { openFolderStore } from './folder-store.ts';
 import { type SinkStore, type StoreOpening } from './store.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';

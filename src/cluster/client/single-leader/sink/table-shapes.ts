@@ -4,7 +4,7 @@ import { isKeyword, tokenizeSql } from '../../../../replication/sql/sql-tokens.t
 import { quoteName } from '../../../../replication/sql/statements.ts';
 import type { TableShape } from '../../../../replication/sql/tables.ts';
 import { scalarValueOf } from '../../../../replication/sql/values.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 
 /** A table as it was at one position of the log. The leader knows only its present tables, which may have other keys. */
 export interface KnownTable extends TableShape {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { ServerView } from '../../real/server.ts';
 import type { LeaderControl } from '../../single-leader/control.ts';
 import { EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';

@@ -1,6 +1,6 @@
 import { assert } from '../../../../lib/assert.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { ServerControl, ServerNode, ServerRecipe, ServerView } from '../../real/server.ts';
 import {
   buildPgConninfo,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { RespValue } from '../../../../node/process/resp-value.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { ServerNode, ServerSetting, ServerView } from '../../real/server.ts';
 import { listItems, readScalar, RedisConnection, RedisLine } from '../connection.ts';
 import { parseRedisInfo } from '../info.ts';

@@ -2,7 +2,7 @@ import { checkOptions } from '../../../../replication/check-options.ts';
 import { readPositions } from '../../../../replication/multi-leader/engines/round.ts';
 import type { MeshStatus } from '../../../../replication/multi-leader/engines/status.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { findModeOf } from '../../../engines/engines.ts';
 import type { MeshControl } from '../../../engines/multi-leader/control.ts';
 import { keepConfiguration, readConfiguration } from '../../configuration.ts';

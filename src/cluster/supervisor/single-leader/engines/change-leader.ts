@@ -6,7 +6,7 @@ import {
   listHeirs,
   positionOfServer,
 } from '../../../../replication/single-leader/engines/servers.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { Methods } from '../../../control/message.ts';
 import { within } from '../../../engines/real/server-prober.ts';
 import type { OperatorDependencies } from '../../operator.ts';

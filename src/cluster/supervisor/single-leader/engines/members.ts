@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { checkOptions } from '../../../../replication/check-options.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import { findModeOf } from '../../../engines/engines.ts';
 import type {
   ChangeCall,

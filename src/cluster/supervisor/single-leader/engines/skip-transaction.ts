@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ReplicaStatus } from '../../../../replication/protocol.ts';
 import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
-import { ReplabError } from '../../../control/errors.ts';
+import { ReplabError } from '../../../control/errors/errors.ts';
 import type { Methods } from '../../../control/message.ts';
 import { within } from '../../../engines/real/server-prober.ts';
 import type { ServerControl } from '../../../engines/real/server.ts';

@@ -1,5 +1,5 @@
-import { because, c, detail, endCause, remedy, row, seeStatus, wordOf, type ErrorRow } from '../error-row.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { because, c, detail, endCause, remedy, row, seeStatus, wordOf, type ErrorRow } from './error-row.ts';
+import { exitCodes } from './exit-codes.ts';
 import type { Facts } from '../message.ts';
 
 const { refused } = exitCodes;

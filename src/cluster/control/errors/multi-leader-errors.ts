@@ -1,5 +1,5 @@
-import { c, detail, row, wordOf, because, endCause, type ErrorRow } from '../error-row.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { c, detail, row, wordOf, because, endCause, type ErrorRow } from './error-row.ts';
+import { exitCodes } from './exit-codes.ts';
 
 const { refused } = exitCodes;
 

@@ -1,7 +1,7 @@
-import { because, c, detail, endCause, remedy, row, seeStatus, type ErrorRow } from '../error-row.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { because, c, detail, endCause, remedy, row, seeStatus, type ErrorRow } from './error-row.ts';
+import { exitCodes } from './exit-codes.ts';
 import type { Facts } from '../message.ts';
-import { lookFirst } from '../node-errors.ts';
+import { lookFirst } from './node-errors.ts';
 
 const { refused, unknown } = exitCodes;
 

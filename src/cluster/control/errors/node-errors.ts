@@ -13,7 +13,7 @@ import {
   wordOf,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { Facts } from './message.ts';
+import type { Facts } from '../message.ts';
 
 const { notFound, refused, unknown } = exitCodes;
 

@@ -1,5 +1,5 @@
-import { detail, row, type ErrorRow } from '../error-row.ts';
-import { exitCodes } from '../exit-codes.ts';
+import { detail, row, type ErrorRow } from './error-row.ts';
+import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, notInstalled, refused, unknown } = exitCodes;
 

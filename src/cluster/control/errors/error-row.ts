@@ -1,7 +1,7 @@
-import { exactDuration, parseDuration } from '../../lib/duration.ts';
-import { quoteWord } from '../../lib/shell-words.ts';
+import { exactDuration, parseDuration } from '../../../lib/duration.ts';
+import { quoteWord } from '../../../lib/shell-words.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
-import type { Facts } from './message.ts';
+import type { Facts } from '../message.ts';
 
 export interface ErrorRow {
   readonly exit: ExitCode;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { errorTable, type ErrorCode } from '../../../src/cluster/control/error-table.ts';
+import { errorTable, type ErrorCode } from '../../../../src/cluster/control/errors/error-table.ts';
 import {
   describeError,
   describeRow,
@@ -8,10 +8,10 @@ import {
   exitCodeOf,
   ReplabError,
   toReplabError,
-} from '../../../src/cluster/control/errors.ts';
-import { exitCodes } from '../../../src/cluster/control/exit-codes.ts';
-import { InvariantError } from '../../../src/lib/assert.ts';
-import { diskOf } from '../../../src/replication/node-id.ts';
+} from '../../../../src/cluster/control/errors/errors.ts';
+import { exitCodes } from '../../../../src/cluster/control/errors/exit-codes.ts';
+import { InvariantError } from '../../../../src/lib/assert.ts';
+import { diskOf } from '../../../../src/replication/node-id.ts';
 
 const rows = Object.entries(errorTable);
 

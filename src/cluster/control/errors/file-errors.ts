@@ -1,4 +1,4 @@
-import packageJson from '../../../package.json' with { type: 'json' };
+import packageJson from '../../../../package.json' with { type: 'json' };
 import { c, detail, row, seeStatus, type ErrorRow } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 

@@ -1,6 +1,6 @@
 import { c, row, type ErrorRow } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { Facts } from './message.ts';
+import type { Facts } from '../message.ts';
 
 const { refused } = exitCodes;
 

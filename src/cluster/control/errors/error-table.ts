@@ -1,17 +1,17 @@
-import type { RefusedCode, UnknownCode } from '../../replication/request.ts';
+import type { RefusedCode, UnknownCode } from '../../../replication/request.ts';
 import { changeErrors } from './change-errors.ts';
 import { clusterErrors } from './cluster-errors.ts';
 import type { ErrorRow } from './error-row.ts';
 import { fileErrors } from './file-errors.ts';
 import { labErrors } from './lab-errors.ts';
-import { versionErrors } from './leaderless/errors.ts';
+import { versionErrors } from './leaderless-errors.ts';
 import { loadErrors } from './load-errors.ts';
 import { memberErrors } from './member-errors.ts';
-import { conflictErrors } from './multi-leader/errors.ts';
+import { conflictErrors } from './multi-leader-errors.ts';
 import { nodeErrors } from './node-errors.ts';
 import { sessionErrors } from './session-errors.ts';
-import { leaderErrors } from './single-leader/errors.ts';
-import { sinkErrors } from './single-leader/sink-errors.ts';
+import { leaderErrors } from './single-leader-errors.ts';
+import { sinkErrors } from './sink-errors.ts';
 
 /** All errors of the command line, the client and the supervisor. */
 export const errorTable = {

@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
-import { InvariantError, unreachable } from '../../lib/assert.ts';
-import { formatPosition, type Position } from '../../replication/position.ts';
-import type { Outcome } from '../../replication/request.ts';
+import { InvariantError, unreachable } from '../../../lib/assert.ts';
+import { formatPosition, type Position } from '../../../replication/position.ts';
+import type { Outcome } from '../../../replication/request.ts';
 import { errorTable, refusedCodes, unknownCodes, type ErrorCode } from './error-table.ts';
 import { outcomeOf, type ExitCode } from './exit-codes.ts';
-import type { Facts } from './message.ts';
+import type { Facts } from '../message.ts';
 
 /** An error for users: a row of the table, and the facts for its texts. */
 export class ReplabError extends Error {
