@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { build, type BuildOptions } from 'esbuild';
 import { oldest } from '../bin/needs.js';
 import manifest from '../package.json' with { type: 'json' };
-import { nodeFlags } from '../src/cluster/engines/replab/node-flags.ts';
+import { nodeFlags } from '../src/engines/replab/node-flags.ts';
 import { buildPage } from './build-page.ts';
 import { withoutImpliedImports } from './implied-imports.ts';
 import { collectNotices } from './notices.ts';

@@ -1,4 +1,4 @@
-import { openNodeSpeech } from '../../src/cluster/client/node-speech.ts';
+import { openNodeSpeech } from '../../src/engines/replab/node-speech.ts';
 import { isDone, type ClientOp, type OkAnswer, type RequestParts } from '../../src/cluster/client/speech.ts';
 import type { Bench } from './cluster.ts';
 

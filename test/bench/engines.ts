@@ -3,9 +3,9 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { realEngines } from '../../src/cluster/engines/engines.ts';
-import { reservePorts } from '../../src/cluster/engines/real/reserve-ports.ts';
-import { chooseServerUser } from '../../src/cluster/engines/real/server-user.ts';
+import { realEngines } from '../../src/engines/engines.ts';
+import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
+import { chooseServerUser } from '../../src/cluster/servers/server-user.ts';
 import type { Bench } from './cluster.ts';
 import { repeat, timed, type Figure } from './measure.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { openNodeSpeech } from '../../src/cluster/client/node-speech.ts';
+import { openNodeSpeech } from '../../src/engines/replab/node-speech.ts';
 import { isDone } from '../../src/cluster/client/speech.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';

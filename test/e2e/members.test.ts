@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { openResp } from '../../src/cluster/engines/resp-connection.ts';
+import { openResp } from '../../src/cluster/servers/resp-connection.ts';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
 import type { LoadReport } from '../../src/cluster/load/report.ts';
 import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { collectNotices } from '../../.config/notices.ts';
 import { bytecodePath, readBytecode, withChecksum } from '../../.config/precompiled/bytecode.ts';
-import { nodeFlags } from '../../src/cluster/engines/replab/node-flags.ts';
+import { nodeFlags } from '../../src/engines/replab/node-flags.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import lock from '../../package-lock.json' with { type: 'json' };
 import { root } from '../support/root.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { openNodeSpeech } from '../../src/cluster/client/node-speech.ts';
+import { openNodeSpeech } from '../../src/engines/replab/node-speech.ts';
 import type { Speech } from '../../src/cluster/client/speech.ts';
 import { withLeaders } from '../../src/cluster/client/single-leader/snapshot.ts';
 import { formatPosition } from '../../src/replication/position.ts';

@@ -1,6 +1,6 @@
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { findRealEngine } from '../../cluster/engines/engines.ts';
-import { requireInstallation } from '../../cluster/engines/real/require-engine.ts';
+import { findRealEngine } from '../../engines/engines.ts';
+import { requireInstallation } from '../../cluster/servers/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
 import { engineOfLab, type Lab } from './lab.ts';
 

@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, visit, type Node, type YAMLMap } from 'yaml';
-import { builtInEngine, engineNames } from '../../cluster/engines/engines.ts';
+import { builtInEngine, engineNames } from '../../engines/engines.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { checkYamlDepth } from './lab-syntax.ts';

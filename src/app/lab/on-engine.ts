@@ -1,4 +1,4 @@
-import { builtInEngine } from '../../cluster/engines/engines.ts';
+import { builtInEngine } from '../../engines/engines.ts';
 import type { CommandLine } from './lab.ts';
 import { mistake } from './mistake.ts';
 

@@ -1,5 +1,5 @@
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine } from '../../cluster/client/engines/drivers.ts';
+import { isOnRealEngine } from '../../cluster/client/servers/drivers.ts';
 import { openSession } from '../../cluster/client/session.ts';
 import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees, guaranteeWords } from '../../cluster/client/session/guarantees.ts';

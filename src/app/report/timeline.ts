@@ -1,4 +1,4 @@
-import { findModeOf } from '../../cluster/engines/engines.ts';
+import { findModeOf } from '../../engines/engines.ts';
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { messageClasses } from '../../replication/message-class.ts';

@@ -1,5 +1,5 @@
 import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
-import type { EngineCluster } from '../../cluster/client/engines/drivers.ts';
+import type { EngineCluster } from '../../cluster/client/servers/drivers.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toReplabError } from '../../cluster/control/errors/errors.ts';
 import type { DiffView } from './scene.ts';

@@ -1,4 +1,4 @@
-import { findModeOf, findRealEngine } from '../../cluster/engines/engines.ts';
+import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import { screenColumnsOf } from '../commands/shared/replica-columns.ts';
 import { viewNames } from '../commands/status/watch.ts';
 import { count } from '../../lib/text.ts';

@@ -3,8 +3,8 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
-import { diffServers } from './engines/diff-servers.ts';
-import { isOnRealEngine, type EngineCluster, type Patience } from './engines/drivers.ts';
+import { diffServers } from './servers/diff-servers.ts';
+import { isOnRealEngine, type EngineCluster, type Patience } from './servers/drivers.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import { clientRules } from './modes.ts';
 

@@ -6,15 +6,15 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { findRealEngine } from '../engines/engines.ts';
+import { findRealEngine } from '../../engines/engines.ts';
 import { awaitWriter, type Attempt } from './await-writer.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
-import { openDriverSpeech } from './engines/driver-speech.ts';
-import { isOnRealEngine } from './engines/drivers.ts';
+import { openDriverSpeech } from './servers/driver-speech.ts';
+import { isOnRealEngine } from './servers/drivers.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
-import { openNodeSpeech } from './node-speech.ts';
+import { openNodeSpeech } from '../../engines/replab/node-speech.ts';
 import {
   isDone,
   keysOf,

@@ -1,9 +1,9 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { isOnRealEngine } from './engines/drivers.ts';
+import { isOnRealEngine } from './servers/drivers.ts';
 import { clientRules } from './modes.ts';
-import { openNodeReader, type ReaderOf } from './node-reader.ts';
+import { openNodeReader, type ReaderOf } from '../../engines/replab/node-reader.ts';
 
 /**
  * Reads which positions the logs of all nodes contain now, for every shard; null for a node that does not answer. The

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
-import { findModeOf } from '../engines/engines.ts';
+import { findModeOf } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { clientRules, type ClientRules, type Losses } from './modes.ts';
 

@@ -7,7 +7,7 @@ import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import type { ErrorCode } from '../control/errors/error-table.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { builtInEngine, type EngineAndMode } from '../engines/engines.ts';
+import { builtInEngine, type EngineAndMode } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
@@ -21,7 +21,7 @@ import type { Guarantee } from './session/guarantees.ts';
 import { singleLeaderClient } from './single-leader/client-rules.ts';
 import { leaderServerClient } from './single-leader/engines/client-rules.ts';
 import type { WriterSearch } from './single-leader/find-writer.ts';
-import type { PlaceRules } from './engines/place-rules.ts';
+import type { PlaceRules } from './servers/place-rules.ts';
 
 /** The rules for clients that depend on the mode. */
 export interface ClientRules {

@@ -9,7 +9,7 @@ import { parsePosition, type Position } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
-import { requireBuiltInNodes } from './engines/drivers.ts';
+import { requireBuiltInNodes } from './servers/drivers.ts';
 import { createKeyValueClient, type Answered, type KeyValueClient, type ReadOptions } from './key-value.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
 import type {

@@ -11,7 +11,7 @@ import {
 import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import type { Unanswered } from '../engines/unanswered.ts';
+import type { Unanswered } from '../servers/unanswered.ts';
 import { writerUnknown } from './single-leader/refusals.ts';
 
 /**

@@ -5,7 +5,7 @@ import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { findModeOf, findRealEngine } from '../engines/engines.ts';
+import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { hasOneWriter } from './modes.ts';
 

@@ -1,9 +1,9 @@
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { isOnRealEngine } from '../client/engines/drivers.ts';
-import { readServerKeys } from '../client/engines/server-keys.ts';
+import { isOnRealEngine } from '../client/servers/drivers.ts';
+import { readServerKeys } from '../client/servers/server-keys.ts';
 import { readLogRecords } from '../client/log-records.ts';
 import { clientRules } from '../client/modes.ts';
-import { openNodeReader, type NodeReader } from '../client/node-reader.ts';
+import { openNodeReader, type NodeReader } from '../../engines/replab/node-reader.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { LogRecord, Operation } from '../../verify/history/operation.ts';

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { shardOf } from '../../replication/shard.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { findModeOf } from '../engines/engines.ts';
+import { findModeOf } from '../../engines/engines.ts';
 
 /** The latest snapshot of the cluster, which all clients of a load share. */
 export interface LiveCluster {

@@ -22,7 +22,7 @@ import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } 
 import { happenedSince, setupOf } from './setup.ts';
 import { loadRules, type WriteWatch } from './modes.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
-import { ownKeyPrefix } from '../engines/attached/attachment.ts';
+import { ownKeyPrefix } from '../servers/attached/attachment.ts';
 
 export interface LoadRunOptions {
   readonly id: string;

@@ -3,11 +3,11 @@ import { isClientPlace, type Place } from '../../model/place.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Handlers } from '../control/server.ts';
-import { AttachedServer } from '../engines/attached/attached-server.ts';
-import { viewAttachedServer } from '../engines/attached/attachment.ts';
-import { requireWritePermission } from '../engines/attached/guard.ts';
-import { nothingSynced, type Engine } from '../engines/engine.ts';
-import { findRealMode } from '../engines/engines.ts';
+import { AttachedServer } from '../servers/attached/attached-server.ts';
+import { viewAttachedServer } from '../servers/attached/attachment.ts';
+import { requireWritePermission } from '../servers/attached/guard.ts';
+import { nothingSynced, type Engine } from '../servers/node-runner.ts';
+import { findRealMode } from '../../engines/engines.ts';
 import type { Attachment } from '../control/attachment.ts';
 
 /** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */

@@ -28,7 +28,7 @@ import {
   removeClusterDir,
 } from '../control/state-dir.ts';
 import { assert } from '../../lib/assert.ts';
-import { findModeOf } from '../engines/engines.ts';
+import { findModeOf } from '../../engines/engines.ts';
 import { renewKeptOptions } from '../../replication/check-options.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';

@@ -4,7 +4,7 @@ import type { AddressView } from '../../model/snapshot.ts';
 import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
-import { findModeOf } from '../engines/engines.ts';
+import { findModeOf } from '../../engines/engines.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Observer } from '../../replication/observer.ts';
@@ -25,7 +25,7 @@ import { ClusterRecorder } from './recorder.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
-import type { Installation } from '../engines/real/real-engine.ts';
+import type { Installation } from '../servers/real-engine.ts';
 import { loadEngine } from './real-servers.ts';
 
 /** The parts of a running cluster. */

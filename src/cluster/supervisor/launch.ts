@@ -11,12 +11,12 @@ import { errorFromWire, ReplabError } from '../control/errors/errors.ts';
 import { keepCluster, removeCluster } from '../control/leftovers.ts';
 import { clusterDir, makePrivateDir, paths, refuseForeignDirectory } from '../control/state-dir.ts';
 import { entryFile } from '../control/entries.ts';
-import { lastWords } from '../engines/log-tail.ts';
+import { lastWords } from '../servers/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
-import type { Installation } from '../engines/real/real-engine.ts';
-import { findRealEngine } from '../engines/engines.ts';
-import { requireInstallation } from '../engines/real/require-engine.ts';
+import type { Installation } from '../servers/real-engine.ts';
+import { findRealEngine } from '../../engines/engines.ts';
+import { requireInstallation } from '../servers/require-engine.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
 

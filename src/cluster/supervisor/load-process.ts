@@ -7,8 +7,8 @@ import type { LoadPlan } from '../control/load-plan.ts';
 import { identify, markVariable, type ProcessIdentity } from '../control/process-identity.ts';
 import { paths } from '../control/state-dir.ts';
 import { entryFile } from '../control/entries.ts';
-import { lastWords } from '../engines/log-tail.ts';
-import { parentDeathCommand } from '../engines/parent-death.ts';
+import { lastWords } from '../servers/log-tail.ts';
+import { parentDeathCommand } from '../servers/parent-death.ts';
 
 /** The process of a load in the background. */
 export interface LoadProcess {

@@ -3,8 +3,8 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
-import { toDiskError } from '../engines/disk-failure.ts';
-import { findOlderFiles, migrateFile } from '../engines/replab/migrate.ts';
+import { toDiskError } from '../servers/disk-failure.ts';
+import { findOlderFiles, migrateFile } from '../../engines/replab/migrate.ts';
 import { findNewerObserverFormat } from './observer-file.ts';
 
 export interface MigrationWatch {

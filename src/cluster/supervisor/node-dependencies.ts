@@ -1,7 +1,7 @@
-import { codeOfStoreError } from '../engines/disk-failure.ts';
+import { codeOfStoreError } from '../servers/disk-failure.ts';
 import { ReplabError, saysNoFreePort } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { BootError, type Engine, type LostUnsynced } from '../engines/engine.ts';
+import { BootError, type Engine, type LostUnsynced } from '../servers/node-runner.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';

@@ -9,10 +9,10 @@ import {
   type LostUnsynced,
   type NodeProcess,
   type Synced,
-} from '../engines/engine.ts';
+} from '../servers/node-runner.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import { diskOf, lifeOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
-import { toDiskError } from '../engines/disk-failure.ts';
+import { toDiskError } from '../servers/disk-failure.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RecordFile } from './record-file.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeState } from '../../replication/observer.ts';
-import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../engines/engine.ts';
+import type { LostUnsynced, NodeExit, NodeProcess, NodeReady } from '../servers/node-runner.ts';
 import { diskName, type NodeId } from '../../replication/node-id.ts';
 import type { EventLog } from './event-log.ts';
 import type { NodeDisk } from './node-disk.ts';

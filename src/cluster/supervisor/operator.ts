@@ -14,8 +14,8 @@ import type { Roster } from './roster.ts';
 import type { Round, Sampler } from './sampler.ts';
 import { createLeadership } from './single-leader/leadership.ts';
 import type { Observer } from '../../replication/observer.ts';
-import { builtInEngine } from '../engines/engines.ts';
-import type { ServerControl, ServerNode } from '../engines/real/server.ts';
+import { builtInEngine } from '../../engines/engines.ts';
+import type { ServerControl, ServerNode } from '../servers/server.ts';
 import { createServerOperator } from './single-leader/engines/operator.ts';
 
 /** The operations on a cluster that depend on its mode. */

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { builtInEngine } from '../../model/spec.ts';
 import { identify, type ProcessIdentity } from '../control/process-identity.ts';
 import { entryFile } from '../control/entries.ts';
-import { parentDeathCommand } from '../engines/parent-death.ts';
+import { parentDeathCommand } from '../servers/parent-death.ts';
 import type { RecordFile } from './record-file.ts';
 
 /** Starts the reaper that the cluster's engine needs. Commands wait for one that sweeps, so the record names it. */

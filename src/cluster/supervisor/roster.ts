@@ -9,7 +9,7 @@ import type { OpenLink } from '../proxy/message.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from './serial-queue.ts';
-import { builtInEngine } from '../engines/engines.ts';
+import { builtInEngine } from '../../engines/engines.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;

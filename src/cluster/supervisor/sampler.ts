@@ -1,4 +1,4 @@
-import type { ProbeReport } from '../engines/engine.ts';
+import type { ProbeReport } from '../servers/node-runner.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ProbeAnswer, Observer } from '../../replication/observer.ts';

@@ -1,9 +1,9 @@
 import type { FaultView, LinkView, NodeView, ReplicaView, Snapshot } from '../../model/snapshot.ts';
-import type { ProbeReport } from '../engines/engine.ts';
+import type { ProbeReport } from '../servers/node-runner.ts';
 import { compareNodes, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import type { ClusterReport, ModeFields, NodeState, ShardReport } from '../../replication/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
-import { formatServerAddress } from '../engines/attached/attachment.ts';
+import { formatServerAddress } from '../servers/attached/attachment.ts';
 
 /** All observations of a cluster at one time. */
 export interface Observations {

@@ -1,7 +1,7 @@
 import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts';
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { engineNames, findModeOf, findRealMode } from '../engines/engines.ts';
+import { engineNames, findModeOf, findRealMode } from '../../engines/engines.ts';
 import {
   checkOptions,
   completeOptions,

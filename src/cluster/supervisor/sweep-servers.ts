@@ -1,7 +1,7 @@
 import { readRecord } from '../control/cluster-record.ts';
 import { endProcesses } from '../control/leftovers.ts';
 import { paths } from '../control/state-dir.ts';
-import { findRealMode } from '../engines/engines.ts';
+import { findRealMode } from '../../engines/engines.ts';
 
 /** Ends the processes of a cluster whose supervisor has died, and removes what its servers left, such as shared memory. */
 export async function sweepServers(dir: string): Promise<void> {

@@ -6,7 +6,7 @@ import type {
   LostView,
 } from '../../replication/single-leader/observer/view.ts';
 import type { NodeView, Snapshot } from '../snapshot.ts';
-import type { Lineage } from '../../replication/single-leader/engines/lineage.ts';
+import type { Lineage } from '../../replication/single-leader/servers/lineage.ts';
 
 /** A snapshot of a cluster with one leader for each shard. */
 export interface SingleLeaderSnapshot extends Snapshot {

@@ -4,7 +4,7 @@ import { plotGauge } from '../../../src/app/report/plots.ts';
 import { writeRepeatScript } from '../../../src/app/report/script.ts';
 import { createGauge } from '../../../src/replication/mode-page.ts';
 import { behind } from '../tui/story.ts';
-import { realEngines } from '../../../src/cluster/engines/engines.ts';
+import { realEngines } from '../../../src/engines/engines.ts';
 import { objectShape, scalar, type ValueShape } from '../../../src/lib/shape.ts';
 import { replicationModes } from '../../../src/replication/modes.ts';
 

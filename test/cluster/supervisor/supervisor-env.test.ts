@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { realEngines } from '../../../src/cluster/engines/engines.ts';
-import { findProgram } from '../../../src/cluster/engines/real/find-program.ts';
+import { realEngines } from '../../../src/engines/engines.ts';
+import { findProgram } from '../../../src/cluster/servers/find-program.ts';
 import { buildSupervisorEnv } from '../../../src/cluster/supervisor/supervisor-env.ts';
 import { atEnd, tempDir } from '../../support/until.ts';
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { labErrors } from '../../../src/cluster/control/errors/lab-errors.ts';
 import type { loadErrors } from '../../../src/cluster/control/errors/load-errors.ts';
-import { openResp } from '../../../src/cluster/engines/resp-connection.ts';
+import { openResp } from '../../../src/cluster/servers/resp-connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { sessionErrors } from '../../../src/cluster/control/errors/session-errors.ts';
 import type { sinkErrors } from '../../../src/cluster/control/errors/sink-errors.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { processStateOf } from '../../../src/cluster/control/process-identity.ts';
-import { realEngines } from '../../../src/cluster/engines/engines.ts';
+import { realEngines } from '../../../src/engines/engines.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findRealEngine } from '../../../src/cluster/engines/engines.ts';
+import { findRealEngine } from '../../../src/engines/engines.ts';
 import { tempDir } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';

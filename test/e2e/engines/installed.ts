@@ -1,4 +1,4 @@
-import { findRealEngine } from '../../../src/cluster/engines/engines.ts';
+import { findRealEngine } from '../../../src/engines/engines.ts';
 
 /** For `describe.skipIf(!(await isEngineInstalled('redis')))`. If the engine is missing, it prints why tests are skipped. */
 export async function isEngineInstalled(name: string): Promise<boolean> {

@@ -1,13 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
-import {
-  keepAdminConnection,
-  mariaAdmin,
-  MariaConnection,
-} from '../../../src/cluster/engines/mariadb/connection.ts';
-import { mariadbEngine } from '../../../src/cluster/engines/mariadb/mariadb.ts';
-import { buildEndpoint } from '../../../src/cluster/engines/real/login.ts';
+import { keepAdminConnection, mariaAdmin, MariaConnection } from '../../../src/engines/mariadb/connection.ts';
+import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
+import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
 import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';

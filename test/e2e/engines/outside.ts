@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { findRealEngine } from '../../../src/cluster/engines/engines.ts';
-import { withEtcdGateway } from '../../../src/cluster/engines/etcd/single-leader/gateway.ts';
-import { reservePorts } from '../../../src/cluster/engines/real/reserve-ports.ts';
-import { chooseServerUser } from '../../../src/cluster/engines/real/server-user.ts';
+import { findRealEngine } from '../../../src/engines/engines.ts';
+import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
+import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
+import { chooseServerUser } from '../../../src/cluster/servers/server-user.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
-import { parentDeathCommand } from '../../../src/cluster/engines/parent-death.ts';
+import { parentDeathCommand } from '../../../src/cluster/servers/parent-death.ts';
 
 /** Two servers that the test starts with the engine's own programs. They have the key or row `theirs`. */
 export interface Outside {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { openPostgresDriver } from '../../../src/cluster/engines/postgres/single-leader/driver.ts';
-import type { Driver, DriverOutcome } from '../../../src/cluster/engines/real/driver.ts';
+import { openPostgresDriver } from '../../../src/engines/postgres/driver.ts';
+import type { Driver, DriverOutcome } from '../../../src/cluster/servers/driver.ts';
 import type { ColumnValue } from '../../../src/replication/entry.ts';
 import type { KeyWriteOp, Op } from '../../../src/replication/request.ts';
 import { planWrite } from '../../../src/replication/write-plan.ts';

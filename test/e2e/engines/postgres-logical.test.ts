@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findPostgres, readMajorVersion } from '../../../src/cluster/engines/postgres/find-postgres.ts';
+import { findPostgres, readMajorVersion } from '../../../src/engines/postgres/find-postgres.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { findPostgres } from '../../../src/cluster/engines/postgres/find-postgres.ts';
+import { findPostgres } from '../../../src/engines/postgres/find-postgres.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { cluster, shell, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';

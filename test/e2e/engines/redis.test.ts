@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readScalar, listItems, RedisConnection } from '../../../src/cluster/engines/redis/connection.ts';
+import { readScalar, listItems, RedisConnection } from '../../../src/engines/redis/connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openNodeSpeech } from '../../../src/cluster/client/node-speech.ts';
+import { openNodeSpeech } from '../../../src/engines/replab/node-speech.ts';
 import {
   isDone,
   type ClientOp,

@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine, engineNames, findRealEngine } from '../../../cluster/engines/engines.ts';
-import type { Installation, RealEngine } from '../../../cluster/engines/real/real-engine.ts';
-import { readEnginePath } from '../../../cluster/engines/real/find-program.ts';
+import { builtInEngine, engineNames, findRealEngine } from '../../../engines/engines.ts';
+import type { Installation, RealEngine } from '../../../cluster/servers/real-engine.ts';
+import { readEnginePath } from '../../../cluster/servers/find-program.ts';
 import { engineMisfits } from '../../../faults/on-engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import type { ModeFace } from '../../../replication/mode.ts';

@@ -2,7 +2,7 @@ import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { clientRules } from '../../../cluster/client/modes.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { builtInEngine } from '../../../cluster/engines/engines.ts';
+import { builtInEngine } from '../../../engines/engines.ts';
 import { chaosProfiles, planChaos, type ChaosRequest } from '../../../faults/chaos-plan.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { maxNodes, type ClusterSpec } from '../../../model/spec.ts';

@@ -12,7 +12,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
-import { findModeOf } from '../../../cluster/engines/engines.ts';
+import { findModeOf } from '../../../engines/engines.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import type { Option } from '../command.ts';

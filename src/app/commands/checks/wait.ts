@@ -1,13 +1,13 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../cluster/client/conditions.ts';
-import { adviseOnHalt } from '../../../cluster/client/engines/halts.ts';
+import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { clientRules } from '../../../cluster/client/modes.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
 import { nodeMissing, waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Facts } from '../../../cluster/control/message.ts';
-import { findRealEngine } from '../../../cluster/engines/engines.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { someOf } from '../../../lib/text.ts';
 import { ofShard } from '../../../model/shard-view.ts';

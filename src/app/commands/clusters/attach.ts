@@ -1,9 +1,9 @@
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
-import { formatServerAddress, ownKeyPrefix } from '../../../cluster/engines/attached/attachment.ts';
-import { contactServers } from '../../../cluster/engines/attached/first-contact.ts';
-import { parseServerUrls } from '../../../cluster/engines/attached/server-urls.ts';
+import { formatServerAddress, ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
+import { contactServers } from '../../../cluster/servers/attached/first-contact.ts';
+import { parseServerUrls } from '../../../cluster/servers/attached/server-urls.ts';
 import { launchCluster } from '../../../cluster/supervisor/launch.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';

@@ -6,8 +6,8 @@ import {
   findModeOf,
   findRealEngine,
   type EngineAndMode,
-} from '../../../cluster/engines/engines.ts';
-import { requireInstallation } from '../../../cluster/engines/real/require-engine.ts';
+} from '../../../engines/engines.ts';
+import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { fixed } from '../shared/completes.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';

@@ -10,7 +10,7 @@ import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { findModeOf, findRealEngine, type EngineAndMode } from '../../../cluster/engines/engines.ts';
+import { findModeOf, findRealEngine, type EngineAndMode } from '../../../engines/engines.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';

@@ -1,10 +1,10 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { placeIn, targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
-import { findClientEndpoint } from '../../../cluster/client/engines/drivers.ts';
+import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
-import { findRealEngine } from '../../../cluster/engines/engines.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { nodeWords, regionWords } from '../shared/completes.ts';

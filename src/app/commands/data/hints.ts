@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { readPlacement, readReplicaReport } from '../../../cluster/client/leaderless/view.ts';
-import { openNodeReader } from '../../../cluster/client/node-reader.ts';
+import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { describeHints, sumHints } from '../../../replication/leaderless/observer.ts';

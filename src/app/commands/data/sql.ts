@@ -1,4 +1,4 @@
-import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/speech.ts';

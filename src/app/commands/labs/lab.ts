@@ -2,7 +2,7 @@ import { defineCommand, labActions, type LabAction, type LabAsked } from '../com
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { engineNames } from '../../../cluster/engines/engines.ts';
+import { engineNames } from '../../../engines/engines.ts';
 import {
   completing,
   span,

@@ -1,6 +1,6 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine, findModeOf } from '../../../cluster/engines/engines.ts';
+import { builtInEngine, findModeOf } from '../../../engines/engines.ts';
 import { formatRegions, type Regions } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { OptionSpec } from '../../../replication/mode.ts';

@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { withRegions } from '../../../cluster/client/multi-leader/view.ts';
-import { builtInEngine } from '../../../cluster/engines/engines.ts';
+import { builtInEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { RegionReplicaReport } from '../../../replication/multi-leader/observer/observer.ts';

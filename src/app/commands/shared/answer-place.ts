@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine } from '../../../cluster/client/engines/drivers.ts';
+import { isOnRealEngine } from '../../../cluster/client/servers/drivers.ts';
 import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { positionView, type PositionView } from '../../../replication/position-view.ts';
 import type { Position } from '../../../replication/position.ts';

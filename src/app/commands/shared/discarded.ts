@@ -1,4 +1,4 @@
-import { openNodeReader } from '../../../cluster/client/node-reader.ts';
+import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { shardCount } from '../../../model/shard-view.ts';
 import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../model/single-leader/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';

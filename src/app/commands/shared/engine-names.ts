@@ -1,4 +1,4 @@
-import { realEngines } from '../../../cluster/engines/engines.ts';
+import { realEngines } from '../../../engines/engines.ts';
 
 /** The engine that a user means by its name or by another one, in any case; null if there is none. */
 export function findEngineByAlias(word: string): string | null {

@@ -1,5 +1,5 @@
 import { openCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine } from '../../../cluster/client/engines/drivers.ts';
+import { isOnRealEngine } from '../../../cluster/client/servers/drivers.ts';
 import {
   historyValues,
   ManualHistory,

@@ -1,5 +1,5 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine, findModeOf, type EngineAndMode } from '../../../cluster/engines/engines.ts';
+import { builtInEngine, findModeOf, type EngineAndMode } from '../../../engines/engines.ts';
 import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';

@@ -1,4 +1,4 @@
-import { type EngineAndMode, findModeOf } from '../../../cluster/engines/engines.ts';
+import { type EngineAndMode, findModeOf } from '../../../engines/engines.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../../replication/observer.ts';
 

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../cluster/engines/engines.ts';
+import { findModeOf } from '../../../engines/engines.ts';
 import { levelForm, levelOf, levelsText, levelWords } from '../../../replication/levels.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { Accepted } from '../../../replication/accepted.ts';

@@ -1,4 +1,4 @@
-import { findModeOf, findRealEngine } from '../../../cluster/engines/engines.ts';
+import { findModeOf, findRealEngine } from '../../../engines/engines.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { clientAt } from '../../../model/place.ts';
 import { eachShard, shardCount } from '../../../model/shard-view.ts';

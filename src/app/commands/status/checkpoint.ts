@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
-import { tryReading } from '../../../cluster/client/node-reader.ts';
+import { requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
+import { tryReading } from '../../../engines/replab/node-reader.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';

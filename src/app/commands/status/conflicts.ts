@@ -5,7 +5,7 @@ import { listConflicts } from '../../../cluster/client/multi-leader/list-conflic
 import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
 import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
-import { builtInEngine } from '../../../cluster/engines/engines.ts';
+import { builtInEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';

@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { diffShards } from '../../../cluster/client/diff-cluster.ts';
-import { adviseOnHalt } from '../../../cluster/client/engines/halts.ts';
+import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { defineCommand } from '../command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';

@@ -1,6 +1,6 @@
 import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findRealEngine } from '../../../cluster/engines/engines.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import { nodeList } from '../../../replication/node-id.ts';

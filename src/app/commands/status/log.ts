@@ -1,6 +1,6 @@
 import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
-import { openNodeReader } from '../../../cluster/client/node-reader.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
+import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { chooseLog } from '../../../cluster/client/single-leader/choose-log.ts';
 import { followLog, listLog } from '../../../cluster/client/single-leader/log-follower.ts';

@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/engines/drivers.ts';
+import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';

@@ -1,4 +1,4 @@
-import type { EngineAndMode } from '../../../cluster/engines/engines.ts';
+import type { EngineAndMode } from '../../../engines/engines.ts';
 import { fold } from '../../../lib/fold.ts';
 import { hasOneWriter } from '../../../cluster/client/modes.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';

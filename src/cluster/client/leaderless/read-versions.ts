@@ -7,7 +7,7 @@ import {
   type KeyVersions,
 } from '../../../replication/leaderless/siblings.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
-import { tryReading, type VersionPage } from '../node-reader.ts';
+import { tryReading, type VersionPage } from '../../../engines/replab/node-reader.ts';
 
 const pageKeys = 1000;
 

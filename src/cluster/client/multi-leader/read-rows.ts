@@ -5,7 +5,7 @@ import { parseTotals, rowNames, type RegionTotals } from '../../../replication/m
 import { parseStoredKey, type StoredKey } from '../../../replication/multi-leader/data/stored-key.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Pair } from '../../../replication/read-answer.ts';
-import { tryReading, type NodeReader } from '../node-reader.ts';
+import { tryReading, type NodeReader } from '../../../engines/replab/node-reader.ts';
 
 const pageRows = 1000;
 

@@ -12,7 +12,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { findRealEngine } from '../../engines/engines.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;
 

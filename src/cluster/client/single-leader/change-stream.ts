@@ -19,7 +19,7 @@ import { changesOf } from '../../../replication/rows.ts';
 import type { LogHistory } from '../../../replication/survival.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
-import { catchTrimmed, openNodeReader, type NodeReader } from '../node-reader.ts';
+import { catchTrimmed, openNodeReader, type NodeReader } from '../../../engines/replab/node-reader.ts';
 import { chooseLog } from './choose-log.ts';
 import { withLeaders } from './snapshot.ts';
 

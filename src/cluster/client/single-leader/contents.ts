@@ -3,7 +3,12 @@ import { compareText } from '../../../lib/text.ts';
 import { comparePositions, samePosition } from '../../../replication/position.ts';
 import type { LogContents } from './diff-contents.ts';
 import { hidesKeyChanges, keyChanges } from './key-changes.ts';
-import { catchTrimmed, readEntries, type NodeReader, type KeyPage } from '../node-reader.ts';
+import {
+  catchTrimmed,
+  readEntries,
+  type NodeReader,
+  type KeyPage,
+} from '../../../engines/replab/node-reader.ts';
 
 /** The number of keys in one request. The node also limits the size of a page. */
 const pageKeys = 1000;

@@ -15,7 +15,13 @@ import { diffContents, type LogContents } from './diff-contents.ts';
 import { diffTables } from '../diff-tables.ts';
 import { explainUnread } from '../exchange-errors.ts';
 import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
-import { catchTrimmed, openNodeReader, readEntries, type NodeReader, type ReaderOf } from '../node-reader.ts';
+import {
+  catchTrimmed,
+  openNodeReader,
+  readEntries,
+  type NodeReader,
+  type ReaderOf,
+} from '../../../engines/replab/node-reader.ts';
 
 interface Read {
   readonly view: NodeView;

@@ -4,8 +4,8 @@ import { compareEpochs, parseEpoch, type Epoch } from '../../../replication/posi
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../cluster-view.ts';
-import { isOnRealEngine, tryDriver } from '../engines/drivers.ts';
-import { openNodeSpeech } from '../node-speech.ts';
+import { isOnRealEngine, tryDriver } from '../servers/drivers.ts';
+import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
 import { resolvePlace } from './engines/places.ts';
 
 /**

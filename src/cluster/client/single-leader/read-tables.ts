@@ -3,7 +3,7 @@ import { samePosition, type Position } from '../../../replication/position.ts';
 import { writesKeys } from '../../../replication/rows.ts';
 import { quoteName } from '../../../replication/sql/statements.ts';
 import { nameValues } from '../../../replication/sql/values.ts';
-import { catchTrimmed, readEntries, type NodeReader } from '../node-reader.ts';
+import { catchTrimmed, readEntries, type NodeReader } from '../../../engines/replab/node-reader.ts';
 import type { ComparedTables, TableRows } from '../diff-tables.ts';
 
 /** The replicated tables of one node at one position of its log. */

@@ -1,7 +1,7 @@
 import type { QuorumSizes } from '../../../model/pbs.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { readPlacement } from '../../client/leaderless/view.ts';
-import { openNodeSpeech } from '../../client/node-speech.ts';
+import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
 import { errorOfFailure, isDone, valueIn, type ClientOp, type Speech } from '../../client/speech.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 

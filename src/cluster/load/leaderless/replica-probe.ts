@@ -5,7 +5,7 @@ import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { covers, dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import { readPlacement } from '../../client/leaderless/view.ts';
-import { openNodeSpeech } from '../../client/node-speech.ts';
+import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
 import { isDone, type OkAnswer, type Speech } from '../../client/speech.ts';
 import type { WriteWatch } from '../modes.ts';
 import { quantilesOf } from '../quantiles.ts';

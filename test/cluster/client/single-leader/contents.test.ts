@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readContents } from '../../../../src/cluster/client/single-leader/contents.ts';
-import type { NodeReader } from '../../../../src/cluster/client/node-reader.ts';
+import type { NodeReader } from '../../../../src/engines/replab/node-reader.ts';
 import { createRng } from '../../../../src/lib/rng.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
 import type { Result, WriteOp } from '../../../../src/replication/request.ts';

@@ -1,4 +1,4 @@
-import { realEngines } from '../../../../cluster/engines/engines.ts';
+import { realEngines } from '../../../../engines/engines.ts';
 import { adviseInstall, describeAbsence } from '../engines.ts';
 import type { Check, MachineFinding } from './check.ts';
 

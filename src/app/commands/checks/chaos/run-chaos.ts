@@ -2,7 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { clientRules } from '../../../../cluster/client/modes.ts';
 import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../../cluster/engines/engines.ts';
+import { findModeOf } from '../../../../engines/engines.ts';
 import type { ChaosStep } from '../../../../faults/chaos-plan.ts';
 import type { ClusterSpec } from '../../../../model/spec.ts';
 import { workloadNames, workloads } from '../../../../verify/workloads/workloads.ts';

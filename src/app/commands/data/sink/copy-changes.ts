@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import { openCluster } from '../../../../cluster/client/cluster-connection.ts';
-import { requireBuiltInNodes } from '../../../../cluster/client/engines/drivers.ts';
-import { openNodeReader } from '../../../../cluster/client/node-reader.ts';
+import { requireBuiltInNodes } from '../../../../cluster/client/servers/drivers.ts';
+import { openNodeReader } from '../../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
 import { readLogHistory, requireRows } from '../../../../cluster/client/single-leader/change-stream.ts';
 import { chooseLog } from '../../../../cluster/client/single-leader/choose-log.ts';

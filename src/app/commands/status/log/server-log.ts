@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { askDirectly } from '../../../../cluster/client/engines/drivers.ts';
+import { askDirectly } from '../../../../cluster/client/servers/drivers.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import type { EngineLogRecord, LogRange } from '../../../../cluster/engines/real/driver.ts';
+import type { EngineLogRecord, LogRange } from '../../../../cluster/servers/driver.ts';
 import type { NodeView } from '../../../../model/snapshot.ts';
 import type { StreamItem } from '../../command.ts';
 import type { Cursor } from './cursor.ts';

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { openDiskReader, type DiskReader } from '../../../../cluster/supervisor/disk-reader.ts';
+import { openDiskReader, type DiskReader } from '../../../../engines/replab/disk-reader.ts';
 import type { SingleLeaderNode } from '../../../../model/single-leader/snapshot.ts';
 import type { DiskId } from '../../../../replication/node-id.ts';
 import {

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { describeOutdated } from '../../../../cluster/client/condition.ts';
-import { askDirectly } from '../../../../cluster/client/engines/drivers.ts';
-import { readServerKeys } from '../../../../cluster/client/engines/server-keys.ts';
+import { askDirectly } from '../../../../cluster/client/servers/drivers.ts';
+import { readServerKeys } from '../../../../cluster/client/servers/server-keys.ts';
 import { explainUnread } from '../../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../../../../cluster/client/single-leader/engines/places.ts';
@@ -10,7 +10,7 @@ import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.t
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
 import { explainUnseenClients } from '../../../../cluster/control/unseen-clients.ts';
-import { findRealEngine } from '../../../../cluster/engines/engines.ts';
+import { findRealEngine } from '../../../../engines/engines.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
 import { listProbeErrors } from '../../../../model/snapshot.ts';
 import { parsePosition } from '../../../../replication/position.ts';
@@ -18,8 +18,8 @@ import {
   findCommonOffset,
   findPlace,
   type Lineage,
-} from '../../../../replication/single-leader/engines/lineage.ts';
-import type { LogPlace } from '../../../../replication/single-leader/engines/status.ts';
+} from '../../../../replication/single-leader/servers/lineage.ts';
+import type { LogPlace } from '../../../../replication/single-leader/servers/status.ts';
 import { workloads, type WorkloadName } from '../../../../verify/workloads/workloads.ts';
 import { historiesOf } from '../../shared/histories.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine } from './recorded-writes.ts';

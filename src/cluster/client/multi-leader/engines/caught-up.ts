@@ -1,5 +1,5 @@
 import { count } from '../../../../lib/text.ts';
-import { measureLack } from '../../../../replication/multi-leader/engines/round.ts';
+import { measureLack } from '../../../../replication/multi-leader/servers/round.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { isDown } from '../../cluster-view.ts';
 import { chosen, firstMissing, type Condition } from '../../condition.ts';

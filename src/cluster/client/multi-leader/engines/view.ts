@@ -1,5 +1,5 @@
 import type { NodeView, Snapshot } from '../../../../model/snapshot.ts';
-import type { MeshReplicaReport, MeshReport } from '../../../../replication/multi-leader/engines/observer.ts';
+import type { MeshReplicaReport, MeshReport } from '../../../../replication/multi-leader/servers/observer.ts';
 
 /** The fields are null if the node did not answer. */
 export type MeshNodeView = NodeView & {

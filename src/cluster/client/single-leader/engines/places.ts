@@ -9,8 +9,8 @@ import {
   findPosition,
   judgePlace,
   type Lineage,
-} from '../../../../replication/single-leader/engines/lineage.ts';
-import type { LogPlace } from '../../../../replication/single-leader/engines/status.ts';
+} from '../../../../replication/single-leader/servers/lineage.ts';
+import type { LogPlace } from '../../../../replication/single-leader/servers/status.ts';
 import type { ClusterConnection } from '../../cluster-connection.ts';
 
 type Refusal = Extract<Outcome, { readonly type: 'refused' }>;

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../../replication/node-id.ts';
 import type { LogHistory } from '../../../../replication/survival.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
 import { paths } from '../../../control/state-dir.ts';
-import { inspectRows } from '../../../engines/replab/inspect.ts';
+import { inspectRows } from '../../../../engines/replab/inspect.ts';
 import type { ClusterConnection } from '../../cluster-connection.ts';
 import { streamChanges } from '../change-stream.ts';
 import { chooseLog } from '../choose-log.ts';

@@ -1,6 +1,6 @@
 import { hidePassword } from '../../../../lib/url-password.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
-import { PgConnection } from '../../../engines/postgres/connection.ts';
+import { PgConnection } from '../../../../engines/postgres/connection.ts';
 import { connectStore, listStoreServers, type StoreServer } from './store-server.ts';
 import { storeFailure, type SinkStore, type StoredText, type StoreOpening } from './store.ts';
 

@@ -1,6 +1,11 @@
 import type { RespValue } from '../../../../node/process/resp-value.ts';
 import { usageError } from '../../../control/errors/errors.ts';
-import { listItems, readScalar, RedisConnection, toRedisBytes } from '../../../engines/redis/connection.ts';
+import {
+  listItems,
+  readScalar,
+  RedisConnection,
+  toRedisBytes,
+} from '../../../../engines/redis/connection.ts';
 import { connectStore, listStoreServers } from './store-server.ts';
 import type { DocumentKey, SinkStore, StoreOpening } from './store.ts';
 

@@ -1,7 +1,7 @@
 import type { Endpoint } from '../../../control/attachment.ts';
-import { describeServerError, logInAt } from '../../../engines/urls/log-in.ts';
-import { readServerUrl } from '../../../engines/urls/read-url.ts';
-import type { UrlServer } from '../../../engines/urls/url-parts.ts';
+import { describeServerError, logInAt } from '../../../servers/urls/log-in.ts';
+import { readServerUrl } from '../../../servers/urls/read-url.ts';
+import type { UrlServer } from '../../../servers/urls/url-parts.ts';
 import { storeFailure } from './store.ts';
 
 export interface StoreServer<C> {

@@ -1,10 +1,10 @@
 import { checkOptions } from '../../../../replication/check-options.ts';
-import { readPositions } from '../../../../replication/multi-leader/engines/round.ts';
-import type { MeshStatus } from '../../../../replication/multi-leader/engines/status.ts';
+import { readPositions } from '../../../../replication/multi-leader/servers/round.ts';
+import type { MeshStatus } from '../../../../replication/multi-leader/servers/status.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
-import type { MeshControl } from '../../../engines/multi-leader/control.ts';
+import { findModeOf } from '../../../../engines/engines.ts';
+import type { MeshControl } from '../../../servers/mesh-control.ts';
 import { keepConfiguration, readConfiguration } from '../../configuration.ts';
 import type { ClusterOperator, MemberOperator, OperatorDependencies } from '../../operator.ts';
 import { skipTransaction } from '../../single-leader/engines/skip-transaction.ts';

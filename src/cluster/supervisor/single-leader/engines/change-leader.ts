@@ -1,14 +1,14 @@
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatPosition } from '../../../../replication/position.ts';
-import { formatDistance } from '../../../../replication/single-leader/engines/fields.ts';
+import { formatDistance } from '../../../../replication/single-leader/servers/fields.ts';
 import {
   judgeServer,
   listHeirs,
   positionOfServer,
-} from '../../../../replication/single-leader/engines/servers.ts';
+} from '../../../../replication/single-leader/servers/servers.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
 import type { Methods } from '../../../control/message.ts';
-import { within } from '../../../engines/real/server-prober.ts';
+import { within } from '../../../servers/server-prober.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 import { linksPass } from '../../real-servers.ts';
 import { findRunning } from '../running-node.ts';

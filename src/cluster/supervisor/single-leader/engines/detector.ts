@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../../lib/duration.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';
-import { listHeirs } from '../../../../replication/single-leader/engines/servers.ts';
+import { listHeirs } from '../../../../replication/single-leader/servers/servers.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 import { linksPass } from '../../real-servers.ts';
 import type { LiveServer, ServersLook } from './look.ts';

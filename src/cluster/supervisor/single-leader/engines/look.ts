@@ -2,13 +2,13 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { formatEpoch } from '../../../../replication/position.ts';
 import type { ModeOptions } from '../../../../replication/protocol.ts';
-import type { Lineage } from '../../../../replication/single-leader/engines/lineage.ts';
+import type { Lineage } from '../../../../replication/single-leader/servers/lineage.ts';
 import {
   positionOfServer,
   type AnsweredServer,
-} from '../../../../replication/single-leader/engines/servers.ts';
-import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
-import type { LeaderControl } from '../../../engines/single-leader/control.ts';
+} from '../../../../replication/single-leader/servers/servers.ts';
+import type { ServerStatus } from '../../../../replication/single-leader/servers/status.ts';
+import type { LeaderControl } from '../../../servers/leader-control.ts';
 import { readConfiguration } from '../../configuration.ts';
 import type { ManagedNode } from '../../node.ts';
 import type { OperatorDependencies } from '../../operator.ts';

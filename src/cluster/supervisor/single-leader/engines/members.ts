@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { checkOptions } from '../../../../replication/check-options.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
+import { findModeOf } from '../../../../engines/engines.ts';
 import type {
   ChangeCall,
   ClusterOperator,
@@ -12,7 +12,7 @@ import type {
 import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
 import { readWriters } from './writers.ts';
-import { within } from '../../../engines/real/server-prober.ts';
+import { within } from '../../../servers/server-prober.ts';
 import { linksPass } from '../../real-servers.ts';
 
 /** A Sentinel asks the master for its replicas every ten seconds. */

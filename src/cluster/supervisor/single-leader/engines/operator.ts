@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../../replication/node-id.ts';
 import { beginClientFact } from '../../../control/unseen-clients.ts';
-import { within } from '../../../engines/real/server-prober.ts';
-import type { LeaderControl } from '../../../engines/single-leader/control.ts';
+import { within } from '../../../servers/server-prober.ts';
+import type { LeaderControl } from '../../../servers/leader-control.ts';
 import { keepConfiguration } from '../../configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../operator.ts';
 import { linksPass } from '../../real-servers.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../../replication/node-id.ts';
-import { judgeServer } from '../../../../replication/single-leader/engines/servers.ts';
+import { judgeServer } from '../../../../replication/single-leader/servers/servers.ts';
 import { linksPass } from '../../real-servers.ts';
 import { describeFailure, finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';

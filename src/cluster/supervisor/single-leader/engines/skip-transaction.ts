@@ -1,12 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { ReplicaStatus } from '../../../../replication/protocol.ts';
-import type { ServerStatus } from '../../../../replication/single-leader/engines/status.ts';
+import type { ServerStatus } from '../../../../replication/single-leader/servers/status.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
 import type { Methods } from '../../../control/message.ts';
-import { within } from '../../../engines/real/server-prober.ts';
-import type { ServerControl } from '../../../engines/real/server.ts';
-import type { LeaderControl } from '../../../engines/single-leader/control.ts';
+import { within } from '../../../servers/server-prober.ts';
+import type { ServerControl } from '../../../servers/server.ts';
+import type { LeaderControl } from '../../../servers/leader-control.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 import { findRunning } from '../running-node.ts';
 

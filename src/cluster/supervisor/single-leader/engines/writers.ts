@@ -1,8 +1,8 @@
 import type { NodeId } from '../../../../replication/node-id.ts';
 import type { WriterRecord } from '../../../control/cluster-record.ts';
 import { ReplabError } from '../../../control/errors/errors.ts';
-import type { ServerNode } from '../../../engines/real/server.ts';
-import type { LeaderControl } from '../../../engines/single-leader/control.ts';
+import type { ServerNode } from '../../../servers/server.ts';
+import type { LeaderControl } from '../../../servers/leader-control.ts';
 import { readConfiguration } from '../../configuration.ts';
 import type { OperatorDependencies } from '../../operator.ts';
 

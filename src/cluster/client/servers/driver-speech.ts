@@ -1,0 +1,156 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { Outcome } from '../../../replication/request.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import { findModeOf, findRealEngine } from '../../../engines/engines.ts';
+import type { Driver, DriverOutcome } from '../../servers/driver.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import type { ClientTarget } from '../cluster-view.ts';
+import { clientRules } from '../modes.ts';
+import type { ClientOp, Exchange, RequestParts, Speech } from '../speech.ts';
+import { openDriverAt } from './drivers.ts';
+import { quoteServerError } from '../../servers/server-error.ts';
+import { guardAttached } from '../../servers/attached/guard.ts';
+import type { LogPlace } from '../../../replication/log-place.ts';
+import { zeroPosition, type Position } from '../../../replication/position.ts';
+
+const pauseMs = 10;
+/** A server ends a statement this long after its client gave up, so that the client reports its own timeout. */
+const sqlGraceMs = 200;
+
+/** Talks to one server of a real engine. */
+export function openDriverSpeech(cluster: ClusterConnection, target: ClientTarget): Speech {
+  return new DriverSpeech(cluster, target);
+}
+
+class DriverSpeech implements Speech {
+  readonly #cluster: ClusterConnection;
+  readonly #target: ClientTarget;
+  /** Aborts when the speech has ended. It sends nothing after that. */
+  readonly #ended = new AbortController();
+  #driver: Driver | null = null;
+  /** A driver does one thing at a time, so operations wait for their turn. */
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(cluster: ClusterConnection, target: ClientTarget) {
+    this.#cluster = cluster;
+    this.#target = target;
+  }
+
+  async ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
+    const end = performance.now() + withinMs;
+    const { spec, attached } = this.#cluster;
+    if (!findModeOf(spec)!.accepted.operations.includes(op.kind)) {
+      const detail = `${findRealEngine(spec.engine)!.title} does not have the operation \`${op.kind}\``;
+      return answerWith({ type: 'refused', code: 'unsupported', detail });
+    }
+    if (attached !== undefined) guardAttached(attached, spec, op);
+    const turn = this.#last.then(() => this.#askNow(op, parts, end));
+    this.#last = turn.catch(() => {});
+    return await turn;
+  }
+
+  close(): void {
+    this.#ended.abort();
+    this.#driver?.close();
+    this.#driver = null;
+  }
+
+  async #askNow(op: ClientOp, parts: RequestParts, end: number): Promise<Exchange> {
+    if (this.#ended.signal.aborted) return { type: 'unreachable', detail: 'the connection has ended' };
+    const snapshot = await this.#cluster.recentSnapshot();
+    if (end <= performance.now()) return { type: 'late' };
+    const late = new AbortController();
+    const timer = setTimeout(() => {
+      late.abort();
+      this.#driver?.close();
+    }, end - performance.now());
+    let isSent = false;
+    let outcome: DriverOutcome;
+    try {
+      const driver = await this.#connect(AbortSignal.any([late.signal, this.#ended.signal]));
+      const unseen = await this.#awaitSeen(driver, snapshot, parts, end);
+      if (unseen !== null) return answerWith(unseen);
+      late.signal.throwIfAborted();
+      isSent = true;
+      const members = snapshot.nodes.map(({ id }) => id);
+      const options = findOptionsInForce(snapshot, this.#cluster.spec.options);
+      outcome = await driver.run(op, {
+        options,
+        members,
+        isLocal: parts.local === true,
+        sqlEndMs: end + sqlGraceMs,
+      });
+    } catch (error) {
+      if (error instanceof ReplabError && !isSent) throw error;
+      // A login or a question about the log that gets no answer has changed nothing.
+      if (late.signal.aborted && !isSent) return { type: 'late' };
+      this.close();
+      if (late.signal.aborted) return { type: 'silent' };
+      const type = isSent ? 'lost' : 'unreachable';
+      const serverError = quoteServerError(error, this.#cluster.attached?.servers[this.#target.node]);
+      return serverError === null
+        ? { type, detail: (error as Error).message }
+        : { type, detail: serverError, serverError };
+    } finally {
+      clearTimeout(timer);
+    }
+    return answerWith(await this.#translate(outcome, snapshot));
+  }
+
+  async #connect(signal: AbortSignal): Promise<Driver> {
+    if (this.#driver?.isOpen() === true) return this.#driver;
+    this.#driver?.close();
+    this.#driver = null;
+    const driver = await openDriverAt(this.#cluster, this.#target, signal);
+    if (signal.aborted) driver.close();
+    signal.throwIfAborted();
+    this.#driver = driver;
+    return driver;
+  }
+
+  /** Real engines know no sessions, so the client asks the server where its log is. Null: it has what is needed. */
+  async #awaitSeen(
+    driver: Driver,
+    snapshot: Snapshot,
+    { after = [], waitMs = 0 }: RequestParts,
+    end: number,
+  ): Promise<Outcome | null> {
+    const { places } = clientRules(snapshot);
+    if (after.length === 0 || places === undefined) return null;
+    const until = Math.min(performance.now() + waitMs, end - 10 * pauseMs);
+    for (;;) {
+      const { place } = await driver.locate();
+      if (place === null) return { type: 'refused', code: 'copying' };
+      const unseen = await places.refuseUnseen(this.#cluster, snapshot, place, after);
+      if (unseen?.code !== 'behind' || performance.now() >= until) return unseen;
+      await wait(pauseMs);
+    }
+  }
+
+  async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {
+    const rules = clientRules(snapshot);
+    const resolve = async (place: LogPlace): Promise<Position> =>
+      (await rules.places?.resolve(this.#cluster, snapshot, place)) ?? zeroPosition;
+    if (outcome.type === 'refused') {
+      const writer = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
+      return rules.writer?.refusals.includes(outcome.code) === true ? { ...outcome, writer } : outcome;
+    }
+    if (outcome.type === 'ok') {
+      const { place, ...rest } = outcome;
+      return { ...rest, at: await resolve(place) };
+    }
+    const { place, ...rest } = outcome;
+    return place === undefined ? rest : { ...rest, at: await resolve(place) };
+  }
+}
+
+function answerWith(outcome: Outcome): Exchange {
+  return { type: 'answer', outcome, writerAddress: null };
+}
+
+export function findOptionsInForce({ options }: Snapshot, atStart: ModeOptions): ModeOptions {
+  const known = Object.entries(options).filter((pair): pair is [string, string] => pair[1] !== null);
+  return { ...atStart, ...Object.fromEntries(known) };
+}

@@ -1,0 +1,135 @@
+import { longestTimerMs } from '../../../lib/duration.ts';
+import type { NodeView } from '../../../model/snapshot.ts';
+import { readRecord } from '../../control/cluster-record.ts';
+import { recordOrThrow } from '../../control/attach.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import { stateRoot } from '../../control/state-dir.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
+import type { Driver } from '../../servers/driver.ts';
+import { buildEndpoint } from '../../servers/login.ts';
+import type { Endpoint } from '../../servers/real-engine.ts';
+import { quoteServerError } from '../../servers/server-error.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import type { ClientTarget } from '../cluster-view.ts';
+import { formatServerAddress, hideLogin } from '../../servers/attached/attachment.ts';
+
+export type EngineCluster = Pick<ClusterConnection, 'name' | 'dir' | 'spec' | 'timeoutMs'>;
+
+/** The limits of a look at a server. */
+export interface Patience {
+  readonly withinMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A caller without a `--timeout`, such as a load, gets its default. */
+export function findPatience({ timeoutMs = 30_000 }: EngineCluster): Patience {
+  return { withinMs: timeoutMs };
+}
+
+/** A server that is gone must not use up the time for the others, so a login gets only this share of it. */
+const loginShare = 1 / 3;
+
+export function isOnRealEngine({ engine }: { readonly engine: string }): boolean {
+  return findRealEngine(engine) !== null;
+}
+
+/** The login for a server of the cluster. All clients get it here. */
+export function findClientEndpoint(
+  { name, dir, spec }: EngineCluster,
+  { node, address }: ClientTarget,
+): Endpoint {
+  const record = recordOrThrow(readRecord(dir), name, stateRoot());
+  const server = record.attached?.servers[node];
+  if (server === undefined) return buildEndpoint(findRealEngine(spec.engine)!, record, address);
+  if (address === formatServerAddress(server)) return server;
+  return { ...server, host: '127.0.0.1', port: Number(address.split(':').at(-1)) };
+}
+
+export async function openDriverAt(
+  cluster: EngineCluster,
+  target: ClientTarget,
+  signal: AbortSignal,
+): Promise<Driver> {
+  const engine = findRealEngine(cluster.spec.engine)!;
+  const open = await engine.loadDriver();
+  const endpoint = findClientEndpoint(cluster, target);
+  return await open(endpoint, signal).catch((error: unknown) => {
+    if (!(error instanceof Error) || engine.isLoginRefusal?.(error) !== true) throw error;
+    const detail = `${engine.title} answers: ${hideLogin(error.message, endpoint)}`;
+    throw new ReplabError('login-refused', { cluster: cluster.name, node: target.node, detail });
+  });
+}
+
+/** The reason why a server gave no result, as the code and the facts of an error. */
+interface DriverFailure {
+  readonly code: 'node-silent' | 'node-down';
+  /** `isSlow`: the time ran out after the login. */
+  readonly facts: { readonly serverError?: string; readonly isSlow?: true };
+}
+
+/** Uses a connection of its own for at most `withinMs`, of which the login may take `loginMs`. */
+export async function tryDriver<T>(
+  cluster: EngineCluster,
+  {
+    withinMs,
+    loginMs = withinMs,
+    signal,
+    ...target
+  }: ClientTarget & Patience & { readonly loginMs?: number },
+  use: (driver: Driver) => Promise<T>,
+): Promise<{ readonly answer: T } | DriverFailure> {
+  // The time to load the client library must not count as the silence of a server.
+  await findRealEngine(cluster.spec.engine)!.loadDriver();
+  const late = new AbortController();
+  const abortAfter = (ms: number) =>
+    setTimeout(() => late.abort(), Math.min(Math.max(1, ms), longestTimerMs));
+  const [loginTimer, timer] = [abortAfter(loginMs), abortAfter(withinMs)];
+  const ended = signal === undefined ? late.signal : AbortSignal.any([late.signal, signal]);
+  let driver: Driver | undefined;
+  const close = (): void => driver?.close();
+  ended.addEventListener('abort', close);
+  try {
+    driver = await openDriverAt(cluster, target, ended);
+    clearTimeout(loginTimer);
+    ended.throwIfAborted();
+    return { answer: await use(driver) };
+  } catch (error) {
+    if (error instanceof ReplabError) throw error;
+    if (ended.aborted) return { code: 'node-silent', facts: driver === undefined ? {} : { isSlow: true } };
+    const serverError = quoteServerError(error, findClientEndpoint(cluster, target));
+    return { code: 'node-down', facts: serverError === null ? {} : { serverError } };
+  } finally {
+    clearTimeout(loginTimer);
+    clearTimeout(timer);
+    ended.removeEventListener('abort', close);
+    close();
+  }
+}
+
+/** Looks at a server past the proxy. Throws `node-down`, `node-silent` or `login-refused`. */
+export async function askDirectly<T>(
+  cluster: EngineCluster,
+  { id, state, address }: NodeView,
+  use: (driver: Driver) => Promise<T>,
+  patience = findPatience(cluster),
+): Promise<T> {
+  const facts = { cluster: cluster.name, node: id, state };
+  if (state === 'paused') throw new ReplabError('node-silent', facts);
+  if (address.direct === null) throw new ReplabError('node-down', facts);
+  const limits = { ...patience, loginMs: patience.withinMs * loginShare };
+  const done = await tryDriver(cluster, { node: id, address: address.direct, ...limits }, use);
+  if ('answer' in done) return done.answer;
+  throw new ReplabError(done.code, { ...facts, ...done.facts });
+}
+
+/** Throws `unsupported` on a real engine. `what`: the feature, as the subject of a sentence. */
+export function requireBuiltInNodes(
+  { name, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
+  what: string,
+  advice = 'Start a cluster without `--engine`: `replab up -c built-in`.',
+): void {
+  const engine = findRealEngine(spec.engine);
+  if (engine === null) return;
+  const detail = `${what} needs the built-in nodes, and ${name} runs ${engine.title}`;
+  throw new ReplabError('unsupported', { cluster: name, detail, advice });
+}

@@ -1,0 +1,90 @@
+import { InvariantError } from '../../../lib/assert.ts';
+import type { NodeInit } from '../../../node/process/ipc.ts';
+import type { DiskId } from '../../../replication/node-id.ts';
+import type { NodeExit, NodeProcess, NodeReady, ProbeReport } from '../node-runner.ts';
+import { ServerProber } from '../server-prober.ts';
+import { reportServer } from '../server-process.ts';
+import type { ServerRecipe, ServerView } from '../server.ts';
+
+/**
+ * A server that runs elsewhere, as a node. It has no process here, and only its `status` is ever called. The node runs
+ * as long as it is attached; if the server is gone, it does not answer.
+ */
+export class AttachedServer implements NodeProcess {
+  readonly identity = null;
+  readonly exited: Promise<NodeExit>;
+  /** With `elect`, the supervisor only watches who leads. It gets no method that could change the server. */
+  readonly control = {
+    status: refuseControl,
+    configure: refuseControl,
+    digest: refuseControl,
+    close: refuseControl,
+    elect: refuseControl,
+  };
+  readonly #view: ServerView;
+  readonly #prober: ServerProber;
+  readonly #exit = Promise.withResolvers<NodeExit>();
+  #disk: DiskId | null = null;
+  #hasEnded = false;
+
+  constructor(recipe: ServerRecipe, view: ServerView) {
+    this.#view = view;
+    // A digest reads all data, which may be many.
+    this.#prober = new ServerProber(recipe.control(view), {
+      endpoint: view.endpoint,
+      hasDigests: false,
+      onFailure: () => {},
+    });
+    this.exited = this.#exit.promise;
+  }
+
+  boot({ disk }: NodeInit): Promise<NodeReady> {
+    this.#disk = disk;
+    const { host, port } = this.#view.endpoint;
+    return Promise.resolve({ boot: 1, host, replicationPort: port, clientPort: port, listenerPorts: {} });
+  }
+
+  async probe(deadlineMs: number): Promise<ProbeReport | null> {
+    const status = this.#disk === null ? null : await this.#prober.probe(deadlineMs);
+    return status === null ? null : reportServer(this.#disk!, status);
+  }
+
+  probeError(): string | null {
+    return this.#prober.probeError;
+  }
+
+  silentSince(): number | null {
+    return this.#prober.silentSince;
+  }
+
+  state(): 'alive' | null {
+    return this.#hasEnded ? null : 'alive';
+  }
+
+  /** `down` calls this. It only closes the connection. */
+  kill(): void {
+    this.#hasEnded = true;
+    this.#prober.control.close();
+    this.#exit.resolve({ code: 0, signal: null, reason: null });
+  }
+
+  stop(): Promise<void> {
+    return Promise.resolve(this.kill());
+  }
+
+  // The supervisor refuses the commands that lead to the other methods, apart from `heal`, which has nothing to end here.
+
+  condition(): Promise<Record<string, never>> {
+    return Promise.resolve({});
+  }
+
+  operate = refuseControl;
+  changeMembers = refuseControl;
+  halt = refuseControl;
+  pause = refuseControl;
+  resume = refuseControl;
+}
+
+function refuseControl(): never {
+  throw new InvariantError('replab does not control an attached server');
+}

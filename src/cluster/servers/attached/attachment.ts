@@ -1,0 +1,61 @@
+import type { ClusterSpec } from '../../../model/spec.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { Attachment, Endpoint } from '../../control/attachment.ts';
+import type { ServerView } from '../server.ts';
+
+/** In an engine without tables, replab writes only keys that begin with this. */
+export const ownKeyPrefix = 'replab:';
+
+/** The address of a server, without its login. */
+export function formatServerAddress({ host, port }: Pick<Endpoint, 'host' | 'port'>): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/**
+ * Servers may quote the login in their errors. A password that could be a part of their own text is hidden only in
+ * quotes, because the gap in a known sentence would give it away.
+ */
+export function hideLogin(text: string, { user, password }: Endpoint): string {
+  // Redis repeats the first bytes of a command that it does not know, and that may be AUTH.
+  let hidden = text.replace(/, with args beginning with:.*/s, '');
+  if (password && !/^(?:.{1,3}|[a-z]{1,15}|\d{1,5})$/i.test(password))
+    hidden = hidden.replaceAll(password, '***');
+  for (const secret of [password, user].filter(Boolean))
+    for (const quote of '"\'`') hidden = hidden.replaceAll(`${quote}${secret}${quote}`, '***');
+  return hidden;
+}
+
+export function viewAttachedServer(
+  { nodes, options }: ClusterSpec,
+  servers: Attachment['servers'],
+  id: NodeId,
+): ServerView {
+  const endpoint = servers[id]!;
+  return {
+    id,
+    endpoint,
+    ports: { server: endpoint.port },
+    isAttached: true,
+    readSetting: () => ({ members: nodes, options, peers: {}, hubs: {} }),
+    findNode: (host, port) => findAttachedNode(servers, host, port),
+    note: () => {},
+  };
+}
+
+/**
+ * The node that a server means by an address in its settings. The servers may know each other by private addresses, so
+ * the port is enough if only one URL has it.
+ */
+function findAttachedNode(servers: Attachment['servers'], host: string, port: number): NodeId | null {
+  const all = Object.entries(servers);
+  const hasHost = all.filter(([, server]) => normalizeHost(server.host) === normalizeHost(host));
+  const hasPort = all.filter(([, server]) => server.port === port);
+  const exact = hasHost.filter((one) => hasPort.includes(one));
+  if (exact.length > 0) return exact[0]![0];
+  // A known host with another port may be a server that was not named.
+  return hasHost.length === 0 && hasPort.length === 1 ? hasPort[0]![0] : null;
+}
+
+export function normalizeHost(host: string): string {
+  return ['localhost', '::1'].includes(host) ? '127.0.0.1' : host.toLowerCase();
+}

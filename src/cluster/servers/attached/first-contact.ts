@@ -1,0 +1,163 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { lookup } from 'node:dns/promises';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { ReplabError, usageError } from '../../control/errors/errors.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import { findRealEngine, findRealMode } from '../../../engines/engines.ts';
+import type { Driver } from '../driver.ts';
+import type { Endpoint } from '../real-engine.ts';
+import { describeServerError, logInAt } from '../urls/log-in.ts';
+import type { UrlServer } from '../urls/url-parts.ts';
+import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
+import type { Attachment } from '../../control/attachment.ts';
+
+/** A server may be down for a while. Other failures, such as a wrong password, do not end by themselves. */
+const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|timeout expired/;
+
+interface Contact {
+  readonly spec: ClusterSpec;
+  readonly mayWrite: boolean;
+  /** The time for the whole command. */
+  readonly timeoutMs: number;
+  readonly signal: AbortSignal;
+}
+
+interface Visit {
+  readonly id: NodeId;
+  /** With the login that has worked. */
+  readonly endpoint: Endpoint;
+  readonly failure: { readonly isAbsent: boolean; readonly text: string } | null;
+}
+
+/**
+ * Logs in to each server, probes it, and creates replab's table if the user allows writes. `absent` has a sentence for
+ * each server that is down. Throws if all are, or if one refuses.
+ */
+export async function contactServers(
+  servers: readonly UrlServer[],
+  contact: Contact,
+): Promise<{ readonly attached: Attachment; readonly absent: readonly string[] }> {
+  const { spec, mayWrite, timeoutMs } = contact;
+  // This ends before the command does, so that the error can name the server.
+  const late = AbortSignal.timeout(Math.ceil(Math.max(0.8 * timeoutMs, timeoutMs - 1000)));
+  // If one server works, a silent one must leave time for the start of the supervisor.
+  const [anyWorks, enough] = [Promise.withResolvers<void>(), new AbortController()];
+  void anyWorks.promise.then(() => wait(timeoutMs / 3, null, { ref: false })).then(() => enough.abort());
+  await refuseDoubles(servers.map(({ endpoint }) => endpoint));
+  const writers = new Set<NodeId>();
+  let needsTable = false;
+  const visits = await Promise.all(
+    spec.nodes.map(async (id, i) => {
+      const visit = await visitServer(
+        id,
+        servers[i]!,
+        contact,
+        AbortSignal.any([late, enough.signal]),
+        async (driver) => {
+          if ((await driver.locate()).leads) writers.add(id);
+          needsTable = mayWrite && driver.createKeyTable !== undefined;
+        },
+      );
+      if (visit.failure === null) anyWorks.resolve();
+      return visit;
+    }),
+  );
+  const failures = visits.flatMap(({ failure }) => failure ?? []);
+  const fatal =
+    failures.find(({ isAbsent }) => !isAbsent) ??
+    (failures.length === visits.length ? failures[0] : undefined);
+  if (fatal !== undefined) throw new ReplabError('attach-failed', { detail: fatal.text });
+  if (needsTable) {
+    const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${writers.size} do`;
+    if (writers.size !== 1) throw new ReplabError('attach-failed', { detail });
+    const { id, endpoint } = visits.find((one) => writers.has(one.id))!;
+    const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, late, (driver) =>
+      driver.createKeyTable!(),
+    );
+    if (failure !== null) throw new ReplabError('attach-failed', { detail: failure.text });
+  }
+  return {
+    attached: { servers: chooseEndpoints(servers, visits), mayWrite },
+    absent: failures.map(({ text }) => `${text}.`),
+  };
+}
+
+/** A server that is down gets the reading of its URL that has worked for another one. */
+function chooseEndpoints(servers: readonly UrlServer[], visits: readonly Visit[]): Attachment['servers'] {
+  const { user, password } = visits.find(({ failure }) => failure === null)!.endpoint;
+  return Object.fromEntries(
+    visits.map(({ id, endpoint, failure }, i) => {
+      const others = failure === null ? [] : servers[i]!.fallbacks.map((one) => one.endpoint);
+      return [
+        id,
+        others.find((one) => user !== null && one.user === user && one.password === password) ?? endpoint,
+      ];
+    }),
+  );
+}
+
+/** One server under two names would look like two leaders. */
+async function refuseDoubles(servers: readonly Endpoint[]): Promise<void> {
+  const resolved = servers.map(async (server) => {
+    // The login reports a name that does not exist.
+    const found = await lookup(server.host, { all: true }).catch(() => []);
+    return { server, addresses: found.map(({ address }) => `${normalizeHost(address)} ${server.port}`) };
+  });
+  const all = await Promise.all(resolved);
+  for (const [i, { server, addresses }] of all.entries()) {
+    const same = all.slice(0, i).find((other) => other.addresses.some((one) => addresses.includes(one)));
+    if (same !== undefined)
+      throw usageError(
+        'attach',
+        `${formatServerAddress(same.server)} and ${formatServerAddress(server)} are the same server.`,
+      );
+  }
+}
+
+async function visitServer(
+  id: NodeId,
+  server: UrlServer,
+  { spec, signal: interrupted }: Contact,
+  late: AbortSignal,
+  use: (driver: Driver) => Promise<void>,
+): Promise<Visit> {
+  const engine = findRealEngine(spec.engine)!;
+  const [open, recipe] = await Promise.all([
+    engine.loadDriver(),
+    findRealMode(spec)!.loadRecipe(spec.options),
+  ]);
+  const signal = AbortSignal.any([interrupted, late]);
+  try {
+    const endpoint = await logInAt(server, async (tried) => {
+      await engine.attaching!.checkServer?.(tried, signal);
+      await useAndClose(await open(tried, signal), signal, use);
+      return tried;
+    });
+    const view = viewAttachedServer(spec, { [id]: endpoint }, id);
+    await useAndClose(recipe.control(view), signal, (control) => control.status());
+    return { id, endpoint, failure: null };
+  } catch (error) {
+    interrupted.throwIfAborted();
+    if (error instanceof ReplabError) throw error;
+    const { endpoint } = server;
+    const reason = late.aborted
+      ? `it does not answer in the time that \`--timeout\` leaves${endpoint.tls ? '; a server without TLS may stay silent' : ''}`
+      : describeServerError(error, server);
+    const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason}`;
+    return { id, endpoint, failure: { isAbsent: late.aborted || absences.test(reason), text } };
+  }
+}
+
+async function useAndClose<T extends { close(): void }>(
+  connection: T,
+  signal: AbortSignal,
+  use: (connection: T) => Promise<unknown>,
+): Promise<void> {
+  signal.addEventListener('abort', () => connection.close());
+  try {
+    signal.throwIfAborted();
+    await use(connection);
+  } finally {
+    connection.close();
+  }
+}

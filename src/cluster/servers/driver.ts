@@ -1,0 +1,103 @@
+import type { ColumnValue } from '../../replication/entry.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import type { Op, Outcome, Result } from '../../replication/request.ts';
+import type { LogPlace } from '../../replication/log-place.ts';
+import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
+import type { Endpoint } from './real-engine.ts';
+
+/** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */
+export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Driver>;
+
+/**
+ * One connection of a client to a real engine. It translates operations, and knows nothing about sessions or epochs.
+ * The caller makes one call at a time. `run` rejects only if the connection breaks; the other methods also with an
+ * error of the server.
+ */
+export interface Driver {
+  /**
+   * Keys are in the table `replab_kv(key, value)`, or are the engine's own keys. `scan` is in the order of the bytes. An
+   * error of the server is an outcome; a follower that does not forward writes refuses them with `not-leader`.
+   */
+  run(op: Op, context: DriverContext): Promise<DriverOutcome>;
+  /** A read that begins after this call shows the log at least up to `place`. It is null while the server has no data. */
+  locate(): Promise<{ readonly leads: boolean; readonly place: LogPlace | null }>;
+  /** All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. */
+  readContents(isAttached?: boolean): Promise<EngineContents>;
+  /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
+  readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string>;
+  /** Creates replab's table in a cluster that replab did not start. Only `attach --write` leads to this. */
+  createKeyTable?(): Promise<void>;
+  /** False once the connection has ended. */
+  isOpen(): boolean;
+  /** Ends the connection with RST, so that the proxy drops the bytes that it holds. A running call rejects. */
+  close(): void;
+}
+
+export interface DriverContext {
+  /** The options in force, such as `sync` and `write-timeout`. */
+  readonly options: ModeOptions;
+  readonly members: readonly NodeId[];
+  /** The read may show the server's own state, whatever `read-level` is. */
+  readonly isLocal: boolean;
+  /** When the server must end a statement of SQL, as `performance.now()`. A closed connection alone does not end it. */
+  readonly sqlEndMs?: number;
+}
+
+export type DriverOutcome =
+  | {
+      readonly type: 'ok';
+      readonly result: Result;
+      /** A log that contains this place contains the write, or all that the read has seen. It may be later than they are. */
+      readonly place: LogPlace;
+      /** The number of servers that are known to have a write, including this one. */
+      readonly copies: number;
+    }
+  | Extract<Outcome, { readonly type: 'refused' }>
+  | (Pick<Extract<Outcome, { readonly type: 'unknown' }>, 'type' | 'code' | 'copies' | 'detail'> & {
+      readonly place?: LogPlace;
+    });
+
+export interface EngineContents {
+  readonly place: LogPlace | null;
+  /** Values that are not text, such as a list of Redis, come in a form that is equal for equal values. */
+  readonly pairs: readonly (readonly [key: string, value: string])[];
+  /** The tables besides replab's own. */
+  readonly tables: readonly (TableShape & { readonly rows: readonly (readonly ColumnValue[])[] })[];
+  /** Other things that all nodes must have, such as `database app`, or an index with a hash of its definition. */
+  readonly objects?: readonly string[];
+  readonly definitions?: readonly TableDefinition[];
+  readonly unread?: readonly UnreadPart[];
+  /** Servers that differ in this may print equal views differently. */
+  readonly dialect?: string;
+  /** The only part of the server that was read, such as `the database app`. */
+  readonly scope?: string;
+}
+
+/** Data that replab could not read. They are neither equal nor different. */
+export interface UnreadPart {
+  readonly name: string;
+  /** In the words of the server, if it has refused. */
+  readonly reason: string;
+  /** The key that must be left out of the comparison, or a test for several. */
+  readonly keys?: string | ((key: string) => boolean);
+  /** The table whose rows must be left out. */
+  readonly table?: string;
+  /** All tables and objects whose names begin with this must be left out. */
+  readonly prefix?: string;
+}
+
+export interface LogRange {
+  /** The records after this offset; null: the newest ones. */
+  readonly after: number | null;
+  readonly limit: number;
+}
+
+export interface EngineLogRecord {
+  readonly offset: number;
+  /** The position as the engine writes it, such as `0/3000148`. */
+  readonly native: string;
+  /** The engine's name for the type of the record. */
+  readonly kind: string;
+  readonly text: string;
+}

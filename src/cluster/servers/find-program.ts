@@ -1,0 +1,48 @@
+import { execFile } from 'node:child_process';
+import { delimiter, isAbsolute, join, resolve as resolvePath } from 'node:path';
+import { isProgram } from '../control/is-program.ts';
+
+/** Packages install servers in these directories, but not every user has them on the path. */
+const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
+
+/**
+ * Looks for a program with one of these names on the path, and then in the usual directories of servers and in `more`.
+ * If `REPLAB_ENGINE_PATH` is set, it looks only there.
+ */
+export function findProgram(
+  names: readonly string[],
+  env: NodeJS.ProcessEnv,
+  more: readonly string[] = [],
+): string | null {
+  const only = readEnginePath(env);
+  const dirs = only
+    ? only
+        .split(delimiter)
+        .filter(Boolean)
+        .map((dir) => resolvePath(dir))
+    : [...(env['PATH'] ?? '').split(delimiter), ...serverDirs, ...more];
+  const paths = dirs.filter((dir) => isAbsolute(dir)).flatMap((dir) => names.map((name) => join(dir, name)));
+  return paths.find(isProgram) ?? null;
+}
+
+/** The only folders in which replab may look for engines; null if the user has not named any. */
+export function readEnginePath(env: NodeJS.ProcessEnv): string | null {
+  return env['REPLAB_ENGINE_PATH'] || null;
+}
+
+/** The environment of an engine's programs. Variables such as `PGPORT` would point them at the user's own database. */
+export function buildProgramEnv(): Readonly<Record<string, string>> {
+  const passed = ['PATH', 'LD_LIBRARY_PATH', 'DYLD_LIBRARY_PATH'].flatMap((name) =>
+    process.env[name] === undefined ? [] : [[name, process.env[name]] as const],
+  );
+  return { ...Object.fromEntries(passed), LC_ALL: 'C' };
+}
+
+/** The first version number in the output of `PROGRAM --version`; null if the program does not run. */
+export function readProgramVersion(path: string, options: readonly string[] = []): Promise<string | null> {
+  return new Promise((resolve) => {
+    execFile(path, [...options, '--version'], { env: buildProgramEnv(), timeout: 20_000 }, (error, output) =>
+      resolve(error === null ? (/\d+(?:\.\d+)+/.exec(output.replace(path, ''))?.[0] ?? null) : null),
+    );
+  });
+}

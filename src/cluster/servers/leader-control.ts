@@ -1,0 +1,46 @@
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import type { ServerControl } from './server.ts';
+
+/** The steps from which the supervisor builds failovers on a real engine. */
+export interface LeaderControl extends ServerControl<ServerStatus> {
+  /**
+   * Present if the servers choose their leader themselves, as with Raft or Sentinel. The supervisor then only watches,
+   * and calls this on the leader, or on any node if none leads, for `switchover`, `failover` and `promote`. It resolves
+   * when the change has begun, and throws a ReplabError if the engine cannot do it. `to` null: the engine chooses.
+   */
+  readonly elect?: ((to: NodeId | null) => Promise<void>) | undefined;
+  /** With `elect`, a leader first sends the rest of its log to the next one. */
+  readonly handsOver?: true;
+  /** Absent if the supervisor cannot change the leader. */
+  readonly steps?: FailoverSteps | undefined;
+  /** Called on the leader before a new node starts, and before a removed one stops. `readSetting()` has both. */
+  admit?(node: NodeId): Promise<void>;
+  dismiss?(node: NodeId): Promise<void>;
+  /** For servers that discover each other: true once this one knows the `running` nodes, and no removed one. */
+  knowsMembers?(running: number): Promise<boolean>;
+  /** A follower leaves out the transaction that `stopped` describes. Absent if the engine cannot do that. */
+  skip?(): Promise<void>;
+}
+
+export interface FailoverSteps {
+  /** A follower takes no more entries from its source, and keeps those that it has. `follow` ends that. */
+  detach(): Promise<void>;
+  /**
+   * A follower applies what it has received, and leads a new branch. `taken`: all branches that the cluster has had. The
+   * new one differs from them.
+   */
+  promote(taken: readonly string[]): Promise<void>;
+  /**
+   * The server becomes a follower of `source`. It may be a leader, and with `isForked` it must discard entries.
+   * `restart`: the server cannot do that while it runs, so the supervisor restarts it with this source.
+   */
+  follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'>;
+  /**
+   * For a switchover: a leader takes no more writes, but still sends its log. When this resolves, `status().received`
+   * covers every write that it has acknowledged or will acknowledge. `false` ends that, and so do `follow` and a restart.
+   */
+  holdWrites(isHeld: boolean): Promise<void>;
+  /** `holdWrites` stops reads too. So an old leader that stays out (`rejoin=refuse`) restarts as a follower instead. */
+  readonly holdsReads?: true;
+}

@@ -1,0 +1,16 @@
+import { createHash } from 'node:crypto';
+import type { ClusterRecord } from '../control/cluster-record.ts';
+import type { Endpoint, RealEngine } from './real-engine.ts';
+
+/**
+ * The way to a server of a cluster at `address` (`127.0.0.1:41001`). Users copy the password into their programs, so it
+ * must not reveal the token, which gives control of the cluster.
+ */
+export function buildEndpoint(
+  engine: RealEngine,
+  { token }: Pick<ClusterRecord, 'token'>,
+  address: string,
+): Endpoint {
+  const password = createHash('sha256').update(`replab password ${token}`).digest('hex').slice(0, 24);
+  return { host: '127.0.0.1', port: Number(address.split(':').at(-1)), ...engine.login, password };
+}

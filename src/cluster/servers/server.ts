@@ -1,0 +1,109 @@
+import type { Durability } from '../../model/spec.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ModeOptions, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
+import type { Endpoint, Installation } from './real-engine.ts';
+
+/** Says how to run the servers of a real engine in one mode. `server-process.ts` does the rest. */
+export interface ServerRecipe<C extends ServerControl = ServerControl> {
+  /**
+   * The listeners of a node that has one address for all other nodes, by name. Each gets a port in `ports`, and a hub
+   * of the proxy that finds out which node calls. An engine that takes one address for each peer uses `peers` instead.
+   */
+  readonly services?: readonly string[];
+  /** The programs refuse to run as root, so they run as another user then. */
+  readonly refusesRoot?: true;
+  /** The signal for an orderly end. */
+  readonly stopSignal: 'SIGINT' | 'SIGTERM' | 'SIGKILL';
+  /**
+   * Makes the directory ready before each start: it may create the data, copy them from `source`, or rewind them. A
+   * kill can end it at any point, and the next call must cope with what is left.
+   */
+  prepare(node: ServerNode): Promise<ServerCommands>;
+  /** True while a server cannot answer because it misses other nodes. It counts as started without an answer then. */
+  missesPeers?(node: ServerNode): boolean;
+  /** Opens no connection yet. */
+  control(node: ServerView): C;
+  /** Removes what a killed server leaves outside its directory, such as shared memory. Another process may call it. */
+  sweep?(dir: string): Promise<void>;
+}
+
+export interface ServerCommands {
+  /** The program and its arguments. It must stay in the foreground. Its output goes to the log of the node. */
+  readonly server: readonly string[];
+  /** Further programs of the node, such as a Sentinel. They pause and die together with the server. */
+  readonly companions?: readonly (readonly string[])[];
+}
+
+/** The part of a node's facts that changes while it runs. */
+export interface ServerSetting {
+  readonly members: readonly NodeId[];
+  /** The options in force. */
+  readonly options: ModeOptions;
+  /** The port on 127.0.0.1 of the link to each other node. It leads to `endpoint.port` of that node. */
+  readonly peers: Readonly<Record<NodeId, number>>;
+  /** The ports on 127.0.0.1 at which all nodes reach a service of a node, by node and service. It includes this node. */
+  readonly hubs: Readonly<Record<NodeId, Readonly<Record<string, number>>>>;
+}
+
+/** A server, as its probes see it. replab may not have started it: then `isAttached` is true, and probes only read. */
+export interface ServerView {
+  readonly id: NodeId;
+  /** Leads past the proxy. */
+  readonly endpoint: Endpoint;
+  /** The port of each of `ServerRecipe.services`. The service `server` has the port of `endpoint`. */
+  readonly ports: Readonly<Record<string, number>>;
+  readonly isAttached: boolean;
+  readSetting(): ServerSetting;
+  /** The node that a server means by an address in its settings; null if it is none of the cluster. */
+  findNode(host: string, port: number): NodeId | null;
+  /** Adds an event of this node to the events of the cluster. */
+  note(name: string, fields?: TraceEvent['fields']): void;
+}
+
+export interface ServerNode extends ServerView {
+  /** The directory of the disk. It exists, and it is empty for a new disk. */
+  readonly dir: string;
+  /** The file to which the output of the server goes. It also has that of earlier starts. */
+  readonly logFile: string;
+  readonly installation: Installation;
+  readonly durability: Durability;
+  /** The cluster is new or was reset, and all nodes start together with empty disks. */
+  readonly isFirstStart: boolean;
+  /**
+   * The node to follow. Null: start as the disk says; with an empty disk, or if `leads` is true, as the leader. A node
+   * with data that `source` lacks discards them, if the links let it and `rejoin` is not `refuse`. Otherwise it starts
+   * as a follower that makes no progress.
+   */
+  readonly source: NodeId | null;
+  /** The supervisor regards this node as the leader. */
+  readonly leads: boolean;
+  /** Aborts when the node is killed. */
+  readonly signal: AbortSignal;
+  /** Resolves when another node serves. Rejects if that node is down or fails to start. */
+  awaitNode(id: NodeId): Promise<void>;
+  /** False while a fault cuts the links between this node and another one, or while that one does not run. */
+  reaches(id: NodeId): boolean;
+  /** Runs a program as the user of the server, and returns its output. Rejects if it fails. It dies with the node. */
+  run(command: readonly string[], options?: RunOptions): Promise<string>;
+}
+
+export interface RunOptions {
+  readonly env?: Readonly<Record<string, string>>;
+  readonly input?: string;
+}
+
+/**
+ * The supervisor's direct connection to a server. Each method rejects if the server cannot be reached, and the next
+ * call connects again. A slow method must not delay `status`. Each mode extends this interface.
+ */
+export interface ServerControl<S extends ReplicaStatus = ReplicaStatus> {
+  /** The server counts as started once this resolves. It must be cheap: the supervisor calls it 5 times a second. */
+  status(): Promise<S>;
+  /** Runs once after each start, before clients get to the server: it creates replab's table, or begins to follow. */
+  begin?(node: ServerNode): Promise<void>;
+  /** Puts `readSetting()` into force. Called after `begin`, and after each change of the options or the members. */
+  configure(): Promise<void>;
+  /** A hash of all data of the users that does not depend on their order on disk, and the number of keys. */
+  digest(): Promise<{ readonly value: string; readonly keys: number }>;
+  close(): void;
+}

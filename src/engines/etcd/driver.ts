@@ -1,0 +1,138 @@
+import { majorityOf } from '../../replication/quorum.ts';
+import { isWrite, type Op, type RefusedCode } from '../../replication/request.ts';
+import type {
+  Driver,
+  DriverContext,
+  DriverOutcome,
+  EngineContents,
+  EngineLogRecord,
+  LogRange,
+  OpenDriver,
+} from '../../cluster/servers/driver.ts';
+import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
+import { EtcdError, EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
+import {
+  decodeEtcdText,
+  encodeEtcdText,
+  ownEtcdRange,
+  readEtcdPages,
+  watchEtcdChanges,
+  type EtcdRange,
+} from './keys.ts';
+import { runEtcdOperation } from './operations.ts';
+import { readEtcdPlace, type EtcdStatus } from './place.ts';
+
+/** The server gives these errors before a request enters the log. After any other one, a write may still happen. */
+const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
+  [/no leader|proposal dropped/, 'no-leader'],
+  [/too large|larger than max|too many operations/, 'too-large'],
+  [/too many requests/, 'overloaded'],
+  [/key is not provided|permission denied|user name is empty|authentication failed/, 'unsupported'],
+];
+
+const lackOfQuorum = /leader|timed out|deadline|cancel|stopped|closing|connection|EOF/;
+
+export const openEtcdDriver: OpenDriver = async (endpoint, signal) => {
+  const gateway = await EtcdGateway.open(endpoint, signal);
+  const close = (): void => gateway.close();
+  signal.addEventListener('abort', close);
+  try {
+    // The proxy accepts a connection before it knows whether the server does.
+    await gateway.call('maintenance/status');
+    return new EtcdDriver(endpoint, gateway);
+  } catch (error) {
+    close();
+    throw error;
+  } finally {
+    signal.removeEventListener('abort', close);
+  }
+};
+
+/** A text that looks like bytes in hex must not equal these bytes, so it gets one more backslash. */
+function showDistinctly(base64 = ''): string {
+  const text = decodeEtcdText(base64);
+  return /^\\+x[\da-f]+$/.test(text) && encodeEtcdText(text) === base64 ? `\\${text}` : text;
+}
+
+class EtcdDriver implements Driver {
+  readonly #endpoint: Endpoint;
+  readonly #gateway: EtcdGateway;
+  readonly #closing = new AbortController();
+
+  constructor(endpoint: Endpoint, gateway: EtcdGateway) {
+    this.#endpoint = endpoint;
+    this.#gateway = gateway;
+  }
+
+  /** A follower passes a write on to its leader, so it does not refuse with `not-leader`. */
+  async run(op: Op, { options, members, isLocal }: DriverContext): Promise<DriverOutcome> {
+    try {
+      const done = await runEtcdOperation(this.#gateway, op, isLocal || options['read-level'] === 'local');
+      if (!('header' in done)) return done;
+      const copies = isWrite(op) ? majorityOf(members.length) : 1;
+      return { type: 'ok', result: done.result, place: readEtcdPlace(done), copies };
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      const detail = `etcd answers "${error.message}"`;
+      const code = refusals.find(([pattern]) => pattern.test(error.message))?.[1];
+      if (code !== undefined) return { type: 'refused', code, detail };
+      if (!lackOfQuorum.test(error.message))
+        return { type: isWrite(op) ? 'unknown' : 'refused', code: 'turn-failed', detail };
+      if (!isWrite(op)) return { type: 'refused', code: 'no-quorum', detail };
+      return { type: 'unknown', code: /leader/.test(error.message) ? 'stepped-down' : 'not-replicated' };
+    }
+  }
+
+  async locate(): ReturnType<Driver['locate']> {
+    const status = await this.#gateway.call<EtcdStatus>('maintenance/status');
+    return { leads: status.leader === status.header.member_id, place: readEtcdPlace(status) };
+  }
+
+  async readContents(): Promise<EngineContents> {
+    try {
+      return await this.#readRange();
+    } catch (error) {
+      if (!isEtcdDenial(error)) throw error;
+      const keys = (key: string): boolean => !key.startsWith(ownKeyPrefix);
+      const rest = { name: `the keys outside \`${ownKeyPrefix}\``, reason: error.message, keys };
+      return { ...(await this.#readRange(ownEtcdRange)), unread: [rest] };
+    }
+  }
+
+  async #readRange(range?: typeof ownEtcdRange): Promise<EngineContents> {
+    const pages: EtcdRange[] = [];
+    for await (const page of readEtcdPages(this.#gateway, range)) pages.push(page);
+    const pairs = pages
+      .flatMap(({ kvs = [] }) => kvs)
+      .map(({ key, value }) => [showDistinctly(key), showDistinctly(value)] as const);
+    return { place: readEtcdPlace(pages[0]!), pairs, tables: [] };
+  }
+
+  async readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string> {
+    const end = (await this.locate()).place!.offset;
+    try {
+      for (let rest = range; ;) {
+        const asked = rest;
+        const found = await withEtcdGateway(this.#endpoint, this.#closing.signal, (gateway) =>
+          watchEtcdChanges(gateway, asked, end),
+        );
+        if (typeof found !== 'number') return found;
+        // A compaction may have removed the changes of its own revision too.
+        rest = { ...range, after: found };
+      }
+    } catch (error) {
+      if (error instanceof EtcdError) return `etcd answers "${error.message}".`;
+      throw error;
+    }
+  }
+
+  isOpen(): boolean {
+    return this.#gateway.isOpen();
+  }
+
+  close(): void {
+    this.#closing.abort();
+    this.#gateway.close();
+  }
+}

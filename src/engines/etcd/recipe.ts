@@ -1,0 +1,121 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseDuration } from '../../lib/duration.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ServerNode, ServerRecipe } from '../../cluster/servers/server.ts';
+import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
+import { withEtcdGateway } from './gateway.ts';
+import { enrollEtcdMember, findPeerUrl, listEtcdMembers } from './members.ts';
+import { EtcdControl } from './control.ts';
+import { majorityOf } from '../../replication/quorum.ts';
+import { nameSecretHost } from './secret-host.ts';
+
+const joinMs = 15_000;
+
+export const etcdRecipe: ServerRecipe<LeaderControl> = {
+  services: ['peer'],
+  // After SIGTERM, a leader first tries to hand over, which takes seconds when the others stop too. The log is safe.
+  stopSignal: 'SIGKILL',
+  control: (view) => new EtcdControl(view),
+  missesPeers(node) {
+    const { members } = node.readSetting();
+    const reached = members.filter((id) => id === node.id || node.reaches(id));
+    return !node.isFirstStart && reached.length < majorityOf(members.length);
+  },
+  async prepare(node) {
+    const file = join(node.dir, 'etcd.json');
+    const hasData = existsSync(join(node.dir, 'data', 'member', 'wal'));
+    if (!hasData) await rm(join(node.dir, 'data'), { recursive: true, force: true });
+    const start = hasData ? await describeRestart(node) : await describeNewDisk(node);
+    await writeFile(file, JSON.stringify({ ...describeServer(node), ...start }, null, 2), { mode: 0o600 });
+    // With a file, etcd ignores the ETCD_* variables, and `ps` does not show the secret host name.
+    return { server: [node.installation.server, '--config-file', file] };
+  },
+};
+
+function describeServer(node: ServerNode): object {
+  const { options } = node.readSetting();
+  const electionMs = Math.round(parseDuration(options['election-timeout'] ?? '1s')!);
+  const clientUrl = `http://127.0.0.1:${node.endpoint.port}`;
+  return {
+    name: node.id,
+    'data-dir': join(node.dir, 'data'),
+    'listen-client-urls': clientUrl,
+    'advertise-client-urls': clientUrl,
+    'listen-peer-urls': `http://127.0.0.1:${node.ports['peer']}`,
+    'initial-advertise-peer-urls': findPeerUrl(node, node.id),
+    'enable-grpc-gateway': true,
+    'host-whitelist': nameSecretHost(node.endpoint.password!),
+    'election-timeout': electionMs,
+    'heartbeat-interval': Math.min(100, Math.floor(electionMs / 10)),
+    'pre-vote': options['pre-vote'] !== 'off',
+    // The check refuses every change of the members in the first 5 s of a connection.
+    'strict-reconfig-check': false,
+    'max-txn-ops': 10_000,
+    'snapshot-count': 10_000,
+    'max-snapshots': 1,
+    'max-wals': 1,
+    'auto-compaction-mode': 'revision',
+    'auto-compaction-retention': '10000',
+    logger: 'zap',
+    'log-level': 'warn',
+    'log-outputs': ['stderr'],
+  };
+}
+
+function listUrls(node: ServerNode, ids: readonly NodeId[]): string {
+  return ids.map((id) => `${id}=${findPeerUrl(node, id)}`).join(',');
+}
+
+/** The data contain the addresses of all members, and only a majority that is connected can change them. */
+async function describeRestart(node: ServerNode): Promise<object> {
+  const known = await readFile(join(node.dir, 'peer-url'), 'utf8');
+  if (known !== findPeerUrl(node, node.id))
+    throw new Error(
+      `the other members of etcd know this node as ${known}, but another program has that port now; try again when it is free`,
+    );
+  return { 'initial-cluster': listUrls(node, [node.id]), 'initial-cluster-state': 'existing' };
+}
+
+async function describeNewDisk(node: ServerNode): Promise<object> {
+  const { members } = node.readSetting();
+  await writeFile(join(node.dir, 'peer-url'), findPeerUrl(node, node.id));
+  if (!node.isFirstStart && members.length > 1)
+    return {
+      'initial-cluster': listUrls(node, await joinCluster(node)),
+      'initial-cluster-state': 'existing',
+    };
+  return {
+    'initial-cluster': listUrls(node, members),
+    'initial-cluster-state': 'new',
+    // The id of the cluster is a hash of this and the addresses. A single node with a new disk begins another history.
+    'initial-cluster-token': members.length === 1 ? randomUUID() : 'replab',
+  };
+}
+
+/** Asks the other nodes over the links of this node to admit it. Returns the members that etcd has then. */
+async function joinCluster(node: ServerNode): Promise<readonly NodeId[]> {
+  const deadline = performance.now() + joinMs;
+  while (performance.now() < deadline) {
+    const { members, peers } = node.readSetting();
+    for (const other of members.filter((id) => id !== node.id && node.reaches(id))) {
+      const signal = AbortSignal.any([node.signal, AbortSignal.timeout(joinMs)]);
+      const listed = await withEtcdGateway(
+        { ...node.endpoint, port: peers[other]! },
+        signal,
+        async (gateway) => {
+          await enrollEtcdMember(gateway, findPeerUrl(node, node.id));
+          return (await listEtcdMembers(gateway)).flatMap(({ peerURLs }) => peerURLs);
+        },
+      ).catch(() => null);
+      if (listed !== null) return members.filter((id) => listed.includes(findPeerUrl(node, id)));
+    }
+    await sleep(200, null, { signal: node.signal });
+  }
+  throw new Error(
+    'etcd admits a node with an empty disk only while it reaches a majority of the other members',
+  );
+}

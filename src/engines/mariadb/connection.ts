@@ -1,0 +1,119 @@
+import { connect, type Socket } from 'node:net';
+import mysql, { type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2';
+import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+
+/** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
+export const mariaAdmin = 'replab_admin';
+
+export interface MariaAnswer {
+  readonly fields: readonly FieldPacket[];
+  readonly rows: readonly (readonly unknown[])[];
+  readonly changed: number;
+}
+
+export type MariaRecord = Readonly<Record<string, unknown>>;
+
+/** The server has refused a statement, and the connection is still open. */
+export class MariaError extends Error {
+  override name = 'MariaError';
+  readonly errno: number;
+
+  constructor(errno: number, message: string) {
+    super(message);
+    this.errno = errno;
+  }
+}
+
+/** The server sends these errors just before it closes the connection, so the outcome of the statement is unknown. */
+const endingErrors = new Set([1053, 1153, 1927]);
+
+/** One connection. It connects at once, and runs requests in order. */
+export class MariaConnection {
+  readonly #socket: Socket;
+  readonly #client: Connection;
+  readonly #waiting = new Set<(error: Error) => void>();
+  #ending: Error | null = null;
+
+  constructor({ host, port, user, password, database }: Endpoint) {
+    this.#socket = connect({ host, port, noDelay: true });
+    this.#client = mysql.createConnection({
+      stream: this.#socket,
+      user: user ?? '',
+      password: password ?? '',
+      database: database ?? '',
+      charset: 'utf8mb4_general_ci',
+      // The callers have their own deadlines.
+      connectTimeout: 0,
+      multipleStatements: true,
+      rowsAsArray: true,
+      supportBigNumbers: true,
+      bigNumberStrings: true,
+      dateStrings: true,
+      jsonStrings: true,
+      flags: ['-LOCAL_FILES', '-IGNORE_SPACE'],
+    });
+    this.#client.on('error', (error: Error) => this.close(error));
+    this.#socket.once('close', () => this.close(new Error('the server closed the connection')));
+  }
+
+  get isOpen(): boolean {
+    return this.#ending === null;
+  }
+
+  /** Runs statements, and returns one answer for each. It ends at the first one that fails. */
+  ask(sql: string): Promise<readonly MariaAnswer[]> {
+    return new Promise((resolve, reject) => {
+      if (this.#ending !== null) return reject(this.#ending);
+      this.#waiting.add(reject);
+      this.#client.query(sql, (error, results: unknown, fields: unknown) => {
+        if (
+          error !== null &&
+          (error.fatal || error.sqlState === undefined || endingErrors.has(error.errno ?? 0))
+        )
+          return this.close(error);
+        this.#waiting.delete(reject);
+        if (error === null) resolve(listAnswers(results, fields));
+        else reject(new MariaError(error.errno ?? 0, error.message));
+      });
+    });
+  }
+
+  /** The rows of the last statement. */
+  async readRows(sql: string): Promise<MariaAnswer['rows']> {
+    return (await this.ask(sql)).at(-1)!.rows;
+  }
+
+  close(reason = new Error('the connection was closed')): void {
+    if (this.#ending !== null) return;
+    this.#ending = reason;
+    if (this.#socket.readyState === 'open') this.#socket.resetAndDestroy();
+    else this.#socket.destroy();
+    for (const reject of this.#waiting) reject(reason);
+  }
+}
+
+/** mysql2 wraps the results in lists only if there are several. */
+function listAnswers(results: unknown, fields: unknown): readonly MariaAnswer[] {
+  const areSeveral = Array.isArray(fields) && (fields[0] === undefined || Array.isArray(fields[0]));
+  const allFields = (areSeveral ? fields : [fields]) as readonly (FieldPacket[] | undefined)[];
+  return ((areSeveral ? results : [results]) as readonly (unknown[][] | ResultSetHeader)[]).map((result, i) =>
+    Array.isArray(result)
+      ? { fields: allFields[i] ?? [], rows: result, changed: 0 }
+      : { fields: [], rows: [], changed: result.affectedRows },
+  );
+}
+
+export function nameColumns({ fields, rows }: MariaAnswer): readonly MariaRecord[] {
+  return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
+}
+
+/** Returns a function that gives an open connection of the admin, and connects again when the last one has ended. */
+export function keepAdminConnection(endpoint: Endpoint): { (): MariaConnection; close(): void } {
+  let connection: MariaConnection | null = null;
+  const get = (): MariaConnection => {
+    if (connection?.isOpen !== true)
+      connection = new MariaConnection({ ...endpoint, user: mariaAdmin, database: null });
+    return connection;
+  };
+  return Object.assign(get, { close: () => connection?.close() });
+}

@@ -1,0 +1,207 @@
+import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
+import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import { readSettings } from '../../replication/single-leader/settings.ts';
+import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
+import type { FailoverSteps, LeaderControl } from '../../cluster/servers/leader-control.ts';
+import { MariaAdmin } from './admin.ts';
+import { copyMariaData, inspectSourceLog } from './copy.ts';
+import { containsGtid, findLastGtid, formatGtids, parseGtids, type Gtid } from './gtid.ts';
+import { prepareMariaServer } from './start.ts';
+import { readMariaStatus } from './status.ts';
+
+export const mariaLeaderRecipe: ServerRecipe<LeaderControl> = {
+  stopSignal: 'SIGTERM',
+  prepare: (node) =>
+    prepareMariaServer(node, [
+      '--gtid-strict-mode',
+      '--rpl-semi-sync-slave-enabled',
+      // A follower that stops says so to its source, and waits this many seconds if the link is cut.
+      '--rpl-semi-sync-slave-kill-conn-timeout=1',
+    ]),
+  control: (node) => new MariaLeaderControl(node),
+};
+
+/** MariaDB always has a timeout for semi-synchronous replication. This one is 49 days. */
+const neverMs = 2 ** 32 - 1;
+
+class MariaLeaderControl implements LeaderControl, FailoverSteps {
+  readonly steps = this;
+  readonly #node: ServerView;
+  readonly #admin: MariaAdmin;
+  /** It stays true while writes are held. */
+  #leads = false;
+  #wasDegraded = false;
+
+  constructor(node: ServerView) {
+    this.#node = node;
+    this.#admin = new MariaAdmin(node);
+  }
+
+  async status(): Promise<ServerStatus> {
+    const status = await readMariaStatus(this.#admin, this.#leads);
+    if (status.degraded !== this.#wasDegraded && status.leads)
+      this.#node.note(status.degraded ? 'sync-degraded' : 'sync-restored', {
+        gtid: `0-${status.branch}-${status.received}`,
+      });
+    this.#wasDegraded = status.degraded;
+    return status;
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    this.#leads = false;
+    const [channel] = await this.#admin.listChannels();
+    if (node.source !== null) {
+      if (node.isFirstStart) await node.awaitNode(node.source);
+      else await this.#copyIfNeeded(node, node.source);
+      return this.#startFollowing(node.source);
+    }
+    if (channel === undefined || node.leads) return this.#resumeLeading(node.leads);
+    if (channel.source !== null) await this.#startFollowing(channel.source);
+  }
+
+  configure(): Promise<void> {
+    return this.#setSemiSync(this.#leads);
+  }
+
+  digest(): ReturnType<LeaderControl['digest']> {
+    return this.#admin.digest();
+  }
+
+  close(): void {
+    this.#admin.close();
+  }
+
+  /** It logs an empty transaction with that GTID. `sql_slave_skip_counter` would leave a gap, which a later follower cannot pass. */
+  async skip(): Promise<void> {
+    const { server, sequence } = (await this.#readState()).at(-1)!;
+    await this.#ask(`STOP SLAVE; SET SESSION server_id = ${server}, gtid_seq_no = ${sequence + 1};
+      /* ${this.#node.id} skips this transaction */ CREATE DATABASE IF NOT EXISTS replab;
+      SET SESSION server_id = @@global.server_id;
+      SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos; START SLAVE`);
+  }
+
+  async detach(): Promise<void> {
+    await this.#ask('STOP SLAVE IO_THREAD');
+  }
+
+  async promote(taken: readonly string[]): Promise<void> {
+    await this.detach();
+    await this.#applyReceived();
+    await this.#ask('STOP SLAVE; RESET SLAVE ALL');
+    await this.#takeUnusedId(taken);
+    // This statement changes nothing, but with its GTID the log is on the new branch before any client writes.
+    await this.#ask(`/* ${this.#node.id} becomes the leader */ CREATE DATABASE IF NOT EXISTS replab`);
+    await this.#takeWrites();
+  }
+
+  async follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
+    if (isForked) return 'restart';
+    const [channel] = await this.#admin.listChannels();
+    if (channel?.isRefused === true && channel.source === source) return 'restart';
+    if (this.#leads) {
+      // Commits that wait for a follower would be acknowledged when semi-synchronous replication ends.
+      await this.#admin.closeClients();
+      await this.#ask('SET GLOBAL read_only = ON');
+      this.#leads = false;
+      await this.#setSemiSync(false);
+    }
+    await this.detach();
+    await this.#applyReceived();
+    await this.#startFollowing(source);
+    return 'done';
+  }
+
+  async holdWrites(isHeld: boolean): Promise<void> {
+    if (this.#leads)
+      await this.#ask(
+        `SET STATEMENT lock_wait_timeout = 10 FOR SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`,
+      );
+  }
+
+  /** A leader that starts again continues its branch. */
+  async #resumeLeading(isLeader: boolean): Promise<void> {
+    const last = (await this.#readState()).at(-1);
+    if (last === undefined) return this.promote([]);
+    // A follower that was killed just after its copy has no source yet. It waits for the supervisor.
+    if (nodeOfDisk(last.server) !== this.#node.id) return isLeader ? this.promote([]) : undefined;
+    await this.#ask(`RESET SLAVE ALL; SET GLOBAL server_id = ${last.server}`);
+    await this.#takeWrites();
+  }
+
+  async #takeWrites(): Promise<void> {
+    await this.#setSemiSync(true);
+    await this.#ask('SET GLOBAL read_only = OFF');
+    this.#leads = true;
+  }
+
+  async #setSemiSync(leads: boolean): Promise<void> {
+    const { options } = this.#node.readSetting();
+    const timeoutMs = options['on-sync-lost'] === 'block' ? neverMs : readSettings(options).syncTimeoutMs;
+    const isOn = leads && options['sync'] === '1';
+    await this.#ask(
+      `SET GLOBAL rpl_semi_sync_master_timeout = ${timeoutMs}, GLOBAL rpl_semi_sync_master_enabled = ${Number(isOn)}`,
+    );
+  }
+
+  /** With GTIDs, the server deletes its relay log when both of its threads have stopped. */
+  async #applyReceived(): Promise<void> {
+    for (;;) {
+      const [channel] = await this.#admin.listChannels();
+      if (channel === undefined || !channel.isApplying) return;
+      const [row] = await this.#admin
+        .acting()
+        .readRows(`SELECT MASTER_GTID_WAIT('${channel.received}', 0.2)`);
+      if (Number(row![0]) === 0) return;
+    }
+  }
+
+  async #startFollowing(source: NodeId): Promise<void> {
+    await this.#ask('STOP SLAVE');
+    await this.#takeUnusedId([]);
+    // The own writes of an old leader are only in `gtid_binlog_pos`.
+    const [row] = await this.#admin.acting().readRows('SELECT @@gtid_binlog_pos, @@gtid_slave_pos');
+    const last = findLastGtid(0, ...row!);
+    await this.#ask(`SET GLOBAL gtid_slave_pos = '${formatGtids(last === null ? [] : [last])}'`);
+    await this.#admin.startChannel('', source);
+  }
+
+  /** The server id in a GTID names its branch, so each leadership needs an id of its own: 2, 1026, 2050 for n2. */
+  async #takeUnusedId(taken: readonly string[]): Promise<void> {
+    const used = new Set([...taken.map(Number), ...(await this.#readState()).map(({ server }) => server)]);
+    const [row] = await this.#admin.acting().readRows('SELECT @@global.server_id');
+    if (!used.has(Number(row![0]))) return;
+    let life = 1;
+    while (used.has(diskOf(this.#node.id, life))) life += 1;
+    const id = diskOf(this.#node.id, life);
+    await this.#ask(`SET GLOBAL server_id = ${id}, SESSION server_id = ${id}`);
+    // A connection keeps the id that the server had when it began.
+    await this.#admin.closeClients();
+  }
+
+  /** A server needs a copy if it is empty, if it has transactions that the source lacks, or if the source's log begins later. */
+  async #copyIfNeeded(node: ServerNode, source: NodeId): Promise<void> {
+    const last = (await this.#readState()).at(-1);
+    if (last === undefined) return copyMariaData(node, source, this.#admin.acting());
+    const log = node.reaches(source) ? await inspectSourceLog(node, source).catch(() => null) : null;
+    if (log === null) return;
+    const isForked = !containsGtid(log.state, last);
+    const isTooOld = last.sequence < (log.start.at(-1)?.sequence ?? 0);
+    if (isForked ? node.readSetting().options['rejoin'] === 'refuse' : !isTooOld) return;
+    const common = (await this.#readState()).flatMap((own) =>
+      log.state
+        .filter(({ server }) => server === own.server)
+        .map(({ sequence }) => Math.min(sequence, own.sequence)),
+    );
+    await copyMariaData(node, source, this.#admin.acting());
+    if (isForked)
+      node.note('rewound', { entries: last.sequence - Math.max(0, ...common), by: 'mariadb-dump' });
+  }
+
+  async #readState(): Promise<readonly Gtid[]> {
+    return parseGtids(await this.#admin.acting().readRows('SELECT @@gtid_binlog_state'));
+  }
+
+  async #ask(sql: string): Promise<void> {
+    await this.#admin.acting().ask(sql);
+  }
+}

@@ -1,0 +1,66 @@
+import { answerRead, pageOf, type Pair } from '../../replication/read-answer.ts';
+import { namedKeys, type KeyWriteOp, type Result, type StateReadOp } from '../../replication/request.ts';
+import type { OrRefused } from '../../replication/sql/tables.ts';
+import { planWrite } from '../../replication/write-plan.ts';
+import type { MariaConnection } from './connection.ts';
+import { quoteMariaText } from './sql-text.ts';
+import { mariaKeyTable, maxMariaKeyChars } from './tables.ts';
+
+const selectPairs = `SELECT \`key\`, value FROM ${mariaKeyTable}`;
+
+function selectKeys(keys: readonly string[]): string {
+  return `${selectPairs} WHERE \`key\` IN (${keys.map((key) => quoteMariaText(key)).join(', ') || 'NULL'})`;
+}
+
+async function readPairs(connection: MariaConnection, sql: string): Promise<readonly Pair[]> {
+  return (await connection.readRows(sql)) as readonly Pair[];
+}
+
+export async function readMariaKeys(connection: MariaConnection, op: StateReadOp): Promise<Result> {
+  if (op.kind === 'size') {
+    const [row] = await connection.readRows(`SELECT COUNT(*) FROM ${mariaKeyTable}`);
+    return { kind: 'count', count: Number(row![0]) };
+  }
+  if (op.kind === 'scan') {
+    const where = op.after === null ? '' : `WHERE \`key\` > ${quoteMariaText(op.after)}`;
+    const sql = `${selectPairs} ${where} ORDER BY 1 LIMIT ${Math.max(op.limit, 1) + 1}`;
+    return pageOf(await readPairs(connection, sql), op.limit);
+  }
+  const found = new Map(await readPairs(connection, selectKeys(namedKeys(op)!)));
+  return answerRead(op, {
+    get: (key) => found.get(key.toWellFormed()) ?? null,
+    size: () => found.size,
+    pairsAfter: () => found,
+  });
+}
+
+/** Changes keys in the open transaction. The built-in nodes decide the effect with the same function. */
+export async function writeMariaKeys(
+  connection: MariaConnection,
+  op: KeyWriteOp,
+): Promise<OrRefused<{ readonly result: Result }>> {
+  if ('key' in op && Array.from(op.key).length > maxMariaKeyChars)
+    return {
+      ok: false,
+      code: 'too-large',
+      detail: `a key in MariaDB has at most ${maxMariaKeyChars} characters`,
+    };
+  const select = selectKeys(namedKeys(op)!);
+  // A lock on a missing key locks the gap around it, and clients that then insert into that gap deadlock again and
+  // again. So a new key is inserted without a lock, and the caller repeats the write if another client was faster.
+  const isNew =
+    (op.kind === 'incr' || op.kind === 'cas') && (await readPairs(connection, select)).length === 0;
+  const found = new Map(
+    op.kind === 'put' || isNew ? [] : await readPairs(connection, `${select} FOR UPDATE`),
+  );
+  const plan = planWrite(op, (key) => found.get(key) ?? null);
+  if (!plan.ok) return plan;
+  const orUpdate = isNew ? '' : ' ON DUPLICATE KEY UPDATE value = VALUES(value)';
+  const statements = plan.assignments.map(({ key, value }) =>
+    value === null
+      ? `DELETE FROM ${mariaKeyTable} WHERE \`key\` = ${quoteMariaText(key)}`
+      : `INSERT INTO ${mariaKeyTable} VALUES (${quoteMariaText(key)}, ${quoteMariaText(value)})${orUpdate}`,
+  );
+  if (statements.length > 0) await connection.ask(statements.join(';'));
+  return { ok: true, result: plan.result };
+}

@@ -1,0 +1,138 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { MeshStatus } from '../../replication/multi-leader/servers/status.ts';
+import { listMeshSources } from '../../replication/multi-leader/servers/topology.ts';
+import { diskOf, nodeOfDisk, type NodeId } from '../../replication/node-id.ts';
+import type { MeshControl } from '../../cluster/servers/mesh-control.ts';
+import type { ServerNode, ServerRecipe, ServerView } from '../../cluster/servers/server.ts';
+import { MariaAdmin, type MariaChannel } from './admin.ts';
+import { copyMariaData } from './copy.ts';
+import { findLastGtid, parseGtids } from './gtid.ts';
+import { prepareMariaServer } from './start.ts';
+
+/** Each server writes in a GTID domain of its own. A transaction that arrives on several ways is applied once. */
+export const mariaMeshRecipe: ServerRecipe<MeshControl> = {
+  stopSignal: 'SIGTERM',
+  prepare: (node) =>
+    prepareMariaServer(node, [`--gtid-domain-id=${diskOf(node.id)}`, '--gtid-ignore-duplicates']),
+  control: (node) => new MariaMeshControl(node),
+};
+
+const retryMs = 1000;
+const skipMs = 3000;
+
+class MariaMeshControl implements MeshControl {
+  readonly #node: ServerView;
+  readonly #admin: MariaAdmin;
+  #retriedAt = 0;
+
+  constructor(node: ServerView) {
+    this.#node = node;
+    this.#admin = new MariaAdmin(node);
+  }
+
+  async status(): Promise<MeshStatus> {
+    const [variables, shown] = await this.#admin
+      .probing()
+      .ask('SELECT @@gtid_binlog_pos, @@gtid_slave_pos; SHOW ALL SLAVES STATUS; SHOW MASTER STATUS');
+    const [logged, copied] = variables!.rows[0]!;
+    const own = diskOf(this.#node.id);
+    const channels = this.#admin.toChannels(shown!);
+    this.#retryRefused(channels);
+    const others = parseGtids(copied).filter(({ domain }) => domain !== own);
+    return {
+      written: findLastGtid(own, logged)?.sequence ?? 0,
+      applied: Object.fromEntries(others.map(({ domain, sequence }) => [nodeOfDisk(domain), sequence])),
+      sources: channels.map(({ name, isHeard, halt }) => ({ node: name, isHeard, halt })),
+      conflicts: null,
+      digest: null,
+      keys: 0,
+      suspects: [],
+      stopped: null,
+      pending: 0,
+    };
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    // The links may have other ports than before, so `configure` sets up all channels again.
+    for (const { name } of await this.#admin.listChannels()) await this.#removeChannel(name);
+    await this.#join(node);
+    await this.configure();
+    await this.#admin.acting().ask('SET GLOBAL read_only = OFF');
+  }
+
+  async configure(): Promise<void> {
+    const setting = this.#node.readSetting();
+    await this.#spreadIds(setting.members);
+    const wanted = listMeshSources(this.#node.id, setting);
+    const present = (await this.#admin.listChannels()).map(({ name }) => name);
+    for (const name of present) if (!wanted.includes(name)) await this.#removeChannel(name);
+    for (const source of wanted)
+      if (!present.includes(source)) await this.#admin.startChannel(source, source);
+  }
+
+  async skip(source: NodeId): Promise<void> {
+    const connection = this.#admin.acting();
+    const readPosition = async (): Promise<string> =>
+      String(await connection.readRows('SELECT @@gtid_slave_pos'));
+    const [before, channels] = [await readPosition(), await this.#admin.listChannels()];
+    await connection.ask(`STOP SLAVE '${source}'; SET default_master_connection = '${source}';
+      SET GLOBAL sql_slave_skip_counter = 1; START SLAVE '${source}'`);
+    // The transaction may have halted other channels too. They pass it once the server counts it as applied.
+    const others = channels.filter(({ name, halt }) => name !== source && halt !== null);
+    const endMs = performance.now() + skipMs;
+    while (others.length > 0 && (await readPosition()) === before && performance.now() < endMs)
+      await wait(10);
+    for (const { name } of others) await connection.ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`);
+  }
+
+  digest(): ReturnType<MeshControl['digest']> {
+    return this.#admin.digest();
+  }
+
+  close(): void {
+    this.#admin.close();
+  }
+
+  /** Only a new disk takes a copy. At a restart, a copy would replace writes that no other node has yet. */
+  async #join(node: ServerNode): Promise<void> {
+    const mark = join(node.dir, 'joined');
+    if (existsSync(mark)) return;
+    if (node.source !== null) await copyMariaData(node, node.source, this.#admin.acting());
+    else if (!node.isFirstStart && node.readSetting().members.length > 1)
+      throw new Error('its disk is empty, and no other node runs from which it could copy the data');
+    await writeFile(mark, '');
+  }
+
+  /** With three servers, n1 gives out the ids 1, 4, 7 and n2 the ids 2, 5, 8, so that their inserts do not conflict. */
+  async #spreadIds(members: readonly NodeId[]): Promise<void> {
+    const step = Math.max(...members.map((member) => diskOf(member)));
+    const [row] = await this.#admin.acting().readRows('SELECT @@global.auto_increment_increment');
+    if (Number(row![0]) >= step) return;
+    await this.#admin
+      .acting()
+      .ask(
+        `SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`,
+      );
+    // A connection keeps the values that the server had when it began.
+    await this.#admin.closeClients();
+  }
+
+  async #removeChannel(name: string): Promise<void> {
+    await this.#admin.acting().ask(`STOP SLAVE '${name}'; RESET SLAVE '${name}' ALL`);
+  }
+
+  /** The log of a new node begins at its copy. It refuses a server that is behind that, until others have caught it up. */
+  #retryRefused(channels: readonly MariaChannel[]): void {
+    if (performance.now() - this.#retriedAt < retryMs) return;
+    this.#retriedAt = performance.now();
+    for (const { name } of channels.filter(({ isRefused, halt }) => isRefused && halt === null)) {
+      this.#admin
+        .acting()
+        .ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`)
+        .catch(() => {});
+    }
+  }
+}

@@ -1,0 +1,25 @@
+import { parseDuration } from '../../lib/duration.ts';
+import type { OptionSpec } from '../../replication/mode.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import { electionTimeout, fixedWordOption } from '../../replication/shared-options.ts';
+
+const formats = ['row', 'statement', 'mixed'] as const;
+
+export const binlogOption: OptionSpec = {
+  ...fixedWordOption(
+    'log',
+    formats,
+    'what the binary log contains: rows, statements, or rows only for the statements that are not safe',
+  ),
+  // `logical` is the word of the built-in nodes for a log of rows.
+  check: (text) => ([...formats, 'logical'].includes(text) ? null : formats.join(', ')),
+};
+
+export function readBinlogFormat(options: ModeOptions): string {
+  return formats.find((format) => format === options['log']) ?? 'row';
+}
+
+/** MariaDB takes this timeout only in whole seconds. */
+export function readSilenceSeconds(options: ModeOptions): number {
+  return Math.ceil(parseDuration(options['election-timeout'] ?? electionTimeout.fallback)! / 1000);
+}

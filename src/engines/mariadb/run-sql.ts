@@ -1,0 +1,65 @@
+import { maxResult } from '../../replication/limits.ts';
+import type { OrRefused, SqlResult, SqlText, StatementResult } from '../../replication/sql/tables.ts';
+import type { MariaAnswer, MariaConnection } from './connection.ts';
+import { controlsMariaTransaction, splitMariaStatements } from './sql-text.ts';
+import { convertMariaRows } from './tables.ts';
+
+const liftLimit = 'SET max_statement_time = DEFAULT';
+/** The highest value that the variable takes. */
+const yearSeconds = 31_536_000;
+
+/** A lower limit of the user stays. */
+function limitUntil(endMs: number): string {
+  const seconds = Math.min(Math.max(1, endMs - performance.now()) / 1000, yearSeconds).toFixed(3);
+  return `SET max_statement_time = LEAST(${seconds}, IF(@@max_statement_time > 0, @@max_statement_time, ${seconds}))`;
+}
+
+/** Runs the statements of a request in the open transaction, and collects the warnings of each. */
+export async function runMariaSql(
+  connection: MariaConnection,
+  { sql, params = [] }: SqlText,
+  endMs: number,
+): Promise<OrRefused<{ readonly result: SqlResult }>> {
+  const parts = splitMariaStatements(sql, params);
+  if (typeof parts === 'string') return { ok: false, code: 'sql-error', detail: parts };
+  if (parts.some(controlsMariaTransaction)) {
+    const detail = 'a request is one transaction, so it cannot begin or end others, or lock tables';
+    return { ok: false, code: 'sql-not-allowed', detail };
+  }
+  const statements: StatementResult[] = [];
+  const warnings = new Set<string>();
+  for (const [i, { text, outline }] of parts.entries()) {
+    const [, ...answers] = await connection
+      .ask(`${limitUntil(endMs)};${text}`)
+      .catch(async (error: unknown) => {
+        await connection.ask(liftLimit);
+        throw error;
+      });
+    statements.push(...answers.map((answer) => toStatementResult(answer, outline)));
+    // A statement without a table keeps the warnings of the one before it, so the second query clears them.
+    const [shown] = await connection.ask(
+      `SHOW WARNINGS; SELECT 1 FROM (SELECT 1) AS cleared${i === parts.length - 1 ? `;${liftLimit}` : ''}`,
+    );
+    for (const [, , message] of shown!.rows) warnings.add(String(message).trim().replace(/\.?$/, '.'));
+  }
+  return { ok: true, result: { kind: 'sql', statements, warnings: [...warnings] } };
+}
+
+function toStatementResult(answer: MariaAnswer, outline: string): StatementResult {
+  let [count, chars] = [0, 0];
+  for (const row of answer.rows) {
+    chars += row.join().length;
+    if (count > 0 && (count >= maxResult.rows || chars > maxResult.chars)) break;
+    count += 1;
+  }
+  // With RETURNING, the server sends the rows instead of their number.
+  const changed = /^(?:insert|replace|update|delete)\b/.test(outline)
+    ? answer.changed + answer.rows.length
+    : 0;
+  return {
+    columns: answer.fields.map(({ name }) => name),
+    rows: convertMariaRows({ ...answer, rows: answer.rows.slice(0, count) }),
+    more: count < answer.rows.length,
+    changed,
+  };
+}

@@ -1,0 +1,180 @@
+import { compareText } from '../../lib/text.ts';
+import type { ColumnValue } from '../../replication/entry.ts';
+import type { TableDefinition, TableShape, TablesResult } from '../../replication/sql/tables.ts';
+import { scalarValueOf } from '../../replication/sql/values.ts';
+import type { EngineContents } from '../../cluster/servers/driver.ts';
+import type { MariaAnswer, MariaConnection } from './connection.ts';
+import { quoteMariaName } from './sql-text.ts';
+
+/** An index of InnoDB holds 3072 bytes, and it counts four for each character. */
+export const maxMariaKeyChars = 768;
+
+export const mariaKeyTable = 'replab.replab_kv';
+
+/** This collation orders by code point, and does not ignore spaces at the end. */
+export const createMariaKeyTable = `CREATE TABLE IF NOT EXISTS ${mariaKeyTable} (\`key\` VARCHAR(${maxMariaKeyChars}) PRIMARY KEY, value LONGTEXT NOT NULL) COLLATE utf8mb4_nopad_bin`;
+
+/** The numbers of column types in the protocol: the integers and decimals, and the floating-point numbers. */
+const exactTypes = new Set([0, 1, 2, 3, 8, 9, 13, 246]);
+const floatingTypes = new Set([4, 5]);
+
+function toColumnValue(value: unknown, type: number): ColumnValue {
+  if (value === null) return null;
+  if (Buffer.isBuffer(value)) return { blob: value.toString('base64') };
+  if (floatingTypes.has(type)) return scalarValueOf(Number(value));
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  // A decimal with a fraction stays text, because a number could lose digits.
+  const isInteger =
+    exactTypes.has(type) && /^-?\d+$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
+  return isInteger ? scalarValueOf(BigInt(text)) : text;
+}
+
+export function convertMariaRows({ fields, rows }: MariaAnswer): readonly (readonly ColumnValue[])[] {
+  return rows.map((row) => row.map((value, i) => toColumnValue(value, fields[i]?.columnType ?? -1)));
+}
+
+const shapeQueries = `
+  SELECT table_name FROM information_schema.tables
+    WHERE table_schema = 'replab' AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY BINARY table_name;
+  SELECT table_name, column_name FROM information_schema.columns
+    WHERE table_schema = 'replab' AND is_generated = 'NEVER' ORDER BY ordinal_position;
+  SELECT table_name, column_name FROM information_schema.statistics
+    WHERE table_schema = 'replab' AND index_name = 'PRIMARY' ORDER BY seq_in_index`;
+
+const objectQuery = `
+  SELECT CONCAT('index ', table_name, '.', index_name, ' ',
+      LEFT(MD5(GROUP_CONCAT(CONCAT_WS(' ', non_unique, column_name, sub_part, collation, index_type) ORDER BY seq_in_index)), 8))
+    FROM information_schema.statistics WHERE table_schema = 'replab' AND index_name <> 'PRIMARY'
+    GROUP BY table_name, index_name
+  UNION ALL SELECT CONCAT('view ', table_name, ' ', LEFT(MD5(view_definition), 8))
+    FROM information_schema.views WHERE table_schema = 'replab'
+  UNION ALL SELECT CONCAT('trigger ', trigger_name, ' ',
+      LEFT(MD5(CONCAT(event_object_table, action_timing, event_manipulation, action_statement)), 8))
+    FROM information_schema.triggers WHERE trigger_schema = 'replab'
+  ORDER BY 1`;
+
+/** Unique keys are indexes. The next value of AUTO_INCREMENT is left out, because it differs between leaders. */
+const definitionQueries = `
+  SELECT table_name, column_name, CONCAT_WS(' ', column_type, CONCAT('COLLATE ', collation_name),
+      IF(is_nullable = 'NO', 'NOT NULL', NULL), CONCAT('DEFAULT ', NULLIF(column_default, 'NULL')), NULLIF(extra, ''),
+      generation_expression)
+    FROM information_schema.columns WHERE table_schema = 'replab';
+  SELECT table_name, NULL, CONCAT('CHECK (', check_clause, ')')
+    FROM information_schema.check_constraints WHERE constraint_schema = 'replab';
+  SELECT k.table_name, NULL, CONCAT('FOREIGN KEY (', GROUP_CONCAT(column_name ORDER BY ordinal_position), ') REFERENCES ',
+      k.referenced_table_name, ' (', GROUP_CONCAT(referenced_column_name ORDER BY ordinal_position),
+      ') ON UPDATE ', update_rule, ' ON DELETE ', delete_rule)
+    FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r
+      ON BINARY r.table_name = k.table_name AND r.constraint_name = k.constraint_name
+    WHERE k.table_schema = 'replab' AND r.constraint_schema = 'replab' AND k.referenced_table_name IS NOT NULL
+    GROUP BY BINARY k.table_name, k.constraint_name`;
+
+async function listDefinitions(
+  connection: MariaConnection,
+  tables: readonly TableShape[],
+): Promise<readonly TableDefinition[]> {
+  const names = new Set(['replab_kv', ...tables.map(({ name }) => name)]);
+  return (await connection.ask(definitionQueries))
+    .flatMap(({ rows }) => rows)
+    .map(([table, column, text]) => ({
+      table: String(table),
+      column: column as string | null,
+      text: String(text),
+    }))
+    .filter(({ table }) => names.has(table))
+    .toSorted((a, b) => compareText(JSON.stringify(a), JSON.stringify(b)));
+}
+
+async function listShapes(connection: MariaConnection): Promise<readonly TableShape[]> {
+  const [tables, columns, keys] = await connection.ask(shapeQueries);
+  const pick = ({ rows }: MariaAnswer, table: unknown): readonly string[] =>
+    rows.filter(([name]) => name === table).map(([, column]) => String(column));
+  return tables!.rows
+    .filter(([name]) => name !== 'replab_kv')
+    .map(([name]) => ({ name: String(name), columns: pick(columns!, name), key: pick(keys!, name) }));
+}
+
+export async function listMariaTables(connection: MariaConnection): Promise<TablesResult> {
+  const tables = await listShapes(connection);
+  const objects = (await connection.readRows(objectQuery)).map(([text]) => String(text));
+  return { kind: 'tables', tables, objects };
+}
+
+/**
+ * Returns a function that lists the columns of a table for a query. The server rounds a FLOAT to six digits, and the
+ * driver drops the kind and the SRID of a geometry.
+ */
+async function selectExactly(
+  connection: MariaConnection,
+): Promise<(shape: Pick<TableShape, 'name' | 'columns'>) => readonly string[]> {
+  const casts = await connection.readRows(
+    `SELECT table_name, column_name, IF(data_type = 'float', 'DOUBLE', 'BINARY') FROM information_schema.columns
+      WHERE table_schema = 'replab' AND data_type RLIKE 'float|geometry|point|linestring|polygon'`,
+  );
+  return ({ name, columns }) =>
+    columns.map((column) => {
+      const cast = casts.find(([table, inexact]) => table === name && inexact === column);
+      return cast === undefined
+        ? quoteMariaName(column)
+        : `CAST(${quoteMariaName(column)} AS ${String(cast[2])})`;
+    });
+}
+
+/** Without this, a global setting could cut off the result of any query of a connection. */
+export const liftMariaRowLimit = 'SET sql_select_limit = 18446744073709551615';
+
+/** Every setting that changes how the server prints a value or a definition, which rows it shows, or whether a read ends. */
+const pinSettings = `${liftMariaRowLimit}, max_statement_time = 0, sql_mode = '';
+  SET NAMES utf8mb4 COLLATE utf8mb4_general_ci;
+  SET time_zone = '+00:00', sql_quote_show_create = 1, sql_big_selects = 1, group_concat_max_len = 1048576,
+    system_versioning_asof = DEFAULT, completion_type = 'NO_CHAIN', lock_wait_timeout = 86400,
+    idle_transaction_timeout = 0, idle_readonly_transaction_timeout = 0;
+  SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ`;
+
+/** The settings stay, so the connection must not run the statements of users afterwards. */
+async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>): Promise<T> {
+  await connection.ask(`${pinSettings}; START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`);
+  try {
+    return await read();
+  } finally {
+    await connection.ask('ROLLBACK');
+  }
+}
+
+export function readMariaData(connection: MariaConnection): Promise<Omit<EngineContents, 'place'>> {
+  return inSnapshot(connection, async () => {
+    const select = await selectExactly(connection);
+    const tables = [];
+    const { tables: shapes, objects } = await listMariaTables(connection);
+    for (const shape of shapes) {
+      const columns = select(shape).join(', ');
+      const [answer] = await connection.ask(`SELECT ${columns} FROM replab.${quoteMariaName(shape.name)}`);
+      tables.push({ ...shape, rows: convertMariaRows(answer!) });
+    }
+    const pairs = await connection.readRows(`SELECT \`key\`, value FROM ${mariaKeyTable} ORDER BY 1`);
+    const definitions = await listDefinitions(connection, shapes);
+    return { pairs: pairs as readonly (readonly [string, string])[], tables, objects, definitions };
+  });
+}
+
+/** For each table: the number of rows, and the sum of their hashes. Unlike XOR, a sum also counts equal rows. */
+export function sumMariaTables(
+  connection: MariaConnection,
+): Promise<{ readonly text: string; readonly keys: number }> {
+  return inSnapshot(connection, async () => {
+    const schema = await listMariaTables(connection);
+    const select = await selectExactly(connection);
+    const queries = [{ name: 'replab_kv', columns: ['key', 'value'] }, ...schema.tables].map(
+      ({ name, columns }) => {
+        const hashes = select({ name, columns })
+          .map((column) => `IFNULL(MD5(${column}), '-')`)
+          .join(', ');
+        const hash = `CAST(CONV(LEFT(MD5(CONCAT(${hashes})), 15), 16, 10) AS UNSIGNED)`;
+        return `SELECT COUNT(*), SUM(${hash}) FROM replab.${quoteMariaName(name)}`;
+      },
+    );
+    const sums = (await connection.ask(queries.join(';'))).map(({ rows }) => rows[0]!);
+    const definitions = await listDefinitions(connection, schema.tables);
+    return { text: JSON.stringify([schema, definitions, sums]), keys: Number(sums[0]![0]) };
+  });
+}

@@ -1,0 +1,117 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import type { PgLine } from './connection.ts';
+import { locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';
+
+export type PgSettings = Readonly<Record<string, string | number>>;
+
+const commonSettings: PgSettings = {
+  listen_addresses: '127.0.0.1',
+  unix_socket_directories: '',
+  password_encryption: 'scram-sha-256',
+  max_connections: 300,
+  max_wal_senders: 100,
+  max_replication_slots: 100,
+  shared_buffers: '16MB',
+  // The other types leave segments outside the directory after SIGKILL.
+  dynamic_shared_memory_type: 'mmap',
+  // The supervisor must see a crash.
+  restart_after_crash: 'off',
+  wal_level: 'logical',
+  wal_init_zero: 'off',
+  wal_recycle: 'off',
+  min_wal_size: '2MB',
+  wal_receiver_status_interval: '1s',
+  wal_retrieve_retry_interval: '200ms',
+  jit: 'off',
+  lc_messages: 'C',
+  timezone: 'UTC',
+  log_timezone: 'UTC',
+  log_checkpoints: 'off',
+  checkpoint_warning: 0,
+};
+
+/**
+ * Writes all settings of a server, and returns a stamp of them. `settings` add to the common ones, or replace them.
+ * With `admitsClients` false, only the supervisor and other nodes can log in.
+ */
+export function writePgConfig(node: ServerNode, settings: PgSettings, admitsClients = true): string {
+  const { dir, endpoint } = node;
+  const files = locatePgFiles(dir);
+  const roles = admitsClients ? 'all' : pgNodeRole;
+  const hba = ['all', 'replication']
+    .map((database) => `host ${database} ${roles} 127.0.0.1/32 scram-sha-256\n`)
+    .join('');
+  const lines = Object.entries({
+    ...commonSettings,
+    port: endpoint.port,
+    cluster_name: node.id,
+    hba_file: files.hba,
+    fsync: node.durability === 'full' ? 'on' : 'off',
+    ...settings,
+  }).map(([name, value]) => `${name} = ${quoteSetting(String(value))}\n`);
+  const stamp = createHash('sha256')
+    .update([hba, ...lines].join(''))
+    .digest('hex')
+    .slice(0, 16);
+  writePgFile(dir, files.passwords, `127.0.0.1:*:*:*:${endpoint.password}\n`);
+  writePgFile(dir, files.hba, hba);
+  writePgFile(dir, files.config, `${lines.join('')}replab.stamp = '${stamp}'\n`);
+  return stamp;
+}
+
+/** Resolves when the settings with this stamp are in force: a reload only sends a signal. Calls must not overlap. */
+export async function reloadPgConfig(line: PgLine, stamp: string): Promise<void> {
+  const isInForce = `current_setting('replab.stamp') = '${stamp}'`;
+  await line.query(`select pg_reload_conf() where not ${isInForce}`);
+  await awaitPgCondition(line, isInForce, 'load its settings');
+}
+
+/**
+ * Asks until an SQL condition is true, and calls `onFalse` each time it is not. `goal` completes the sentence
+ * "PostgreSQL did not …".
+ */
+export async function awaitPgCondition(
+  line: PgLine,
+  condition: string,
+  goal: string,
+  onFalse?: () => Promise<void>,
+): Promise<void> {
+  const end = performance.now() + 60_000;
+  while ((await line.query(`select where ${condition}`)).length === 0) {
+    if (performance.now() > end) throw new Error(`PostgreSQL did not ${goal} within a minute`);
+    await onFalse?.();
+    await wait(10);
+  }
+}
+
+/** The libpq text with which a node reaches `peer` through its link. `name` shows in `pg_stat_replication`. */
+export function buildPgConninfo(node: ServerNode, peer: NodeId, name: string): string {
+  return Object.entries({
+    host: '127.0.0.1',
+    port: String(node.readSetting().peers[peer]),
+    user: pgNodeRole,
+    dbname: 'postgres',
+    passfile: locatePgFiles(node.dir).passwords,
+    application_name: name,
+    sslmode: 'disable',
+    gssencmode: 'disable',
+  })
+    .map(
+      ([key, value]) =>
+        `${key}=${/^[\w.]+$/.test(value) ? value : `'${value.replaceAll(/['\\]/g, '\\$&')}'`}`,
+    )
+    .join(' ');
+}
+
+/** The login of the supervisor. */
+export function buildPgControlEndpoint({ endpoint, isAttached }: ServerView): Endpoint {
+  return isAttached ? endpoint : { ...endpoint, user: pgNodeRole };
+}
+
+function quoteSetting(value: string): string {
+  return `'${value.replaceAll(/['\\]/g, '$&$&').replaceAll('\n', '\\n')}'`;
+}

@@ -1,0 +1,283 @@
+import { createConnection, Socket } from 'node:net';
+import pg from 'pg';
+import { maxResult } from '../../replication/limits.ts';
+import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import { createPgClient } from './client.ts';
+
+/** The result of one statement. All values are in the text form of PostgreSQL. */
+export interface PgResult {
+  /** Such as `INSERT 0 1`. */
+  readonly tag: string;
+  readonly fields: readonly { readonly name: string; readonly dataTypeID: number }[];
+  readonly rows: readonly (readonly (string | null)[])[];
+  /** Rows were left out because of `isLimited`. */
+  readonly more: boolean;
+}
+
+export interface PgAnswer {
+  /** The statements that have ended without an error. */
+  readonly results: readonly PgResult[];
+  /** The error that ended the request. The connection is still open. */
+  readonly error: pg.DatabaseError | null;
+  readonly notices: readonly PgNotice[];
+}
+
+type PgNotice = Readonly<Record<'severity' | 'message' | 'routine', string | undefined>>;
+
+export type PgRow = Readonly<Record<string, string | null>>;
+
+export const quotePgText: (text: string) => string = pg.escapeLiteral;
+
+/** The code of a CancelRequest in the protocol. */
+const cancelCode = 80_877_102;
+
+/** One connection to a server. It takes no setting from the `PG*` variables. */
+export class PgConnection {
+  readonly #endpoint: Endpoint;
+  readonly #socket = new Socket();
+  readonly #client: pg.Client;
+  readonly #closed = new AbortController();
+  #notices: PgNotice[] = [];
+  #last: Promise<unknown> = Promise.resolve();
+
+  private constructor(endpoint: Endpoint) {
+    this.#endpoint = endpoint;
+    this.#client = createPgClient(endpoint, this.#socket);
+    this.#client.on('error', () => this.close());
+    this.#client.on('end', () => this.close());
+    this.#client.on('notice', (notice) => this.#notices.push(notice));
+  }
+
+  /** `signal` ends only the attempt to connect. */
+  static async open(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
+    const { optional, ...tls } = endpoint.tls ?? {};
+    if (optional === undefined) return await PgConnection.#connect(endpoint, signal);
+    const ways = [
+      { ...endpoint, tls: tls as Endpoint['tls'] },
+      { ...endpoint, tls: undefined },
+    ];
+    const [first, second] = optional === 'prefer' ? ways : ways.toReversed();
+    return await PgConnection.#connect(first!, signal).catch(async (error: unknown) => {
+      if (isUnreached(error as Error)) throw error;
+      return await PgConnection.#connect(second!, signal).catch((later: unknown) => {
+        throw rateLoginError(later as Error) > rateLoginError(error as Error) ? later : error;
+      });
+    });
+  }
+
+  static async #connect(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
+    signal.throwIfAborted();
+    const connection = new PgConnection(endpoint);
+    const close = (): void => connection.close();
+    signal.addEventListener('abort', close);
+    try {
+      await connection.#client.connect();
+      return connection;
+    } catch (error) {
+      close();
+      throw error;
+    } finally {
+      signal.removeEventListener('abort', close);
+    }
+  }
+
+  get isOpen(): boolean {
+    return !this.#closed.signal.aborted;
+  }
+
+  /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
+  send(sql: string, isLimited = false): Promise<PgAnswer> {
+    const answer = this.#last.then(async () => {
+      const notices: PgNotice[] = [];
+      this.#notices = notices;
+      const request = new TextRequest(sql, isLimited);
+      this.#client.query(request);
+      const error = await request.ended.promise;
+      if (error === null || isStatementError(error)) return { results: request.results, error, notices };
+      this.close();
+      throw error;
+    });
+    this.#last = answer.catch(() => {});
+    return answer;
+  }
+
+  /** The rows of the last statement. It rejects on any error. */
+  async query<R = PgRow>(sql: string): Promise<readonly R[]> {
+    const { results, error } = await this.send(sql);
+    if (error !== null) throw error;
+    return namePgRows(results.at(-1)) as readonly R[];
+  }
+
+  /**
+   * Asks the server to cancel the running statement. The request needs a connection of its own, which takes the same
+   * way as this one. The server closes it when it has sent the signal.
+   */
+  cancel(): Promise<void> {
+    const { processID, secretKey } = this.#client as unknown as Record<'processID' | 'secretKey', number>;
+    const message = Buffer.alloc(16);
+    for (const [i, word] of [16, cancelCode, processID, secretKey].entries())
+      message.writeInt32BE(word, 4 * i);
+    const socket = createConnection(this.#endpoint.port, this.#endpoint.host);
+    const destroy = (): void => void socket.destroy();
+    this.#socket.once('close', destroy);
+    socket.on('error', destroy).resume().write(message);
+    return new Promise((resolve) => {
+      socket.once('close', () => {
+        this.#socket.off('close', destroy);
+        resolve();
+      });
+    });
+  }
+
+  /** Uses another database of the server. That connection ends at once, because it would block `DROP DATABASE`. */
+  async visit<T>(database: string, use: (other: PgConnection) => Promise<T>): Promise<T> {
+    const { signal } = this.#closed;
+    const other = await PgConnection.open({ ...this.#endpoint, database }, signal);
+    const close = (): void => other.close();
+    signal.addEventListener('abort', close);
+    try {
+      signal.throwIfAborted();
+      const result = await use(other);
+      // The server would log each RST.
+      await other.#client.end();
+      return result;
+    } finally {
+      signal.removeEventListener('abort', close);
+      close();
+    }
+  }
+
+  /** Ends the connection in a way that the server does not log. The process does not wait for the server. */
+  quit(): void {
+    this.#socket.unref();
+    void this.#client.end();
+  }
+
+  /** Ends the connection with RST. */
+  close(): void {
+    this.#closed.abort();
+    if (this.#socket.destroyed) return;
+    const isPlainTcp = this.#endpoint.tls === undefined && !this.#endpoint.host.startsWith('/');
+    if (this.#socket.readyState === 'open' && isPlainTcp) this.#socket.resetAndDestroy();
+    else this.#socket.destroy();
+  }
+}
+
+/** A connection that opens at its first use, and again after it has broken. */
+export class PgLine {
+  readonly #endpoint: Endpoint;
+  readonly #setup: string;
+  readonly #closed = new AbortController();
+  #opening: Promise<PgConnection> | null = null;
+  #connection: PgConnection | null = null;
+
+  /** `setup`: statements that run first on each connection. */
+  constructor(endpoint: Endpoint, setup = '') {
+    this.#endpoint = endpoint;
+    this.#setup = setup;
+  }
+
+  async connect(): Promise<PgConnection> {
+    if (this.#connection?.isOpen === true) return this.#connection;
+    this.#opening ??= this.#open().finally(() => (this.#opening = null));
+    return await this.#opening;
+  }
+
+  async query<R = PgRow>(sql: string): Promise<readonly R[]> {
+    return await (await this.connect()).query<R>(sql);
+  }
+
+  close(): void {
+    this.#closed.abort();
+    this.#connection?.close();
+  }
+
+  async #open(): Promise<PgConnection> {
+    const signal = AbortSignal.any([this.#closed.signal, AbortSignal.timeout(20_000)]);
+    this.#connection = await PgConnection.open(this.#endpoint, signal);
+    if (this.#setup !== '') await this.#connection.query(this.#setup);
+    return this.#connection;
+  }
+}
+
+export function namePgRows(result: PgResult | undefined): readonly unknown[] {
+  const { fields = [], rows = [] } = result ?? {};
+  return rows.map((row) => Object.fromEntries(fields.map(({ name }, i) => [name, row[i]])));
+}
+
+function isUnreached(error: NodeJS.ErrnoException): boolean {
+  return (
+    error instanceof AggregateError ||
+    ['connect', 'getaddrinfo'].includes(error.syscall ?? '') ||
+    error.message === 'timeout expired'
+  );
+}
+
+/** Rates how much an error explains. The attempt with TLS, or the one without, may fail only for that choice. */
+function rateLoginError({ message }: Error): number {
+  if (message.includes('does not support SSL')) return 0;
+  return /pg_hba\.conf|SSL required/.test(message) ? 1 : 2;
+}
+
+/** The server translates the severity, so the classes of errors that end a session count as well. */
+function isStatementError(error: Error): error is pg.DatabaseError {
+  if (!(error instanceof pg.DatabaseError)) return false;
+  return !['FATAL', 'PANIC'].includes(error.severity ?? '') && !/^(?:57P|08)/.test(error.code ?? '');
+}
+
+/** `pg` calls these methods. Its own queries drop the earlier results after an error, and so hide a commit. */
+class TextRequest implements pg.Submittable {
+  readonly results: PgResult[] = [];
+  readonly ended = Promise.withResolvers<Error | null>();
+  readonly #sql: string;
+  readonly #room: { rows: number; chars: number };
+  #fields: PgResult['fields'] = [];
+  #rows: (string | null)[][] = [];
+  #more = false;
+
+  constructor(sql: string, isLimited: boolean) {
+    this.#sql = sql;
+    this.#room = isLimited ? { ...maxResult } : { rows: Infinity, chars: Infinity };
+  }
+
+  submit(connection: pg.Connection): void {
+    connection.query(this.#sql);
+  }
+
+  handleRowDescription({ fields }: Pick<PgResult, 'fields'>): void {
+    this.#fields = fields;
+  }
+
+  handleDataRow({ fields }: { readonly fields: (string | null)[] }): void {
+    this.#more = this.#rows.length > 0 && (this.#room.rows <= 0 || this.#room.chars <= 0);
+    if (this.#more) return;
+    this.#rows.push(fields);
+    this.#room.rows -= 1;
+    for (const field of fields) this.#room.chars -= field?.length ?? 0;
+  }
+
+  handleCommandComplete({ text }: { readonly text: string }): void {
+    this.results.push({ tag: text, fields: this.#fields, rows: this.#rows, more: this.#more });
+    [this.#fields, this.#rows, this.#more] = [[], [], false];
+  }
+
+  handleCopyInResponse(connection: { sendCopyFail(reason: string): void }): void {
+    connection.sendCopyFail('replab sends no data for COPY');
+  }
+
+  /** Each line of `COPY … TO STDOUT` becomes a row. */
+  handleCopyData({ chunk }: { readonly chunk: Buffer }): void {
+    this.#fields = [{ name: 'line', dataTypeID: pg.types.builtins.TEXT }];
+    this.handleDataRow({ fields: [chunk.toString().replace(/\n$/, '')] });
+  }
+
+  handleEmptyQuery(): void {}
+
+  handleError(error: Error): void {
+    this.ended.resolve(error);
+  }
+
+  handleReadyForQuery(): void {
+    this.ended.resolve(null);
+  }
+}

@@ -1,0 +1,138 @@
+import { createHash } from 'node:crypto';
+import { quoteName } from '../../replication/sql/statements.ts';
+import type { EngineContents, UnreadPart } from '../../cluster/servers/driver.ts';
+import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from './catalog.ts';
+import type { PgConnection } from './connection.ts';
+import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
+import { readPgValues } from './values.ts';
+import { readPgFacts, selectPgPlace, toPgPlace, type PgPlaceRow } from './wal-place.ts';
+
+const firstUserOid = 16_384;
+
+/** The databases besides that of the connection. `template1` counts only if it has a file of a user's relation. */
+async function listOtherDatabases(connection: PgConnection): Promise<readonly string[]> {
+  const rows = await connection.query(`${withoutRoleLimits} select datname from pg_database
+    where datallowconn and datconnlimit <> -2 and datname <> current_database()
+      and case when datname <> 'template1' then true else exists (select from pg_ls_dir('base/' || oid, true, false) as file
+        where substring(file from '^[0-9]+')::bigint >= ${firstUserOid}) end order by 1`);
+  return rows.map((row) => row['datname']!);
+}
+
+/** The other databases come first, so that the place is not older than any of the rows. */
+export async function readPgContents(connection: PgConnection, isAttached: boolean): Promise<EngineContents> {
+  const databases = isAttached ? [] : await listOtherDatabases(connection);
+  const others = new Map<string, PgData | Error>();
+  for (const database of databases) {
+    const reading = connection.visit(database, (other) => inPgSnapshot(other, () => readDatabase(other)));
+    others.set(database, await reading.catch((error: unknown) => error as Error));
+  }
+  const facts = await readPgFacts(connection);
+  return await inPgSnapshot(connection, async () => {
+    const about =
+      "current_database() as database, current_setting('server_version_num')::int / 10000 as version";
+    const [place] = await connection.query<PgPlaceRow & Record<'database' | 'version', string>>(
+      selectPgPlace(facts).replace('select', `select ${about},`),
+    );
+    const { pairs, ...home } = splitOffKeys(await readDatabase(connection));
+    const all = [home];
+    for (const [database, data] of others) {
+      // A schema may have the name of a database.
+      const isSchema = home.tables.some(({ name }) => name.startsWith(`${database}.`));
+      all.push(prefixNames(isSchema ? `database ${database}: ` : `${database}.`, data));
+    }
+    return {
+      place: toPgPlace(facts, place!),
+      pairs,
+      tables: all.flatMap(({ tables }) => tables),
+      definitions: all.flatMap(({ definitions }) => definitions),
+      objects: [
+        ...databases.filter((name) => name !== 'template1').map((name) => `database ${name}`),
+        ...all.flatMap(({ objects }) => objects),
+      ],
+      unread: all.flatMap(({ unread }) => unread),
+      dialect: `PostgreSQL ${place!.version}`,
+      ...(isAttached && { scope: `the database ${place!.database}` }),
+    };
+  });
+}
+
+type PgData = Required<Pick<EngineContents, 'tables' | 'definitions' | 'objects' | 'unread'>>;
+
+async function readDatabase(connection: PgConnection): Promise<PgData> {
+  const tables: PgData['tables'][number][] = [];
+  const unread: UnreadPart[] = [];
+  // A table that the server refuses must not end the transaction for the others.
+  await connection.query('savepoint reading');
+  for (const { path, ...shape } of await listPgTables(connection)) {
+    const { results, error } = await connection.send(
+      `select ${shape.columns.map(quoteName).join(', ')} from only ${path}`,
+    );
+    tables.push({ ...shape, rows: error === null ? readPgValues(results[0]!) : [] });
+    if (error === null) continue;
+    unread.push({ name: shape.name, table: shape.name, reason: error.message });
+    await connection.query('rollback to reading');
+  }
+  return {
+    tables,
+    unread,
+    definitions: await listPgDefinitions(connection),
+    objects: await listPgObjects(connection),
+  };
+}
+
+function splitOffKeys(data: PgData): PgData & Pick<EngineContents, 'pairs'> {
+  const own = data.tables.find(({ name }) => name === pgKeyTableName);
+  return {
+    ...data,
+    pairs: own?.rows.map(([key, value]) => [key as string, value as string]) ?? [],
+    tables: data.tables.filter((table) => table !== own),
+    unread: data.unread.map((part) => (part.table === pgKeyTableName ? { ...part, keys: () => true } : part)),
+  };
+}
+
+function prefixNames(prefix: string, data: PgData | Error): PgData {
+  if (data instanceof Error)
+    return {
+      tables: [],
+      definitions: [],
+      objects: [],
+      unread: [{ name: `${prefix}*`, prefix, reason: data.message }],
+    };
+  return {
+    tables: data.tables.map((table) => ({ ...table, name: prefix + table.name })),
+    definitions: data.definitions.map((part) => ({ ...part, table: prefix + part.table })),
+    objects: data.objects.map((object) => prefix + object),
+    unread: data.unread.map(({ name, reason }) => ({ name: prefix + name, table: prefix + name, reason })),
+  };
+}
+
+/** A hash of the tables of all databases, and the number of keys. It needs a superuser. */
+export async function digestPgTables(connection: PgConnection): Promise<{ value: string; keys: number }> {
+  const { sums, keys } = await sumTables(connection);
+  const hash = createHash('sha256').update(sums);
+  for (const database of await listOtherDatabases(connection)) {
+    const other = await connection.visit(database, sumTables);
+    // The file of a dropped table stays until a checkpoint, which each node makes at its own time.
+    if (database !== 'template1' || other.sums !== '') hash.update(JSON.stringify(database) + other.sums);
+  }
+  return { value: hash.digest('hex').slice(0, 12), keys };
+}
+
+/** The server adds up a hash of each row. */
+function sumTables(connection: PgConnection): Promise<{ sums: string; keys: number }> {
+  return inPgSnapshot(connection, async () => {
+    await connection.query("set local lock_timeout = '1s'; set local max_parallel_workers_per_gather = 0");
+    let [sums, keys] = ['', 0];
+    for (const { name, path, columns, key } of await listPgTables(connection)) {
+      // Logical replication matches columns by name, so their order does not count.
+      const values = columns.toSorted().map(quoteName).join();
+      const [row] = await connection.query(
+        `select count(*), sum(hashtextextended(row(${values})::text collate "C", 0)) from only ${path}`,
+      );
+      sums += JSON.stringify([name, key, row]);
+      if (name === pgKeyTableName) keys = Number(row!['count']);
+    }
+    const schema = [...(await listPgDefinitions(connection)), ...(await listPgObjects(connection))];
+    return { sums: sums + schema.map((part) => JSON.stringify(part)).join(), keys };
+  });
+}

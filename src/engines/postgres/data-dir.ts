@@ -1,0 +1,123 @@
+import { chownSync, existsSync, mkdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { ServerNode } from '../../cluster/servers/server.ts';
+import { quotePgText } from './connection.ts';
+
+/** The role of the supervisor and of the other nodes. With it, a server can lock out its clients alone. */
+export const pgNodeRole = 'replab_node';
+
+export const pgKeyTable =
+  'create table if not exists replab_kv (key text collate "C" primary key, value text not null)';
+
+/** The settings of a node are beside the data, because copies and rewinds overwrite all files of the data directory. */
+export function locatePgFiles(
+  dir: string,
+): Record<'data' | 'config' | 'hba' | 'passwords' | 'unfinished', string> {
+  return {
+    data: join(dir, 'data'),
+    config: join(dir, 'postgresql.conf'),
+    hba: join(dir, 'pg_hba.conf'),
+    passwords: join(dir, 'pgpass'),
+    unfinished: join(dir, 'unfinished'),
+  };
+}
+
+/** Replaces a file in one step. It gets the owner of `dir`, because the server may run as another user. */
+export function writePgFile(dir: string, path: string, text: string): void {
+  const draft = join(dir, 'draft');
+  writeFileSync(draft, text, { mode: 0o600 });
+  giveToPgOwner(dir, draft);
+  renameSync(draft, path);
+}
+
+export function giveToPgOwner(dir: string, path: string): void {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = statSync(dir);
+  chownSync(path, uid, gid);
+}
+
+/** False for a new disk, and if a kill has interrupted `changePgData`. */
+export function hasPgData(dir: string): boolean {
+  const { data, unfinished } = locatePgFiles(dir);
+  return existsSync(join(data, 'PG_VERSION')) && !existsSync(unfinished);
+}
+
+/** Runs a change that leaves useless data unless it ends. */
+export async function changePgData<T>(node: ServerNode, change: () => Promise<T>): Promise<T> {
+  const { unfinished } = locatePgFiles(node.dir);
+  node.signal.throwIfAborted();
+  writePgFile(node.dir, unfinished, '');
+  const result = await change();
+  node.signal.throwIfAborted();
+  await rm(unfinished);
+  return result;
+}
+
+export async function emptyPgData(dir: string): Promise<void> {
+  const { data } = locatePgFiles(dir);
+  await rm(data, { recursive: true, force: true });
+  mkdirSync(data, { mode: 0o700 });
+  giveToPgOwner(dir, data);
+}
+
+/** The command of the server. `writePgConfig` must have run. */
+export function buildPgCommand(
+  { dir, installation }: ServerNode,
+  ...first: readonly string[]
+): readonly string[] {
+  const { data, config } = locatePgFiles(dir);
+  return [installation.server, ...first, '-D', data, '-c', `config_file=${config}`];
+}
+
+/** Runs statements, one on each line, without a listening server. It recovers from a crash first. */
+export async function runPgAlone(
+  node: ServerNode,
+  statements: readonly string[],
+  ...settings: readonly string[]
+): Promise<void> {
+  const flags = [
+    'exit_on_error=on',
+    'synchronous_commit=local',
+    'log_min_error_statement=panic',
+    ...settings,
+  ].flatMap((one) => ['-c', one]);
+  await node.run([...buildPgCommand(node, '--single'), ...flags, 'postgres'], {
+    input: statements.map((statement) => `${statement}\n`).join(''),
+  });
+}
+
+/**
+ * Creates the data of a new server, with the roles and the table of replab. `writePgConfig` must have run. `more`:
+ * further statements, each on one line.
+ */
+export async function initPgData(node: ServerNode, more: readonly string[] = []): Promise<void> {
+  const { data } = locatePgFiles(node.dir);
+  const password = quotePgText(node.endpoint.password ?? '');
+  await changePgData(node, async () => {
+    await emptyPgData(node.dir);
+    await node.run([
+      node.installation.programs['initdb']!,
+      `--pgdata=${data}`,
+      '--username=postgres',
+      '--auth=reject',
+      '--encoding=UTF8',
+      '--locale=C',
+      // Small segments make copies and rewinds fast.
+      '--wal-segsize=1',
+      ...listPgSyncFlags(node),
+    ]);
+    await runPgAlone(node, [
+      `alter role postgres password ${password}`,
+      `create role ${pgNodeRole} superuser login replication password ${password}`,
+      pgKeyTable,
+      'create schema replab',
+      "do $$ begin if exists (select from pg_available_extensions where name = 'pg_walinspect') then create extension pg_walinspect schema replab; end if; end $$",
+      ...more,
+    ]);
+  });
+}
+
+export function listPgSyncFlags({ durability }: ServerNode): readonly string[] {
+  return durability === 'full' ? [] : ['--no-sync'];
+}

@@ -1,0 +1,105 @@
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { PgLine } from '../connection.ts';
+import { endsInsideRecord, flushWal, parseLsn } from '../wal-place.ts';
+import { ApplyErrors, type ApplyError } from './apply-errors.ts';
+
+export const subscriptionPrefix = 'from_';
+
+export interface SubscriptionState {
+  readonly node: NodeId;
+  /** Reads show the WAL of that node up to here. */
+  readonly applied: number;
+  readonly isHeard: boolean;
+  /** `lacksSchema`: the worker goes on by itself once the user has repeated a DDL statement here. */
+  readonly halt: (ApplyError & { readonly lacksSchema: boolean }) | null;
+}
+
+export interface LogicalState {
+  /** The end of the WAL that the server can send. */
+  readonly written: number;
+  /** The commits that wait for subscribers. */
+  readonly pending: number;
+  readonly subscriptions: readonly SubscriptionState[];
+  /** Null before PostgreSQL 18. */
+  readonly conflicts: Readonly<Record<string, number>> | null;
+}
+
+type StateRow = Record<'standby' | 'lsn' | 'newest' | 'pending' | 'subscriptions', string>;
+
+interface SubscriptionRow extends Record<'oid' | 'name' | 'shown' | 'reached', string> {
+  readonly isHeard: boolean;
+  readonly stats: Readonly<Record<string, unknown>> | null;
+}
+
+const selectState = `select false as standby, pg_current_wal_flush_lsn() as lsn, pg_current_wal_insert_lsn() as newest,
+  (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
+  (select coalesce(json_agg(one order by name), '[]') from (
+    select oid::text, subname as name, replab.shown(oid) as shown, replab.reached(oid) as reached,
+      exists (select from pg_stat_subscription where subid = s.oid and received_lsn is not null) as "isHeard",
+      (select to_json(stats) from pg_stat_subscription_stats as stats where subid = s.oid) as stats
+    from pg_subscription s where subname ~ '^${subscriptionPrefix}n\\d+$') as one) as subscriptions`;
+
+const schemaError = /^logical replication target relation .* (?:does not exist|is missing replicated column)/;
+/** These kinds halt the worker, so their counters count its attempts. */
+const haltingKind = /_exists$|^multiple_unique/;
+
+export class LogicalProbe {
+  readonly #line: PgLine;
+  /** By the OID of the subscription. A position stays true after the worker that reported it has ended. */
+  readonly #applied = new Map<string, number>();
+  #errors: ApplyErrors | null = null;
+
+  constructor(line: PgLine) {
+    this.#line = line;
+  }
+
+  watchLog(file: string): void {
+    this.#errors = new ApplyErrors(file);
+  }
+
+  async read(): Promise<LogicalState> {
+    let [row] = await this.#line.query<StateRow>(selectState);
+    if (endsInsideRecord(row!)) {
+      await this.#line.query(flushWal);
+      [row] = await this.#line.query<StateRow>(selectState);
+    }
+    const rows = JSON.parse(row!.subscriptions) as readonly SubscriptionRow[];
+    const errors = this.#errors?.read();
+    return {
+      written: parseLsn(row!.lsn),
+      pending: Number(row!.pending),
+      subscriptions: rows.map((one) => this.#describe(one, errors?.get(one.oid))),
+      conflicts: countConflicts(rows),
+    };
+  }
+
+  #describe(
+    { oid, name, shown, reached, isHeard }: SubscriptionRow,
+    error: ApplyError | undefined,
+  ): SubscriptionState {
+    const applied = Math.max(this.#applied.get(oid) ?? 0, parseLsn(shown));
+    this.#applied.set(oid, applied);
+    const node = name.slice(subscriptionPrefix.length);
+    if (error === undefined || Math.max(applied, parseLsn(reached)) > error.finish)
+      return { node, applied, isHeard, halt: null };
+    const lacksSchema = schemaError.test(error.reason);
+    const reason = lacksSchema
+      ? `${error.reason}; repeat the DDL at this node, and it goes on`
+      : error.reason;
+    // The worker connects and fails in turns, and the status must not change with that.
+    return { node, applied, isHeard: false, halt: { ...error, reason, lacksSchema } };
+  }
+}
+
+function countConflicts(rows: readonly SubscriptionRow[]): LogicalState['conflicts'] {
+  const counters = rows
+    .flatMap(({ stats }) => Object.entries(stats ?? {}))
+    .filter(([name]) => name.startsWith('confl_'));
+  if (counters.length === 0) return null;
+  const counts: Record<string, number> = {};
+  for (const [name, count] of counters) {
+    const kind = name.slice('confl_'.length);
+    if (count !== 0 && !haltingKind.test(kind)) counts[kind] = (counts[kind] ?? 0) + Number(count);
+  }
+  return counts;
+}

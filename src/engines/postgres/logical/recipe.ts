@@ -1,0 +1,51 @@
+import type { ServerNode } from '../../../cluster/servers/server.ts';
+import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
+import { defineLogicalRecipe, type LogicalPlan } from './server.ts';
+import { logicalSystem, namePgBranch } from '../wal-place.ts';
+import { listPhysicalSettings } from '../physical/settings.ts';
+
+/** The roles never change. Drivers read `replab.role`, because a subscriber is a primary too. */
+function planPublication(node: ServerNode): LogicalPlan {
+  const { id, source } = node;
+  const settings = { ...listPhysicalSettings(node, null), wal_log_hints: 'off' };
+  if (source === null) {
+    const readers = node.readSetting().members.filter((one) => one !== id);
+    return { sources: [], readers, isMesh: false, settings: { ...settings, 'replab.role': 'publisher' } };
+  }
+  return {
+    sources: [source],
+    readers: [],
+    isMesh: false,
+    settings: { ...settings, 'replab.role': 'subscriber', synchronous_standby_names: '' },
+  };
+}
+
+/** All offsets are positions in the WAL of the publisher. There are no `steps`, because subscribers have other WAL. */
+export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublication, (server) => ({
+  ...server.common,
+  skip: () => server.skip(null),
+  async status() {
+    const { written, pending, keys, subscriptions } = await server.read();
+    const asPublisher = { node: null, applied: written, isHeard: false, halt: null };
+    const { node: source, applied, isHeard, halt } = subscriptions[0] ?? asPublisher;
+    return {
+      leads: source === null,
+      branch: namePgBranch(logicalSystem, 1),
+      ancestors: [],
+      epochNumber: 1,
+      received: applied,
+      applied,
+      source,
+      hearsSource: isHeard,
+      suspects: source === null || isHeard || halt !== null ? [] : [source],
+      stopped: halt === null ? null : `halted at a transaction from ${source}: ${halt.reason}`,
+      needsSkip: halt?.lacksSchema === false,
+      cannotLead: true,
+      keys,
+      pending,
+      copy: null,
+      degraded: false,
+      digest: null,
+    };
+  },
+}));

@@ -1,0 +1,171 @@
+import { assert } from '../../../lib/assert.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { ServerControl, ServerNode, ServerRecipe, ServerView } from '../../../cluster/servers/server.ts';
+import {
+  buildPgConninfo,
+  buildPgControlEndpoint,
+  reloadPgConfig,
+  writePgConfig,
+  type PgSettings,
+} from '../config.ts';
+import { PgLine, quotePgText } from '../connection.ts';
+import { digestPgTables } from '../contents.ts';
+import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
+import { sweepPostgres } from '../sweep.ts';
+import { formatLsn } from '../wal-place.ts';
+import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts';
+import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
+
+/** The part of one server in logical replication. */
+export interface LogicalPlan {
+  /** The nodes to which it subscribes. */
+  readonly sources: readonly NodeId[];
+  /** The nodes that subscribe to it. Each has a slot, which keeps the WAL that the node lacks. */
+  readonly readers: readonly NodeId[];
+  /** Sources send only their own changes. */
+  readonly isMesh: boolean;
+  readonly settings: PgSettings;
+}
+
+type Planner = (node: ServerNode) => LogicalPlan;
+
+const slotPrefix = 'to_';
+
+const logicalSettings: PgSettings = {
+  max_worker_processes: 108,
+  max_logical_replication_workers: 100,
+  // A halted worker starts again after this time, and each attempt writes to the log.
+  wal_retrieve_retry_interval: '500ms',
+  // Without it, PostgreSQL cannot see that another node has changed a row.
+  track_commit_timestamp: 'on',
+};
+
+export function defineLogicalRecipe<C extends ServerControl>(
+  plan: Planner,
+  control: (server: LogicalServer) => C,
+): ServerRecipe<C> {
+  return {
+    refusesRoot: true,
+    stopSignal: 'SIGINT',
+    async prepare(node) {
+      await sweepPostgres(node.dir);
+      writePgConfig(node, { ...logicalSettings, ...plan(node).settings });
+      if (hasPgData(node.dir)) return { server: buildPgCommand(node) };
+      if (!node.isFirstStart && node.readSetting().members.length > 1)
+        throw new ReplabError('unsupported', {
+          detail: `${node.id} has an empty disk, and replab cannot add a node to logical replication that already runs`,
+          advice:
+            'For more nodes, start a cluster with --nodes. To replace a lost disk, empty all disks: `replab reset`.',
+        });
+      await initPgData(node, logicalSchema);
+      return { server: buildPgCommand(node) };
+    },
+    control: (view) => control(new LogicalServer(view, plan)),
+    sweep: sweepPostgres,
+  };
+}
+
+/** The control of a server with a publication and subscriptions. No step needs another node to answer. */
+export class LogicalServer {
+  readonly #plan: Planner;
+  readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
+  readonly #probe: LogicalProbe;
+  #started: ServerNode | null = null;
+  #keys = 0;
+
+  constructor(view: ServerView, plan: Planner) {
+    const open = (): PgLine => new PgLine(buildPgControlEndpoint(view), 'set synchronous_commit = local');
+    this.#plan = plan;
+    this.#lines = { probe: open(), digest: open(), steps: open() };
+    this.#probe = new LogicalProbe(this.#lines.probe);
+  }
+
+  async read(): Promise<LogicalState & { readonly keys: number }> {
+    return { ...(await this.#probe.read()), keys: this.#keys };
+  }
+
+  /** The methods that are the same in all modes. */
+  get common(): Required<Omit<ServerControl, 'status'>> {
+    return {
+      begin: async (node) => {
+        this.#started = node;
+        this.#probe.watchLog(node.logFile);
+        await this.#lines.steps.query(publishKeyTable);
+      },
+      configure: () => this.#configure(),
+      digest: () => this.#digest(),
+      close: () => Object.values(this.#lines).forEach((line) => line.close()),
+    };
+  }
+
+  /** Without a source, it skips at the first subscription that has halted. */
+  async skip(source: NodeId | null): Promise<void> {
+    const { subscriptions } = await this.#probe.read();
+    const halted = subscriptions.find(({ node, halt }) => halt !== null && (source ?? node) === node);
+    if (halted === undefined) return;
+    const lsn = formatLsn(halted.halt!.finish);
+    await this.#lines.steps.query(
+      `alter subscription ${subscriptionPrefix}${halted.node} skip (lsn = '${lsn}')`,
+    );
+  }
+
+  async #configure(): Promise<void> {
+    const node = this.#started;
+    assert(node !== null, 'a server is configured only after `begin`');
+    const plan = this.#plan(node);
+    await reloadPgConfig(this.#lines.steps, writePgConfig(node, { ...logicalSettings, ...plan.settings }));
+    await this.#fitSubscriptions(node, plan);
+    await this.#fitSlots(plan);
+  }
+
+  /** The first call comes before any client, so the slots have every write. */
+  async #fitSlots({ readers }: LogicalPlan): Promise<void> {
+    const line = this.#lines.steps;
+    const wanted = readers.map((reader) => `${slotPrefix}${reader}`);
+    const rows = await line.query(
+      `select slot_name from pg_replication_slots where slot_name ~ '^${slotPrefix}n\\d+$'`,
+    );
+    const slots = rows.map((row) => row['slot_name']!);
+    for (const name of wanted.filter((one) => !slots.includes(one)))
+      await line.query(`select pg_create_logical_replication_slot('${name}', 'pgoutput')`);
+    for (const name of slots.filter((one) => !wanted.includes(one)))
+      await line.query(`select pg_terminate_backend(active_pid, 5000) from pg_replication_slots where slot_name = '${name}';
+        select pg_drop_replication_slot('${name}')`);
+  }
+
+  async #fitSubscriptions(node: ServerNode, { sources, isMesh }: LogicalPlan): Promise<void> {
+    const line = this.#lines.steps;
+    const rows = await line.query(
+      `select subname, subconninfo from pg_subscription where subname ~ '^${subscriptionPrefix}n\\d+$'`,
+    );
+    const stale = new Map(rows.map((row) => [row['subname']!, row['subconninfo']!]));
+    for (const source of sources) {
+      const name = `${subscriptionPrefix}${source}`;
+      const conninfo = buildPgConninfo(node, source, node.id);
+      const connection = `connection ${quotePgText(conninfo)}`;
+      // `local` makes the worker flush each commit, so that it confirms the commit at once.
+      const options = `connect = false, slot_name = '${slotPrefix}${node.id}', streaming = off, synchronous_commit = local`;
+      if (!stale.has(name))
+        await line.query(`create subscription ${name} ${connection} publication ${publicationName}
+            with (${options}${isMesh ? ', origin = none' : ''});
+          select replab.subscribe_tables(); alter subscription ${name} enable`);
+      else if (stale.get(name) !== conninfo) await line.query(`alter subscription ${name} ${connection}`);
+      stale.delete(name);
+    }
+    for (const name of stale.keys())
+      await line.query(`alter subscription ${name} disable; alter subscription ${name} set (slot_name = none);
+        drop subscription ${name}`);
+  }
+
+  async #digest(): ReturnType<ServerControl['digest']> {
+    const connection = await this.#lines.digest.connect();
+    const writers = await connection.query(
+      "select from pg_stat_activity where backend_xid is not null and state = 'active'",
+    );
+    const digest = await digestPgTables(connection);
+    this.#keys = digest.keys;
+    if (writers.length > 0) throw new Error('the log may contain a commit that reads do not show yet');
+    return digest;
+  }
+}

@@ -1,0 +1,25 @@
+import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
+import { listMeshEdges } from '../../replication/multi-leader/servers/topology.ts';
+import type { RealMode } from '../../cluster/servers/real-engine.ts';
+import { readMajorVersion } from './find-postgres.ts';
+import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+
+export const pgMeshMode: RealMode = {
+  face: defineMeshEngineMode({
+    summary:
+      'each server takes writes, and subscribes to the own changes of all others; nothing resolves conflicts',
+    options: [],
+    operations: sqlEngineOperations,
+    unit: 'byte',
+    sendsOnlyOwn: true,
+    findOptionsMistake: (options, members) =>
+      listMeshEdges(options, members).length === members.length * (members.length - 1)
+        ? null
+        : 'topology: PostgreSQL needs all-to-all, because a server with origin=none does not pass on the changes of others',
+  }),
+  findMisfit: (installation) =>
+    readMajorVersion(installation) >= 16
+      ? null
+      : `In PostgreSQL ${installation.version}, changes would circle between the leaders for ever; \`origin = none\` stops that, and needs version 16 or newer.`,
+  loadRecipe: async () => (await import('./mesh-recipe.ts')).pgMeshRecipe,
+};

@@ -1,0 +1,213 @@
+import { readFile } from 'node:fs/promises';
+import { setTimeout as wait } from 'node:timers/promises';
+import { assert } from '../../../lib/assert.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ServerStatus } from '../../../replication/single-leader/servers/status.ts';
+import { identify, killIdentity } from '../../../cluster/control/process-identity.ts';
+import type { ServerNode, ServerView } from '../../../cluster/servers/server.ts';
+import type { FailoverSteps, LeaderControl } from '../../../cluster/servers/leader-control.ts';
+import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig } from '../config.ts';
+import { PgLine } from '../connection.ts';
+import { digestPgTables } from '../contents.ts';
+import { pgNodeRole } from '../data-dir.ts';
+import { flushWal, readOldestWal, readPgFacts } from '../wal-place.ts';
+import { PhysicalProbe } from './probe.ts';
+import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './settings.ts';
+import { askPgSource } from './source.ts';
+import { reserveTimelines } from './timelines.ts';
+
+const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
+/** The time that running transactions get to end before a switchover closes their connections. */
+const drainMs = 500;
+/** The time between two questions to a source that sends no WAL. */
+const checkMs = 1000;
+
+export class PhysicalControl implements LeaderControl {
+  readonly steps: FailoverSteps | undefined;
+  readonly #view: ServerView;
+  readonly #lines: Readonly<Record<'probe' | 'digest' | 'steps', PgLine>>;
+  readonly #probe: PhysicalProbe;
+  #started: ServerNode | null = null;
+  #source: NodeId | null = null;
+  #hold: 'read-only' | 'closed' | null = null;
+  #configuring: Promise<unknown> = Promise.resolve();
+  #keys = 0;
+  #needsCopy = false;
+  #pause: { readonly applied: number; readonly reason: string | null } | null = null;
+  #nextCheck = performance.now() + checkMs;
+
+  constructor(view: ServerView) {
+    const endpoint = buildPgControlEndpoint(view);
+    this.#view = view;
+    this.#lines = { probe: new PgLine(endpoint), digest: new PgLine(endpoint), steps: new PgLine(endpoint) };
+    this.#probe = new PhysicalProbe(view, this.#lines.probe);
+    this.steps = view.isAttached
+      ? undefined
+      : {
+          detach: () => this.#detach(),
+          promote: (taken) => this.#promote(taken),
+          follow: (source, isForked) => this.#follow(source, isForked),
+          holdWrites: (isHeld) => this.#holdWrites(isHeld),
+          holdsReads: true,
+        };
+  }
+
+  async status(): Promise<ServerStatus> {
+    const { isPaused, ...read } = await this.#probe.read();
+    const keys = this.#view.isAttached ? -1 : this.#keys;
+    const status = { ...read, keys, ...(isPaused && (await this.#explainPause(read.applied))) };
+    if (status.source !== null && !status.hearsSource) void this.#checkSource(status.source, status);
+    // The supervisor calls `follow` for a follower without a source, and that asks for a restart.
+    return this.#needsCopy ? { ...status, source: null, hearsSource: false } : status;
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    this.#started = node;
+    this.#source = readStandbyPlan(node.dir).source;
+    // A kill has interrupted its promotion.
+    if (node.leads && node.source === null && !(await this.#probe.read()).leads) await this.#promote([]);
+  }
+
+  async configure(): Promise<void> {
+    if (this.#view.isAttached) return;
+    const done = this.#configuring.then(() => {
+      const settings = {
+        ...listPhysicalSettings(this.#node, this.#source),
+        ...(this.#hold !== null && { default_transaction_read_only: 'on' }),
+      };
+      return reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
+    });
+    this.#configuring = done.catch(() => {});
+    await done;
+  }
+
+  async digest(): Promise<{ readonly value: string; readonly keys: number }> {
+    const connection = await this.#lines.digest.connect();
+    // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
+    const writers = await connection.query(
+      "select from pg_stat_activity where backend_xid is not null and state = 'active'",
+    );
+    const digest = await digestPgTables(connection);
+    this.#keys = digest.keys;
+    if (writers.length > 0) throw new Error('the log may contain a commit that reads do not show yet');
+    return digest;
+  }
+
+  close(): void {
+    for (const line of Object.values(this.#lines)) line.close();
+  }
+
+  get #node(): ServerNode {
+    assert(this.#started !== null, 'a server is configured only after `begin`');
+    return this.#started;
+  }
+
+  /**
+   * A standby pauses if a setting such as `max_connections` is lower than on its primary, and a promotion then ends it.
+   * Only its log says so. After `pg_wal_replay_pause()` it can still lead, so it must stay a candidate of a failover.
+   */
+  async #explainPause(applied: number): Promise<Pick<ServerStatus, 'stopped' | 'needsSkip'>> {
+    if (this.#view.isAttached)
+      return { stopped: 'has paused its replay; the log of the server says why', needsSkip: false };
+    if (this.#started !== null && this.#pause?.applied !== applied) {
+      const log = await readFile(this.#started.logFile, 'utf8').catch(() => '');
+      const ofThisStart = log.slice(Math.max(0, log.lastIndexOf('starting PostgreSQL')));
+      const [, own, needed] = /(\w+ = \d+) is a lower setting .* value was (\d+)/.exec(ofThisStart) ?? [];
+      const reason = `has paused its replay: it has ${own}, and the leader ${needed}. A new copy brings the leader's settings`;
+      this.#pause = { applied, reason: own === undefined ? null : reason };
+    }
+    return { stopped: this.#pause?.reason ?? null };
+  }
+
+  async #setSource(source: NodeId | null): Promise<void> {
+    this.#source = source;
+    this.#needsCopy = false;
+    writeStandbyPlan(this.#node.dir, { source, repair: null });
+    await this.configure();
+  }
+
+  async #detach(): Promise<void> {
+    await this.#setSource(null);
+    const hasStopped = "not exists (select from pg_stat_activity where backend_type = 'walreceiver')";
+    await awaitPgCondition(this.#lines.steps, hasStopped, 'stop its WAL receiver', () =>
+      this.#endWaitingReceiver(),
+    );
+  }
+
+  /**
+   * A receiver whose source has no more WAL on its timeline waits, and no change of the settings ends it. SIGTERM is how
+   * PostgreSQL itself ends a receiver: `pg_terminate_backend` reaches only the processes of clients.
+   */
+  async #endWaitingReceiver(): Promise<void> {
+    const [waiting] = await this.#lines.steps.query<{ pid: string }>(
+      "select pid from pg_stat_wal_receiver where status = 'waiting'",
+    );
+    const receiver = waiting === undefined ? null : identify(Number(waiting.pid));
+    if (receiver !== null) killIdentity(receiver, 'SIGTERM');
+  }
+
+  async #promote(taken: readonly string[]): Promise<void> {
+    await this.#detach();
+    reserveTimelines(this.#node.dir, taken);
+    await this.#lines.steps.query('select pg_promote(false) where pg_is_in_recovery()');
+    await awaitPgCondition(this.#lines.steps, 'not pg_is_in_recovery()', 'end its recovery');
+  }
+
+  async #follow(source: NodeId, isForked: boolean): Promise<'done' | 'restart'> {
+    const { leads } = await this.#probe.read();
+    const needsCopy = this.#needsCopy && source === this.#source;
+    if (!leads && !isForked && !needsCopy) {
+      await this.#setSource(source);
+      return 'done';
+    }
+    // A primary writes a checkpoint when it stops, so its log forks even in a switchover.
+    writeStandbyPlan(this.#node.dir, { source, repair: needsCopy ? 'copy' : 'rewind' });
+    return 'restart';
+  }
+
+  /** A client can override the read-only default. That only lets running transactions end; then clients are locked out. */
+  async #holdWrites(isHeld: boolean): Promise<void> {
+    const line = this.#lines.steps;
+    this.#hold = isHeld ? 'read-only' : null;
+    await this.configure();
+    if (!isHeld) return;
+    const end = performance.now() + drainMs;
+    const isWriting = async (): Promise<boolean> =>
+      (await line.query(`select from ${clients} and backend_xid is not null`)).length > 0;
+    while (performance.now() < end && (await isWriting())) await wait(10);
+    this.#hold = 'closed';
+    await this.configure();
+    await awaitPgCondition(
+      line,
+      `(select count(pg_terminate_backend(pid)) from ${clients}) = 0`,
+      'close the connections of its clients',
+    );
+    await line.query(flushWal);
+  }
+
+  /** A standby tries for ever if its source has removed the WAL that it needs, or has the data of another `initdb`. */
+  async #checkSource(source: NodeId, { branch, applied }: ServerStatus): Promise<void> {
+    const node = this.#started;
+    if (
+      node === null ||
+      this.#view.isAttached ||
+      performance.now() < this.#nextCheck ||
+      !node.reaches(source)
+    )
+      return;
+    this.#nextCheck = Infinity;
+    const signal = AbortSignal.any([node.signal, AbortSignal.timeout(20_000)]);
+    const needsCopy = await askPgSource(
+      node,
+      source,
+      async (connection) => {
+        const { system } = await readPgFacts(connection);
+        if (branch!.endsWith(`@${system}`)) return (await readOldestWal(connection)) > applied;
+        return node.readSetting().options['rejoin'] !== 'refuse';
+      },
+      signal,
+    ).catch(() => false);
+    if (source === this.#source) this.#needsCopy = needsCopy;
+    this.#nextCheck = performance.now() + checkMs;
+  }
+}

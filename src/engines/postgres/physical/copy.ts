@@ -1,0 +1,135 @@
+import { copyFile, mkdir, readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ServerNode } from '../../../cluster/servers/server.ts';
+import { buildPgConninfo } from '../config.ts';
+import type { PgConnection } from '../connection.ts';
+import {
+  changePgData,
+  emptyPgData,
+  giveToPgOwner,
+  listPgSyncFlags,
+  locatePgFiles,
+  writePgFile,
+} from '../data-dir.ts';
+import { readMajorVersion } from '../find-postgres.ts';
+import { askPgSource } from './source.ts';
+
+/** A copy has these directories, but not their files. WAL comes last. */
+const emptyDirs = new Set([
+  'pg_wal',
+  'pg_replslot',
+  'pg_dynshmem',
+  'pg_notify',
+  'pg_serial',
+  'pg_snapshots',
+  'pg_stat_tmp',
+  'pg_subtrans',
+]);
+const skippedFiles = /^(?:postmaster\.|pgsql_tmp|pg_internal\.init|backup_label|standby\.signal)/;
+
+/** Replaces the data of a node with a copy of those of `source`. It waits while a fault cuts the link. */
+export async function copyPgSource(node: ServerNode, source: NodeId): Promise<void> {
+  const tool = node.installation.programs['pg_basebackup'];
+  const began = performance.now();
+  for (let failures = 0; ;) {
+    await node.awaitNode(source);
+    try {
+      if (node.reaches(source)) {
+        await changePgData(node, async () => {
+          await emptyPgData(node.dir);
+          if (tool === undefined)
+            await askPgSource(node, source, (connection) => copyFiles(node, connection));
+          else await runBaseBackup(node, source, tool);
+        });
+        break;
+      }
+    } catch (error) {
+      if (node.reaches(source)) failures += 1;
+      if (failures === 3) throw error;
+    }
+    await wait(200, null, { signal: node.signal });
+  }
+  if (node.isFirstStart && tool !== undefined) return;
+  node.note('snapshot-installed', {
+    from: source,
+    bytes: await measureFiles(locatePgFiles(node.dir).data),
+    ms: Math.round(performance.now() - began),
+    ...(tool === undefined
+      ? { warning: 'the copy bypassed the link, because pg_basebackup is not installed' }
+      : {}),
+  });
+}
+
+async function runBaseBackup(node: ServerNode, source: NodeId, tool: string): Promise<void> {
+  await node.run([
+    tool,
+    `--pgdata=${locatePgFiles(node.dir).data}`,
+    // Under the name of the node, the copy would count as a synchronous standby.
+    `--dbname=${buildPgConninfo(node, source, `copy for ${node.id}`)}`,
+    '--wal-method=stream',
+    '--checkpoint=fast',
+    '--no-manifest',
+    '--no-password',
+    ...listPgSyncFlags(node),
+  ]);
+}
+
+/** A backup with the low-level functions. It reads the files of the source directly. */
+async function copyFiles(node: ServerNode, source: PgConnection): Promise<void> {
+  const { data } = locatePgFiles(node.dir);
+  const [start, stop] =
+    readMajorVersion(node.installation) >= 15
+      ? ["pg_backup_start('replab', true)", 'pg_backup_stop(false)']
+      : ["pg_start_backup('replab', true, false)", 'pg_stop_backup(false, false)'];
+  // The slot keeps the WAL of the backup until the connection ends.
+  await source.query("select pg_create_physical_replication_slot('copy_' || pg_backend_pid(), true, true)");
+  const [row] = await source.query(`select current_setting('data_directory') as dir, ${start}`);
+  const from = row!['dir']!;
+  await copyTree(node, from, data);
+  const [end] = await source.query(`select labelfile from ${stop}`);
+  const label = end!['labelfile']!;
+  const first = /\(file (\w{24})\)/.exec(label)![1]!;
+  await copyTree(
+    node,
+    join(from, 'pg_wal'),
+    join(data, 'pg_wal'),
+    (name) => !/^[\dA-F]{24}/.test(name) || name >= first,
+  );
+  writePgFile(node.dir, join(data, 'backup_label'), label);
+  if (node.durability === 'full')
+    await node.run([node.installation.programs['initdb']!, '--sync-only', `--pgdata=${data}`]);
+}
+
+async function copyTree(
+  node: ServerNode,
+  from: string,
+  to: string,
+  isWanted = (name: string) => !skippedFiles.test(name),
+): Promise<void> {
+  for (const entry of await readdir(from, { withFileTypes: true })) {
+    node.signal.throwIfAborted();
+    if (!isWanted(entry.name)) continue;
+    const [original, copy] = [join(from, entry.name), join(to, entry.name)];
+    if (entry.isSymbolicLink()) throw new Error('a copy of tablespaces needs pg_basebackup');
+    try {
+      await (entry.isDirectory() ? mkdir(copy, { mode: 0o700 }) : copyFile(original, copy));
+      giveToPgOwner(node.dir, copy);
+      if (entry.isDirectory() && !emptyDirs.has(entry.name)) await copyTree(node, original, copy);
+    } catch (error) {
+      // The source runs, so it may remove a file meanwhile. The WAL repeats that.
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    }
+  }
+}
+
+async function measureFiles(dir: string): Promise<number> {
+  const files = (await readdir(dir, { recursive: true, withFileTypes: true })).filter((entry) =>
+    entry.isFile(),
+  );
+  const sizes = await Promise.all(
+    files.map(async ({ parentPath, name }) => (await stat(join(parentPath, name))).size),
+  );
+  return sizes.reduce((sum, size) => sum + size, 0);
+}

@@ -1,0 +1,109 @@
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { LogPlace, ServerStatus } from '../../../replication/single-leader/servers/status.ts';
+import type { ServerView } from '../../../cluster/servers/server.ts';
+import type { PgConnection, PgLine } from '../connection.ts';
+import { withoutRoleLimits } from '../session-settings.ts';
+import {
+  endsInsideRecord,
+  flushWal,
+  parseLsn,
+  readPgFacts,
+  readTimeline,
+  selectPgPlace,
+  toPgPlace,
+  walPageBytes,
+  type PgPlaceRow,
+} from '../wal-place.ts';
+import { readPgAncestors } from './timelines.ts';
+
+interface ProbeRow extends PgPlaceRow {
+  /** The end of the WAL that a primary has in memory, or that a standby has received. */
+  readonly newest: string | null;
+  readonly receiver: string | null;
+  readonly sender: string | null;
+  readonly conninfo: string | null;
+  readonly pending: string;
+  readonly starved: string;
+  readonly paused: string;
+}
+
+/** Reads the status of a server from its own functions. The views of a primary about its standbys freeze in a partition. */
+export class PhysicalProbe {
+  readonly #view: ServerView;
+  readonly #line: PgLine;
+  #history: { readonly branch: string; readonly ancestors: readonly LogPlace[] } | null = null;
+
+  constructor(view: ServerView, line: PgLine) {
+    this.#view = view;
+    this.#line = line;
+  }
+
+  async read(): Promise<Omit<ServerStatus, 'keys'> & { readonly isPaused: boolean }> {
+    const connection = await this.#line.connect();
+    let row = await this.#ask(connection);
+    if (!this.#view.isAttached && endsInsideRecord(row)) {
+      await connection.query(flushWal);
+      row = await this.#ask(connection);
+    }
+    const leads = row.standby === 'f';
+    if (!this.#view.isAttached && row.newest === null && row.conninfo !== '')
+      throw new Error('the standby still replays its own WAL, so the end of its log is not known');
+    const { branch, offset } = toPgPlace(await readPgFacts(connection), row);
+    if (this.#history?.branch !== branch)
+      this.#history = { branch, ancestors: await readPgAncestors(connection, branch) };
+    const source = leads ? null : this.#findSource(row);
+    const hearsSource = !leads && row.receiver === 'streaming';
+    return {
+      leads,
+      branch,
+      ancestors: this.#history.ancestors,
+      epochNumber: readTimeline(branch),
+      received: leads ? offset : findReceived(row, offset),
+      applied: offset,
+      source,
+      hearsSource,
+      suspects: source === null || hearsSource ? [] : [source],
+      pending: Number(row.pending),
+      copy: null,
+      degraded: false,
+      stopped: null,
+      digest: null,
+      isPaused: row.paused === 't',
+    };
+  }
+
+  /** A user without special rights sees only the pid of the receiver. It shows once the receiver has connected. */
+  async #ask(connection: PgConnection): Promise<ProbeRow> {
+    const facts = await readPgFacts(connection);
+    const conninfo =
+      facts.mayReadFiles && !this.#view.isAttached
+        ? "current_setting('primary_conninfo')"
+        : "(select setting from pg_settings where name = 'primary_conninfo')";
+    const [row] = await connection.query<ProbeRow>(`${withoutRoleLimits} select
+      exists (select from pg_stat_get_activity(null) where backend_type = 'startup'
+        and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')) as starved,
+      case when pg_is_in_recovery() then pg_is_wal_replay_paused() else false end as paused,
+      case when pg_is_in_recovery() then pg_last_wal_receive_lsn() else pg_current_wal_insert_lsn() end as newest,
+      (select coalesce(status, 'streaming') from pg_stat_wal_receiver) as receiver,
+      (select 'host=' || sender_host || ' port=' || sender_port from pg_stat_wal_receiver) as sender,
+      ${conninfo} as conninfo,
+      (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
+      ${selectPgPlace(facts).replace('select', '')}`);
+    return row!;
+  }
+
+  #findSource({ conninfo, sender }: ProbeRow): NodeId | null {
+    const text = (this.#view.isAttached ? (sender ?? conninfo) : conninfo) ?? '';
+    const read = (key: string): string | undefined =>
+      new RegExp(`(?:^| )${key} *= *'?([^' ]+)`).exec(text)?.[1];
+    const host = read('host') ?? read('hostaddr');
+    return host === undefined ? null : this.#view.findNode(host, Number(read('port') ?? 5432));
+  }
+}
+
+/** The first part of a record whose rest will not come does not count: a promotion drops it. */
+function findReceived({ newest, receiver, starved }: ProbeRow, applied: number): number {
+  const received = newest === null ? 0 : parseLsn(newest);
+  const isTorn = receiver === null && starved === 't' && received % walPageBytes === 0;
+  return isTorn ? applied : Math.max(received, applied);
+}

@@ -1,0 +1,52 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ServerNode, ServerRecipe } from '../../../cluster/servers/server.ts';
+import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
+import { writePgConfig } from '../config.ts';
+import { buildPgCommand, hasPgData, initPgData, locatePgFiles, writePgFile } from '../data-dir.ts';
+import { sweepPostgres } from '../sweep.ts';
+import { PhysicalControl } from './control.ts';
+import { copyPgSource } from './copy.ts';
+import { rewindPgData } from './rewind.ts';
+import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan, type StandbyPlan } from './settings.ts';
+import { forgetUnusedTimelines } from './timelines.ts';
+
+export const physicalRecipe: ServerRecipe<LeaderControl> = {
+  refusesRoot: true,
+  stopSignal: 'SIGINT',
+  async prepare(node) {
+    await sweepPostgres(node.dir);
+    const plan = readStandbyPlan(node.dir);
+    const source = node.source ?? (node.leads ? null : plan.source);
+    writePgConfig(node, listPhysicalSettings(node, source));
+    if (source !== null) await prepareStandby(node, source, plan);
+    else if (!hasPgData(node.dir)) {
+      if (plan.source !== null) throw new Error(`its copy of the data of ${plan.source} is not complete`);
+      await initPgData(node);
+    } else writeStandbyPlan(node.dir, { source: null, repair: null });
+    if (existsSync(locateSignal(node))) forgetUnusedTimelines(node.dir);
+    return { server: buildPgCommand(node) };
+  },
+  control: (node) => new PhysicalControl(node),
+  sweep: sweepPostgres,
+};
+
+/** A node that cannot be mended now starts as it is. The supervisor sees if its log has forked, and restarts it later. */
+async function prepareStandby(node: ServerNode, source: NodeId, plan: StandbyPlan): Promise<void> {
+  const hasLed = !existsSync(locateSignal(node));
+  const mayDiscard = node.readSetting().options['rejoin'] !== 'refuse';
+  const repair = plan.repair ?? (hasLed && mayDiscard ? 'rewind' : null);
+  writeStandbyPlan(node.dir, { source, repair });
+  if (!hasPgData(node.dir)) await copyPgSource(node, source);
+  else if (repair !== null && node.reaches(source)) {
+    const isRewound = repair === 'rewind' && (await rewindPgData(node, source));
+    if (!isRewound) await copyPgSource(node, source);
+  }
+  writePgFile(node.dir, locateSignal(node), '');
+  writeStandbyPlan(node.dir, { source, repair: null });
+}
+
+function locateSignal({ dir }: ServerNode): string {
+  return join(locatePgFiles(dir).data, 'standby.signal');
+}

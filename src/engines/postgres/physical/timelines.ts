@@ -1,0 +1,53 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
+import type { PgConnection } from '../connection.ts';
+import { locatePgFiles, writePgFile } from '../data-dir.ts';
+import { namePgBranch, parseLsn, readPgFacts, readTimeline } from '../wal-place.ts';
+
+function nameHistoryFile(timeline: number): string {
+  return `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;
+}
+
+/** The earlier timelines of a branch, each with the offset at which the next one forked. */
+export async function readPgAncestors(
+  connection: PgConnection,
+  branch: string,
+): Promise<readonly LogPlace[]> {
+  const { system, mayReadFiles } = await readPgFacts(connection);
+  const timeline = readTimeline(branch);
+  if (timeline === 1 || !mayReadFiles) return [];
+  const { results } = await connection.send(`select pg_read_file('pg_wal/${nameHistoryFile(timeline)}')`);
+  return [...(results[0]?.rows[0]?.[0] ?? '').matchAll(/^(\d+)\t(\S+)/gm)].map(([, parent, lsn]) => ({
+    branch: namePgBranch(system, Number(parent)),
+    offset: parseLsn(lsn!),
+  }));
+}
+
+/**
+ * A promotion takes the first number that has no history file, so two standbys that know nothing of each other take the
+ * same one. A file without entries reserves a number. It must stay, because standbys fetch all files up to the newest.
+ */
+export function reserveTimelines(dir: string, taken: readonly string[]): void {
+  for (let timeline = Math.max(0, ...taken.map(readTimeline)); timeline > 1; timeline -= 1) {
+    const file = join(locatePgFiles(dir).data, 'pg_wal', nameHistoryFile(timeline));
+    if (!existsSync(file)) writePgFile(dir, file, '# Another node has used this timeline.\n');
+  }
+}
+
+/**
+ * A standby refuses to start if it has the history of a newer timeline that forked before the end of its log. It fetches
+ * these files again when it connects.
+ */
+export function forgetUnusedTimelines(dir: string): void {
+  const wal = join(locatePgFiles(dir).data, 'pg_wal');
+  const names = readdirSync(wal);
+  const newest = names
+    .filter((name) => /^[\dA-F]{24}$/.test(name))
+    .toSorted()
+    .at(-1)
+    ?.slice(0, 8);
+  if (newest === undefined) return;
+  for (const name of names)
+    if (name.endsWith('.history') && name.slice(0, 8) > newest) rmSync(join(wal, name));
+}

@@ -1,0 +1,18 @@
+import type { RealEngine } from '../../cluster/servers/real-engine.ts';
+import { findPostgres } from './find-postgres.ts';
+import { pgMeshMode } from './mesh-mode.ts';
+import { pgLeaderMode } from './mode.ts';
+
+export const postgresEngine: RealEngine = {
+  name: 'postgres',
+  aliases: ['postgresql', 'pg', 'psql'],
+  title: 'PostgreSQL',
+  packages: { debian: 'postgresql', brew: 'postgresql@18' },
+  schemes: ['postgres', 'postgresql'],
+  attaching: { loadUrlReader: async () => (await import('./url/url.ts')).readPostgresUrl },
+  login: { user: 'postgres', database: 'postgres' },
+  isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
+  modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
+  find: findPostgres,
+  loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
+};

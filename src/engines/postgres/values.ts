@@ -1,0 +1,47 @@
+import pg from 'pg';
+import type { ColumnValue } from '../../replication/entry.ts';
+import { scalarValueOf } from '../../replication/sql/values.ts';
+import { quotePgText, type PgResult } from './connection.ts';
+
+const { BOOL, BYTEA, INT2, INT4, INT8, OID, FLOAT4, FLOAT8, NUMERIC } = pg.types.builtins;
+
+const readInteger = (text: string): ColumnValue => scalarValueOf(BigInt(text));
+const readReal = (text: string): ColumnValue => (text === 'NaN' ? text : scalarValueOf(Number(text)));
+
+/** Values of all other types stay text. */
+const readers: Readonly<Record<number, (text: string) => ColumnValue>> = {
+  [BOOL]: (text) => String(text === 't'),
+  [BYTEA]: (text) =>
+    text.startsWith('\\x') ? { blob: Buffer.from(text.slice(2), 'hex').toString('base64') } : text,
+  [INT2]: readInteger,
+  [INT4]: readInteger,
+  [INT8]: readInteger,
+  [OID]: readInteger,
+  [FLOAT4]: readReal,
+  [FLOAT8]: readReal,
+  [NUMERIC]: readNumeric,
+};
+
+export function readPgValues({ fields, rows }: PgResult): readonly (readonly ColumnValue[])[] {
+  return rows.map((row) =>
+    row.map((text, i) => (text === null ? null : (readers[fields[i]!.dataTypeID]?.(text) ?? text))),
+  );
+}
+
+/** A number that a double would round stays text. */
+function readNumeric(text: string): ColumnValue {
+  if (/^-?\d{1,18}$/.test(text)) return readInteger(text);
+  const short = text.includes('.') ? text.replace(/\.?0*$/, '') : text;
+  return String(Number(short)) === short ? readReal(short) : text;
+}
+
+/** A value as a literal of SQL. Texts have no type, so the server converts them as it does for parameters. */
+export function writePgValue(value: ColumnValue): string {
+  if (value === null) return 'null';
+  if (typeof value === 'string') return quotePgText(value);
+  if (typeof value === 'number') return `(${value})`;
+  if ('integer' in value) return `(${BigInt(value.integer)})`;
+  return 'real' in value
+    ? `${quotePgText(value.real)}::float8`
+    : `decode(${quotePgText(value.blob)}, 'base64')`;
+}

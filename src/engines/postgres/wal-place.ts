@@ -1,0 +1,128 @@
+import type { LogPlace } from '../../replication/log-place.ts';
+import type { PgConnection } from './connection.ts';
+import { withoutRoleLimits } from './session-settings.ts';
+
+/** The facts about a server that do not change during a connection. */
+export interface PgFacts {
+  /** Data that come from the same `initdb` have the same system identifier. */
+  readonly system: string;
+  readonly segmentBytes: number;
+  readonly mayListWal: boolean;
+  readonly mayReadFiles: boolean;
+  /** The `statement_timeout` of the role or the server; Infinity without one. */
+  readonly statementLimitMs: number;
+  /** It has `client_connection_check_interval` on every platform. */
+  readonly checksClients: boolean;
+  /** The server follows by logical replication, so its places are in the WAL of the publisher. */
+  readonly isSubscriber: boolean;
+}
+
+/** The columns of `selectPgPlace`. */
+export interface PgPlaceRow {
+  readonly standby: string;
+  readonly lsn: string;
+  /** In hexadecimal digits. */
+  readonly timeline: string;
+}
+
+const pgSegmentNames = "select name from pg_ls_waldir() where name ~ '^[0-9A-F]{24}$'";
+
+/** Stands for the system identifier under logical replication, where each server has its own. */
+export const logicalSystem = 'logical';
+
+const knownFacts = new WeakMap<PgConnection, PgFacts>();
+
+export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
+  const known = knownFacts.get(connection);
+  if (known !== undefined) return known;
+  const [row] = await connection.query(`${withoutRoleLimits}
+    select system_identifier as system, current_setting('replab.role', true) as role,
+    pg_size_bytes(current_setting('wal_segment_size')) as segment,
+    extract(epoch from current_setting('statement_timeout')::interval) as timeout,
+    current_setting('server_version_num') as version,
+    has_function_privilege('pg_ls_waldir()', 'execute') as lists,
+    has_function_privilege('pg_read_file(text)', 'execute') as reads from pg_control_system()`);
+  const facts = {
+    system: row!['role'] === null ? row!['system']! : logicalSystem,
+    isSubscriber: row!['role'] === 'subscriber',
+    segmentBytes: Number(row!['segment']),
+    statementLimitMs: 1000 * Number(row!['timeout']) || Infinity,
+    checksClients: Number(row!['version']) >= 150_000,
+    mayListWal: row!['lists'] === 't',
+    mayReadFiles: row!['reads'] === 't',
+  };
+  knownFacts.set(connection, facts);
+  return facts;
+}
+
+/**
+ * A query for the place up to which reads show the log. The control file names a timeline only after a checkpoint, so
+ * it is the last choice. The LSN comes first: an old LSN on a newer timeline is still a true place. A
+ * subscriber has two places: later reads show at least `shown`, and earlier ones have seen at most `reached`.
+ */
+export function selectPgPlace(
+  { mayListWal, isSubscriber }: PgFacts,
+  bound: 'shown' | 'reached' = 'shown',
+): string {
+  if (isSubscriber)
+    return `select true as standby, coalesce(max(replab.${bound}(oid)), '0/0') as lsn, '1' as timeline from pg_subscription`;
+  const stored = mayListWal
+    ? `(select left(max(name), 8) from (${pgSegmentNames}) as segments)`
+    : `(select to_hex(greatest(timeline_id, min_recovery_end_timeline)) from pg_control_checkpoint(), pg_control_recovery())`;
+  return `select pg_is_in_recovery() as standby,
+    case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end as lsn,
+    case when pg_is_in_recovery()
+      then coalesce((select to_hex(nullif(received_tli, 0)) from pg_stat_get_wal_receiver()), ${stored})
+      else left(pg_walfile_name(pg_current_wal_flush_lsn()), 8) end as timeline`;
+}
+
+export function toPgPlace({ system }: PgFacts, { lsn, timeline }: PgPlaceRow): LogPlace {
+  return { branch: namePgBranch(system, Number.parseInt(timeline, 16)), offset: parseLsn(lsn) };
+}
+
+export function namePgBranch(system: string, timeline: number): string {
+  return `${timeline}@${system}`;
+}
+
+export function readTimeline(branch: string): number {
+  return Number.parseInt(branch, 10);
+}
+
+export function parseLsn(text: string): number {
+  const [high = '', low = ''] = text.split('/');
+  return Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16);
+}
+
+export function formatLsn(offset: number): string {
+  return `${Math.floor(offset / 2 ** 32).toString(16)}/${(offset % 2 ** 32).toString(16)}`.toUpperCase();
+}
+
+/** The offset at which the oldest WAL file of a server begins. */
+export async function readOldestWal(connection: PgConnection): Promise<number> {
+  const { segmentBytes } = await readPgFacts(connection);
+  const [row] = await connection.query(
+    `select min(substr(name, 9)) as name from (${pgSegmentNames}) as segments`,
+  );
+  const name = row!['name']!;
+  return Number.parseInt(name.slice(0, 8), 16) * 2 ** 32 + Number.parseInt(name.slice(8), 16) * segmentBytes;
+}
+
+/** Commits a record without data, so that the server flushes and sends all WAL before it. It waits for no standby. */
+export const flushWal =
+  "begin read write; set local synchronous_commit = local; select pg_logical_emit_message(true, 'replab', 'flush'); commit";
+
+export const walPageBytes = 8192;
+const longestPageHeader = 40;
+
+/**
+ * Reads write WAL too, for hint bits and pruning. No commit follows them, so a primary flushes only their full pages.
+ * Its position is then inside a record for up to 15 s, and no standby can reach it.
+ */
+export function endsInsideRecord({
+  standby,
+  lsn,
+  newest,
+}: Record<'standby' | 'lsn' | 'newest', string | null>): boolean {
+  const flushed = parseLsn(lsn!);
+  return standby === 'f' && flushed % walPageBytes === 0 && parseLsn(newest!) > flushed + longestPageHeader;
+}

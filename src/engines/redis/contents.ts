@@ -1,0 +1,159 @@
+import { createHash, type Hash } from 'node:crypto';
+import type { RespValue } from '../../node/process/resp-value.ts';
+import type { Pair } from '../../replication/read-answer.ts';
+import type { UnreadPart } from '../../cluster/servers/driver.ts';
+import { listItems, readScalar, RedisError, requireReply, type RedisConnection } from './connection.ts';
+import { readHyperLogLog } from './hyperloglog.ts';
+import { countDatabaseKeys, parseRedisInfo } from './info.ts';
+import {
+  findRedisRead,
+  listRedisKeys,
+  redisBatch,
+  showRedisBytes,
+  showRedisReply,
+  showRedisValue,
+} from './values.ts';
+
+/** A longer value is compared by its hash, and a longer string is read in pieces of this size. */
+const longValue = 1 << 20;
+
+interface RedisContents {
+  readonly pairs: Pair[];
+  readonly unread: UnreadPart[];
+}
+
+/**
+ * The keys of all databases, each with a text that depends only on its value. A key outside the connection's own
+ * database, `home`, gets a prefix such as `(db 1) `. It sends no MULTI, which a user who only reads may not use.
+ */
+export async function readRedisContents(connection: RedisConnection, home: string): Promise<RedisContents> {
+  const contents: RedisContents = { pairs: [], unread: [] };
+  await readDatabase(connection, '', contents);
+  for (const database of await listDatabases(connection)) {
+    if (database === home) continue;
+    const prefix = `(db ${database}) `;
+    const [selected] = await connection.send(['SELECT', database]);
+    if (selected!.kind === 'error') {
+      contents.unread.push({
+        name: `database ${database}`,
+        reason: selected!.text,
+        keys: (key) => key.startsWith(prefix),
+      });
+      continue;
+    }
+    try {
+      await readDatabase(connection, prefix, contents);
+    } finally {
+      await connection.call(['SELECT', home]);
+    }
+  }
+  return contents;
+}
+
+async function listDatabases(connection: RedisConnection): Promise<readonly string[]> {
+  return [...countDatabaseKeys(parseRedisInfo(await connection.call(['INFO', 'keyspace']))).keys()];
+}
+
+async function readDatabase(
+  connection: RedisConnection,
+  prefix: string,
+  { pairs, unread }: RedisContents,
+): Promise<void> {
+  const all = await listRedisKeys(connection);
+  for (let from = 0; from < all.length; from += redisBatch) {
+    const keys = all.slice(from, from + redisBatch);
+    const types = await connection.send(...keys.map((key) => ['TYPE', key]));
+    const reads = keys.map((key, i) => {
+      const type = readScalar(types[i]) ?? 'none';
+      return type === 'string' ? ['GETRANGE', key, '0', String(longValue - 1)] : findRedisRead(type, key);
+    });
+    const replies = await connection.send(...reads.map((read, i) => read ?? ['TYPE', keys[i]!]));
+    for (const [i, key] of keys.entries()) {
+      const name = prefix + showText(key);
+      try {
+        const type = readScalar(requireReply(types[i]!))!;
+        const value = await showValue(connection, key, type, requireReply(replies[i]!));
+        if (value !== null) pairs.push([name, value]);
+        // The pair has the type alone, so a key that is missing or has another type still is a difference.
+        if (reads[i] === null) unread.push({ name, reason: `it cannot read the type ${type}` });
+      } catch (error) {
+        if (!(error instanceof RedisError)) throw error;
+        unread.push({ name, keys: name, reason: error.message });
+      }
+    }
+  }
+}
+
+async function showValue(
+  connection: RedisConnection,
+  key: string,
+  type: string,
+  reply: RespValue,
+): Promise<string | null> {
+  if (type === 'string') return await showString(connection, key, readScalar(reply) ?? '');
+  const items = showRedisValue(type, reply);
+  if (items === null) return null;
+  const text = type === 'stream' ? items + (await showGroups(connection, key)) : items;
+  return text.length < longValue ? text : showHash(type, createHash('sha256').update(text));
+}
+
+async function showString(connection: RedisConnection, key: string, first: string): Promise<string> {
+  const registers = readHyperLogLog(first);
+  if (registers !== null) return showHash('hyperloglog', createHash('sha256').update(registers));
+  if (first.length < longValue) return showText(first);
+  const hash = createHash('sha256');
+  let bytes = 0;
+  for (let piece = first; piece !== '';) {
+    hash.update(piece, 'latin1');
+    bytes += piece.length;
+    piece =
+      readScalar(await connection.call(['GETRANGE', key, String(bytes), String(bytes + longValue - 1)])) ??
+      '';
+  }
+  return showHash(`${bytes} bytes`, hash);
+}
+
+/** The other fields of a group differ between versions, or are not replicated. */
+async function showGroups(connection: RedisConnection, key: string): Promise<string> {
+  const groups = listItems(await connection.call(['XINFO', 'GROUPS', key])).map((group) => {
+    const fields = listItems(group).map(showRedisReply);
+    const read = (name: string): string =>
+      String(fields[fields.findIndex((field, i) => i % 2 === 0 && field === name) + 1]);
+    return `; group ${JSON.stringify(read('name'))} at ${read('last-delivered-id')}, ${read('pending')} pending`;
+  });
+  return groups.join('');
+}
+
+/** A text that begins with a mark such as `(list)` or `(db 1)` must not equal the thing that the mark stands for. */
+function showText(bytes: string): string {
+  return (/^\([\w -]+\)/.test(bytes) ? '(text) ' : '') + showRedisBytes(bytes);
+}
+
+function showHash(mark: string, hash: Hash): string {
+  return `(${mark}) sha256 ${hash.digest('hex').slice(0, 32)}`;
+}
+
+/** Looks at one page of keys. Returns the next cursor, or nil at a HyperLogLog. */
+const seekHyperLogLog = `redis.call('SELECT', ARGV[1])
+local page = redis.call('SCAN', ARGV[2], 'COUNT', ${redisBatch}, 'TYPE', 'string')
+for _, key in ipairs(page[2]) do if redis.call('GETRANGE', key, 0, 3) == 'HYLL' then return false end end
+return page[1]`;
+
+async function hasHyperLogLog(connection: RedisConnection): Promise<boolean> {
+  for (const database of await listDatabases(connection)) {
+    let cursor: string | null = '0';
+    do {
+      cursor = readScalar(await connection.call(['EVAL', seekHyperLogLog, '0', database, cursor]));
+      if (cursor === null) return true;
+    } while (cursor !== '0');
+  }
+  return false;
+}
+
+/** A hash of all data of a server that replab started. DEBUG DIGEST is fast, but differs for equal HyperLogLogs. */
+export async function digestRedisContents(connection: RedisConnection): Promise<string> {
+  if (!(await hasHyperLogLog(connection))) return readScalar(await connection.call(['DEBUG', 'DIGEST']))!;
+  const { pairs, unread } = await readRedisContents(connection, '0');
+  if (unread.length > 0) throw new Error(unread[0]!.reason);
+  return pairs.reduce((hash, pair) => hash.update(JSON.stringify(pair)), createHash('sha256')).digest('hex');
+}

@@ -1,0 +1,199 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ServerStatus } from '../../replication/single-leader/servers/status.ts';
+import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
+import type { FailoverSteps, LeaderControl } from '../../cluster/servers/leader-control.ts';
+import { RedisConnection, RedisLine } from './connection.ts';
+import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
+import { digestRedisContents } from './contents.ts';
+import { findRedisPort, listLiveRedisSettings, saveSource } from './files.ts';
+import { readRedisMs } from './mode.ts';
+import { isRedisMaster, listRedisAncestors, readRedisPlace } from './place.ts';
+import { ResyncWatcher } from './resyncs.ts';
+import { SentinelControl } from './sentinel.ts';
+
+const hourMs = 3_600_000;
+
+/** The data change only together with one of these fields of INFO. A snapshot or a full copy resets the first one. */
+const changeMarks = [
+  'rdb_changes_since_last_save',
+  'rdb_bgsave_in_progress',
+  'rdb_last_save_time',
+  'rdb_saves',
+  'expired_keys',
+  'expired_subkeys',
+  'evicted_keys',
+  'loading',
+  'master_replid',
+  'repl_backlog_first_byte_offset',
+];
+
+/** The supervisor's connection to one Redis server, and to the Sentinel beside it. */
+export class RedisControl implements LeaderControl {
+  readonly handsOver = true;
+  readonly steps: FailoverSteps | undefined;
+  readonly elect: LeaderControl['elect'];
+  readonly #view: ServerView;
+  readonly #line: RedisLine;
+  /** Digests take long, and `status` must not wait behind them. */
+  readonly #slowLine: RedisLine;
+  readonly #sentinel: SentinelControl | null;
+  #own: { readonly dir: string; readonly resyncs: ResyncWatcher } | null = null;
+  #saved: { readonly source: NodeId | null; readonly done: Promise<void> } | null = null;
+  #heard = { state: '', atMs: 0 };
+  #backlog: Promise<void> | null = null;
+  #isHeld = false;
+
+  constructor(view: ServerView, hasSentinel: boolean) {
+    this.#view = view;
+    this.#line = new RedisLine(view.endpoint);
+    this.#slowLine = new RedisLine(view.endpoint);
+    const sentinel = hasSentinel && !view.isAttached ? new SentinelControl(view, this.#line) : null;
+    this.#sentinel = sentinel;
+    this.elect = sentinel === null ? undefined : (to) => sentinel.elect(to);
+    this.steps = sentinel !== null || view.isAttached ? undefined : this.#listSteps();
+  }
+
+  async status(): Promise<ServerStatus> {
+    const info = await this.#readInfo();
+    const leads = isRedisMaster(info);
+    const place = readRedisPlace(info);
+    const source = leads
+      ? null
+      : this.#view.findNode(info.get('master_host')!, Number(info.get('master_port')));
+    if (leads || source !== null) await this.#save(source);
+    await this.#own?.resyncs.read(info.get('process_id')!);
+    void this.#sentinel?.forgetRemoved();
+    const totalBytes = Number(info.get('master_sync_total_bytes'));
+    const hearsSource = !leads && this.#hears(info);
+    return {
+      leads,
+      branch: place?.branch ?? null,
+      ancestors: listRedisAncestors(info),
+      epochNumber: null,
+      received: place?.offset ?? 0,
+      applied: place?.offset ?? 0,
+      source,
+      hearsSource,
+      copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,
+      degraded: false,
+      dataVersion: changeMarks.map((name) => info.get(name)).join(),
+      digest: null,
+      keys: countKeys(info),
+      // Redis gives up a silent connection up to two seconds after `hearsSource` has become false.
+      suspects: source === null || hearsSource || info.get('master_link_status') === 'up' ? [] : [source],
+      stopped: null,
+      // A write is in the data before its client waits for followers.
+      pending: 0,
+    };
+  }
+
+  async knowsMembers(running: number): Promise<boolean> {
+    return (await this.#sentinel?.knowsMembers(running)) ?? true;
+  }
+
+  async begin(node: ServerNode): Promise<void> {
+    this.#own = { dir: node.dir, resyncs: new ResyncWatcher(node) };
+    await this.#sentinel?.awaitStart(node);
+  }
+
+  async configure(): Promise<void> {
+    if (this.#view.isAttached) return;
+    const settings = listLiveRedisSettings(this.#view.readSetting());
+    // A ping after the last write would be missing at the next leader, and this node would need a full copy.
+    const held = this.#isHeld ? { 'repl-ping-replica-period': String(hourMs / 1000) } : {};
+    await this.#line.call([
+      'CONFIG',
+      'SET',
+      ...Object.entries({ ...Object.fromEntries(settings), ...held }).flat(),
+    ]);
+    await this.#sentinel?.configure();
+  }
+
+  async digest(): Promise<{ readonly value: string; readonly keys: number }> {
+    const connection = await this.#slowLine.connect();
+    const value = (await digestRedisContents(connection)).slice(0, 16);
+    return { value, keys: countKeys(parseRedisInfo(await connection.call(['INFO', 'keyspace']))) };
+  }
+
+  close(): void {
+    this.#line.close();
+    this.#slowLine.close();
+    this.#sentinel?.close();
+  }
+
+  #listSteps(): FailoverSteps {
+    return {
+      // No server can listen on port 0. The replica keeps its offset, so it can continue later.
+      detach: async () => void (await this.#line.call(['REPLICAOF', '127.0.0.1', '0'])),
+      promote: async () => {
+        await this.#line.call(['REPLICAOF', 'NO', 'ONE']);
+        await this.#save(null);
+      },
+      follow: async (source) => {
+        const port = findRedisPort(this.#view.readSetting(), source);
+        await this.#line.call(['REPLICAOF', '127.0.0.1', String(port)]);
+        await this.#save(source);
+        if (this.#isHeld) await this.#hold(false);
+        return 'done';
+      },
+      holdWrites: (isHeld) => this.#hold(isHeld),
+    };
+  }
+
+  async #hold(isHeld: boolean): Promise<void> {
+    this.#isHeld = isHeld;
+    await this.configure();
+    await this.#line.call(isHeld ? ['CLIENT', 'PAUSE', String(hourMs), 'WRITE'] : ['CLIENT', 'UNPAUSE']);
+  }
+
+  async #readInfo(): Promise<RedisInfo> {
+    for (;;) {
+      const info = parseRedisInfo(await this.#line.call(['INFO']));
+      if (this.#view.isAttached) return info;
+      // A replica that loads a full copy has started long ago.
+      if (info.get('loading') === '1' && this.#own === null) throw new Error('Redis still loads its data');
+      if (!isRedisMaster(info) || info.get('repl_backlog_active') === '1') return info;
+      await (this.#backlog ??= this.#createBacklog().finally(() => (this.#backlog = null)));
+    }
+  }
+
+  /**
+   * A master counts no offsets until its first replica calls, and takes a new id then. So this pretends to be a replica
+   * for a moment, before anyone sees the first id.
+   */
+  async #createBacklog(): Promise<void> {
+    const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(10_000));
+    await Promise.race([caller.send(['PSYNC', '?', '-1']).catch(() => null), wait(20)]);
+    caller.close();
+  }
+
+  /** Each ping of the master moves the offset. That is more exact than the whole seconds of INFO. */
+  #hears(info: RedisInfo): boolean {
+    const isUp = info.get('master_link_status') === 'up';
+    const isCopying = info.get('master_sync_in_progress') === '1';
+    // Other masters ping less often, by default every 10 s.
+    if (this.#view.isAttached) return isUp || isCopying;
+    const state = [isUp, info.get('master_port'), info.get('slave_read_repl_offset')].join();
+    if (state !== this.#heard.state) this.#heard = { state, atMs: performance.now() };
+    const timeoutMs = readRedisMs(this.#view.readSetting().options, 'election-timeout');
+    return isCopying || (isUp && performance.now() - this.#heard.atMs < timeoutMs);
+  }
+
+  /** Sentinels and users change the role too, so every status saves it. */
+  #save(source: NodeId | null): Promise<void> {
+    const dir = this.#own?.dir;
+    if (dir === undefined) return Promise.resolve();
+    if (this.#saved?.source !== source) {
+      const done = Promise.resolve(this.#saved?.done).then(() =>
+        saveSource(dir, source).catch(console.error),
+      );
+      this.#saved = { source, done };
+    }
+    return this.#saved.done;
+  }
+}
+
+function countKeys(info: RedisInfo): number {
+  return [...countDatabaseKeys(info).values()].reduce((sum, keys) => sum + keys, 0);
+}

@@ -1,0 +1,196 @@
+import type { RespValue } from '../../node/process/resp-value.ts';
+import { pageOf } from '../../replication/read-answer.ts';
+import type { KeyWriteOp, Op, RefusedCode, Result } from '../../replication/request.ts';
+import { countSyncFollowers } from '../../replication/single-leader/servers/options.ts';
+import { planWrite } from '../../replication/write-plan.ts';
+import type {
+  Driver,
+  DriverContext,
+  DriverOutcome,
+  EngineContents,
+  OpenDriver,
+} from '../../cluster/servers/driver.ts';
+import {
+  listItems,
+  readScalar,
+  RedisConnection,
+  RedisError,
+  requireReply,
+  toRedisBytes,
+  type RedisCommand,
+} from './connection.ts';
+import { readRedisContents } from './contents.ts';
+import { parseRedisInfo, type RedisInfo } from './info.ts';
+import { listRedisKeys, readRedisPairs, showRedisBytes } from './values.ts';
+import { readRedisMs } from './mode.ts';
+import { isRedisMaster, readRedisPlace } from './place.ts';
+
+const askPlace = ['INFO', 'replication'];
+
+/** Each argument is empty for an absent key, or `=` and a value. */
+const compareAndSet = `local found = redis.call('GET', KEYS[1])
+if (found and '=' .. found or '') ~= ARGV[1] then return {0, found} end
+if ARGV[2] == '' then redis.call('DEL', KEYS[1]) else redis.call('SET', KEYS[1], ARGV[2]:sub(2)) end
+return {1}`;
+
+const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
+  [/\bREADONLY\b/, 'not-leader'],
+  [/\bNOREPLICAS\b/, 'no-quorum'],
+  [/^(?:LOADING|MASTERDOWN)\b/, 'copying'],
+  [/not an integer/, 'not-an-integer'],
+  [/would overflow/, 'overflow'],
+  [/\bWRONGTYPE\b/, 'wrong-type'],
+  [/\b(?:NOPERM|MOVED|CROSSSLOT)\b|unknown command/, 'unsupported'],
+  [/^(?:OOM|BUSY)\b/, 'overloaded'],
+];
+
+export const openRedisDriver: OpenDriver = async (endpoint, signal) => {
+  const connection = await RedisConnection.open(endpoint, signal);
+  return {
+    run: (op, context) => run(connection, op, context).catch(refuse),
+    async locate() {
+      const info = parseRedisInfo(await connection.call(askPlace));
+      return { leads: isRedisMaster(info), place: readRedisPlace(info) };
+    },
+    readContents: () => readContents(connection, endpoint.database ?? '0'),
+    readLog: () =>
+      Promise.resolve(
+        'Redis keeps only a backlog in memory for its replicas, and has no command that shows it.',
+      ),
+    isOpen: () => connection.isOpen(),
+    close: () => connection.close(),
+  } satisfies Driver;
+};
+
+function refuse(error: unknown): DriverOutcome {
+  if (!(error instanceof RedisError)) throw error;
+  const code = refusals.find(([pattern]) => pattern.test(error.message))?.[1] ?? 'turn-failed';
+  return { type: 'refused', code, detail: `Redis answers: ${error.message.replace(/\.$/, '')}` };
+}
+
+async function run(connection: RedisConnection, op: Op, context: DriverContext): Promise<DriverOutcome> {
+  switch (op.kind) {
+    case 'get':
+      return await read(connection, ['GET', op.key], (reply) => ({ kind: 'value', value: readText(reply) }));
+    case 'mget':
+      return await read(connection, ['MGET', ...op.keys], (reply) => ({
+        kind: 'values',
+        values: listItems(reply).map(readText),
+      }));
+    case 'exists':
+      return await read(connection, ['EXISTS', ...op.keys], readCount);
+    case 'size':
+      return await read(connection, ['DBSIZE'], readCount);
+    case 'scan':
+      return await scan(connection, op);
+    case 'put':
+    case 'del':
+    case 'incr':
+    case 'cas':
+      return await write(connection, op, context);
+    default:
+      return { type: 'refused', code: 'unsupported', detail: `Redis has no operation ${op.kind}` };
+  }
+}
+
+async function read(
+  connection: RedisConnection,
+  command: RedisCommand,
+  readResult: (reply: RespValue) => Result,
+): Promise<DriverOutcome> {
+  const [reply, info] = await connection.transact([command.map(toRedisBytes), askPlace]);
+  return answerAt(parseRedisInfo(info!), readResult(requireReply(reply!)));
+}
+
+/** Redis has no order of keys, so each page looks at all of them. */
+async function scan(
+  connection: RedisConnection,
+  { after, limit }: Extract<Op, { kind: 'scan' }>,
+): Promise<DriverOutcome> {
+  // The caller knows a key that is no text only in the form in which it was shown.
+  const shown = (await listRedisKeys(connection)).map((key) => ({
+    key,
+    as: toRedisBytes(showRedisBytes(key)),
+  }));
+  const last = after === null ? null : toRedisBytes(after);
+  const keys = shown
+    .filter(({ as }) => last === null || as > last)
+    .toSorted((a, b) => (a.as < b.as ? -1 : 1))
+    .map(({ key }) => key);
+  for (let from = 0; ; from += limit) {
+    const { pairs, info } = await readRedisPairs(connection, keys.slice(from, from + limit));
+    const page = pageOf(pairs, limit);
+    const more = page.more || keys.length > from + limit;
+    // Other clients may have deleted all keys of the page.
+    if (pairs.length > 0 || !more) return answerAt(info, { ...page, more });
+  }
+}
+
+function answerAt(info: RedisInfo, result: Result): DriverOutcome {
+  const place = readRedisPlace(info);
+  return place === null ? { type: 'refused', code: 'copying' } : { type: 'ok', result, place, copies: 1 };
+}
+
+type RedisWrite = Exclude<KeyWriteOp, { kind: 'edit' }>;
+
+async function write(
+  connection: RedisConnection,
+  op: RedisWrite,
+  context: DriverContext,
+): Promise<DriverOutcome> {
+  const plan = planWrite(op, () => null);
+  if (!plan.ok) return { type: 'refused', code: plan.code };
+  // Inside a transaction, INFO would show the offset before the write.
+  const [reply, infoReply] = await connection.send(buildWrite(op).map(toRedisBytes), askPlace);
+  const result = readWritten(op, requireReply(reply!));
+  if (infoReply!.kind === 'error')
+    return { type: 'unknown', code: 'turn-failed', detail: `Redis answers: ${infoReply!.text}` };
+  const info = parseRedisInfo(infoReply!);
+  if (!isRedisMaster(info))
+    return result.kind === 'cas' && !result.swapped
+      ? { type: 'refused', code: 'not-leader' }
+      : { type: 'unknown', code: 'stepped-down' };
+  const place = readRedisPlace(info)!;
+  const needed = countSyncFollowers(context.options, context.members);
+  if (needed === 0) return { type: 'ok', result, place, copies: 1 };
+  const timeoutMs = Math.ceil(readRedisMs(context.options, 'write-timeout'));
+  const [waited] = await connection.send(['WAIT', String(needed), String(timeoutMs)]);
+  if (waited!.kind !== 'integer') return { type: 'unknown', code: 'stepped-down', place };
+  const copies = Number(waited!.value) + 1;
+  return copies > needed
+    ? { type: 'ok', result, place, copies }
+    : { type: 'unknown', code: 'not-replicated', place, copies };
+}
+
+function buildWrite(op: RedisWrite): RedisCommand {
+  if (op.kind === 'put') return ['SET', op.key, op.value];
+  if (op.kind === 'del') return ['DEL', ...op.keys];
+  if (op.kind === 'incr') return ['INCRBY', op.key, op.by];
+  const values = [op.expected, op.value].map((value) => (value === null ? '' : `=${value}`));
+  return ['EVAL', compareAndSet, '1', op.key, ...values];
+}
+
+function readWritten(op: RedisWrite, reply: RespValue): Result {
+  if (op.kind === 'put') return { kind: 'written' };
+  if (op.kind === 'del') return readCount(reply);
+  if (op.kind === 'incr') return { kind: 'integer', value: readScalar(reply)! };
+  const [swapped, found] = listItems(reply);
+  return readScalar(swapped) === '1'
+    ? { kind: 'cas', swapped: true, value: op.value }
+    : { kind: 'cas', swapped: false, value: readText(found) };
+}
+
+function readText(reply: RespValue | undefined): string | null {
+  const bytes = readScalar(reply);
+  return bytes === null ? null : showRedisBytes(bytes);
+}
+
+function readCount(reply: RespValue): Result {
+  return { kind: 'count', count: Number(readScalar(reply)) };
+}
+
+/** Redis has no snapshots for readers. So the place is from the end, and earlier keys may be older than it. */
+async function readContents(connection: RedisConnection, home: string): Promise<EngineContents> {
+  const contents = await readRedisContents(connection, home);
+  return { place: readRedisPlace(parseRedisInfo(await connection.call(askPlace))), ...contents, tables: [] };
+}

@@ -1,0 +1,27 @@
+import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import type { RealEngine } from '../../cluster/servers/real-engine.ts';
+import { redisLeaderMode } from './mode.ts';
+
+export const redisEngine: RealEngine = {
+  name: 'redis',
+  aliases: ['valkey'],
+  title: 'Redis',
+  packages: { debian: 'redis-server', brew: 'redis' },
+  schemes: ['redis', 'rediss', 'valkey', 'valkeys'],
+  attaching: {
+    loadUrlReader: async () => (await import('./url.ts')).readRedisUrl,
+    checkServer: async (endpoint, signal) =>
+      (await import('./standalone.ts')).requireStandalone(endpoint, signal),
+  },
+  speaksResp: true,
+  // redis-cli sends the user of a URL even if it is empty.
+  login: { user: 'default', database: null },
+  isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
+  modes: { 'single-leader': redisLeaderMode },
+  async find(env) {
+    const server = findProgram(['redis-server', 'valkey-server'], env);
+    const version = server === null ? null : await readProgramVersion(server);
+    return server === null || version === null ? null : { version, server, programs: {} };
+  },
+  loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
+};

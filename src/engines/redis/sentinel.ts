@@ -1,0 +1,187 @@
+import { createHash } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { RespValue } from '../../node/process/resp-value.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import type { ServerNode, ServerSetting, ServerView } from '../../cluster/servers/server.ts';
+import { listItems, readScalar, RedisConnection, RedisLine } from './connection.ts';
+import { parseRedisInfo } from './info.ts';
+import { listLiveRedisSettings, writeRedisConfig } from './files.ts';
+import { readRedisMs } from './mode.ts';
+import { isRedisMaster } from './place.ts';
+import { majorityOf } from '../../replication/quorum.ts';
+
+/** The name under which apps ask the Sentinels for the leader. */
+const masterName = 'replab';
+
+/** A Sentinel has this long from the start of its server until it answers. */
+const startMs = 30_000;
+/** Each step of a handover has this long, while the leader refuses writes. */
+const handoverMs = 5000;
+
+function listSentinelSettings({ members, options }: ServerSetting) {
+  const silenceMs = Math.ceil(readRedisMs(options, 'election-timeout'));
+  return {
+    quorum: majorityOf(members.length),
+    'down-after-milliseconds': silenceMs,
+    // After a split vote, a Sentinel waits twice this long.
+    'failover-timeout': 2 * silenceMs,
+  };
+}
+
+/**
+ * Writes the file of a node's Sentinel anew, because the ports in the old one may have changed. It keeps the epochs, so
+ * that the Sentinel never votes twice in one. It names all nodes, which the Sentinel would need seconds to discover.
+ */
+export async function prepareSentinel(node: ServerNode, leader: NodeId): Promise<string> {
+  const old = await readFile(join(node.dir, 'sentinel.conf'), 'utf8').catch(() => '');
+  const epochs = old.match(/^sentinel (?:current|config|leader)-epoch .*$/gm) ?? [];
+  const setting = node.readSetting();
+  const { quorum } = listSentinelSettings(setting);
+  const at = (id: NodeId, service: string) => ['127.0.0.1', setting.hubs[id]![service]!];
+  const master = setting.members.includes(leader) ? leader : node.id;
+  const but = (id: NodeId): readonly NodeId[] => setting.members.filter((member) => member !== id);
+  const lines = [
+    ['myid', nameSentinel(node.id)],
+    ['announce-ip', '127.0.0.1'],
+    ['announce-port', setting.hubs[node.id]!['sentinel']!],
+    ['monitor', masterName, ...at(master, 'server'), quorum],
+    ['auth-pass', masterName, node.endpoint.password!],
+    ['parallel-syncs', masterName, 64],
+    ...but(master).map((id) => ['known-replica', masterName, ...at(id, 'server')]),
+    ...but(node.id).map((id) => ['known-sentinel', masterName, ...at(id, 'sentinel'), nameSentinel(id)]),
+  ];
+  return await writeRedisConfig(node, 'sentinel.conf', [
+    ['port', node.ports['sentinel']!],
+    ...lines.map((words) => ['sentinel', ...words]),
+    ...epochs.map((line) => line.split(' ')),
+  ]);
+}
+
+function nameSentinel(node: NodeId): string {
+  return createHash('sha1').update(node).digest('hex');
+}
+
+/** The supervisor's connection to the Sentinel of one node. */
+export class SentinelControl {
+  readonly #view: ServerView;
+  readonly #line: RedisLine;
+  readonly #server: RedisLine;
+  #checkDueMs = 0;
+
+  constructor(view: ServerView, server: RedisLine) {
+    this.#view = view;
+    this.#server = server;
+    this.#line = new RedisLine({ ...view.endpoint, port: view.ports['sentinel']! });
+  }
+
+  /** `configure` shortens the timeouts only after this, so that a slow start of a cluster is no reason for a failover. */
+  async awaitStart({ signal, source, reaches }: ServerNode): Promise<void> {
+    for (const lastMs = performance.now() + startMs; ; await wait(15, undefined, { signal })) {
+      if ((await this.#line.connect().catch(() => null)) !== null) break;
+      if (performance.now() > lastMs) throw new Error('its Sentinel does not answer');
+    }
+    const endMs = performance.now() + handoverMs;
+    const expectsMaster = (): boolean => source !== null && reaches(source) && performance.now() < endMs;
+    while (expectsMaster() && (await this.#readMaster()).get('runid') === '')
+      await wait(15, undefined, { signal });
+  }
+
+  async configure(): Promise<void> {
+    const setting = this.#view.readSetting();
+    const words = Object.entries(listSentinelSettings(setting)).flat().map(String);
+    await this.#line.call(['SENTINEL', 'SET', masterName, ...words]);
+  }
+
+  /**
+   * A Sentinel counts removed nodes for its majority until it is reset. It then learns the replicas from the master
+   * again, so the reset waits for a master that answers. Never rejects.
+   */
+  async forgetRemoved(): Promise<void> {
+    if (performance.now() < this.#checkDueMs) return;
+    this.#checkDueMs = Infinity;
+    const master = await this.#readMaster().catch(() => null);
+    const hasMore = Number(master?.get('num-other-sentinels')) >= this.#view.readSetting().members.length;
+    if (hasMore && master?.get('flags') === 'master')
+      await this.#line.call(['SENTINEL', 'RESET', masterName]).catch(() => {});
+    this.#checkDueMs = performance.now() + 1000;
+  }
+
+  /** After a reset, a Sentinel knows no replica until the master has named them. It could not fail over before that. */
+  async knowsMembers(running: number): Promise<boolean> {
+    const master = await this.#readMaster();
+    const [sentinels, replicas] = [
+      Number(master.get('num-other-sentinels')),
+      Number(master.get('num-slaves')),
+    ];
+    return (
+      Math.min(sentinels, replicas) >= running - 1 && sentinels < this.#view.readSetting().members.length
+    );
+  }
+
+  async elect(to: NodeId | null): Promise<void> {
+    if (to !== null)
+      throw new ReplabError('unsupported', {
+        detail: 'Sentinels choose the next leader themselves',
+        advice: 'Name no node. To choose the leader yourself, start a cluster without `--failover sentinel`.',
+      });
+    const info = parseRedisInfo(await this.#server.call(['INFO', 'replication']));
+    await (isRedisMaster(info) ? this.#handOver(info.get('connected_slaves')!) : this.#failOver());
+  }
+
+  /**
+   * By itself, a Sentinel lets a living master take writes for about ten more seconds, and these are lost. So the master
+   * refuses writes first. CLIENT PAUSE would also hold the messages of the Sentinels, which would regard it as dead.
+   */
+  async #handOver(replicas: string): Promise<void> {
+    const own = String(this.#view.readSetting().hubs[this.#view.id]!['server']);
+    const caller = await RedisConnection.open(this.#view.endpoint, AbortSignal.timeout(handoverMs));
+    try {
+      const refuseWrites = ['CONFIG', 'SET', 'min-replicas-to-write', '9999'];
+      // WAIT covers the offset of the connection's last write, and PUBLISH counts as one.
+      const copies = await caller.call(
+        refuseWrites,
+        ['PUBLISH', 'replab', ''],
+        ['WAIT', replicas, String(handoverMs)],
+      );
+      if (Number(readScalar(copies)) < Number(replicas))
+        throw new Error('A follower does not receive the rest of the log, and the Sentinels might choose it');
+      await this.#failOver();
+      for (const endMs = performance.now() + handoverMs; performance.now() < endMs; await wait(15)) {
+        const address = await this.#line.call(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', masterName]);
+        const port = readScalar(listItems(address)[1])!;
+        if (port !== own) return void (await caller.call(['REPLICAOF', '127.0.0.1', port]));
+      }
+    } finally {
+      caller.close();
+      await this.#server.call(['CONFIG', 'SET', ...listLiveRedisSettings(this.#view.readSetting()).flat()]);
+    }
+  }
+
+  /** A Sentinel that has just started, or has just seen a new master, needs a moment to know the replicas. */
+  async #failOver(): Promise<void> {
+    for (const endMs = performance.now() + handoverMs; ; await wait(100)) {
+      const [reply] = await (await this.#line.connect()).send(['SENTINEL', 'FAILOVER', masterName]);
+      if (reply!.kind !== 'error' || reply!.text.startsWith('INPROG')) return;
+      if (performance.now() < endMs) continue;
+      throw new ReplabError('no-follower', {
+        because: `the Sentinel of ${this.#view.id} answers ${reply!.text}`,
+      });
+    }
+  }
+
+  close(): void {
+    this.#line.close();
+  }
+
+  async #readMaster(): Promise<ReadonlyMap<string, string>> {
+    return readFields(await this.#line.call(['SENTINEL', 'MASTER', masterName]));
+  }
+}
+
+function readFields(reply: RespValue): ReadonlyMap<string, string> {
+  const words = listItems(reply).map((item) => readScalar(item) ?? '');
+  return new Map(words.flatMap((word, i) => (i % 2 === 0 ? [[word, words[i + 1]!] as const] : [])));
+}

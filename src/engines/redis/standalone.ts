@@ -1,0 +1,35 @@
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { formatServerAddress } from '../../cluster/servers/attached/attachment.ts';
+import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import { RedisConnection } from './connection.ts';
+import { parseRedisInfo } from './info.ts';
+
+const otherModes = new Map([
+  [
+    'sentinel',
+    {
+      what: 'a Sentinel, which has no data',
+      advice:
+        'Name the master and its replicas. The Sentinel lists them with SENTINEL MASTERS and SENTINEL REPLICAS.',
+    },
+  ],
+  [
+    'cluster',
+    {
+      what: 'a node of a Redis Cluster, which replab does not support',
+      advice: 'Name a master and its replicas that run without cluster-enabled.',
+    },
+  ],
+]);
+
+export async function requireStandalone(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
+  // Both other modes refuse SELECT.
+  const connection = await RedisConnection.open({ ...endpoint, database: null }, signal);
+  signal.addEventListener('abort', () => connection.close());
+  const info = parseRedisInfo(await connection.call(['INFO', 'server']).finally(() => connection.close()));
+  // The second name is that of Valkey.
+  const other = otherModes.get(info.get('redis_mode') ?? info.get('server_mode') ?? '');
+  if (other === undefined) return;
+  const detail = `The server at ${formatServerAddress(endpoint)} is ${other.what}`;
+  throw new ReplabError('attach-failed', { detail, advice: other.advice });
+}

@@ -1,0 +1,7 @@
+export {
+  inspectDiscarded,
+  inspectLog,
+  inspectRows,
+  type InspectedLog,
+  type InspectedRows,
+} from '../../node/store/inspect-disk.ts';

@@ -1,0 +1,1 @@
+export { findOlderFiles, migrateFile } from '../../node/store/migrations/migrate.ts';

@@ -1,0 +1,42 @@
+import { spawn } from 'node:child_process';
+import { closeSync, fstatSync, openSync } from 'node:fs';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { identify, markVariable } from '../../cluster/control/process-identity.ts';
+import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts';
+import type { Engine } from '../../cluster/servers/node-runner.ts';
+import { entryFile } from '../../cluster/control/entries.ts';
+import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
+import { nodeFlags } from './node-flags.ts';
+import { ReplabProcess } from './process.ts';
+
+/** The built-in nodes: each is a Node.js process, connected to the supervisor by its IPC channel. */
+export const replabEngine: Engine = {
+  // Fifty nodes at once on two cores take several seconds.
+  bootMs: 30_000,
+  disk: { copy: copyDisk, sync: syncDisk, loseUnsynced },
+  start({ node, logFile, mark, onEvent, onShutDown }) {
+    const log = openSync(logFile, 'a', 0o600);
+    try {
+      const logStart = fstatSync(log).size;
+      const wrapper = parentDeathCommand() ?? [];
+      const [command, ...args] = [...wrapper, process.execPath, ...nodeFlags, entryFile('node')] as const;
+      // Not execa, which is made for commands with a result. A node has an IPC channel instead.
+      const child = spawn(command, args, {
+        stdio: ['ignore', log, log, 'ipc'],
+        env: { ...process.env, [markVariable]: mark },
+        // JSON is cheaper here than the structured clone of `advanced`, and enough for these messages.
+        serialization: 'json',
+      });
+      // Without a listener, a program that cannot be run would end the supervisor. `pid` is checked below.
+      child.on('error', () => {});
+      const identity = child.pid === undefined ? null : identify(child.pid);
+      if (identity === null) {
+        child.kill('SIGKILL');
+        throw new ReplabError('node-failed', { node, detail: `${command} could not be started` });
+      }
+      return new ReplabProcess(child, identity, { logFile, logStart, onEvent, onShutDown });
+    } finally {
+      closeSync(log);
+    }
+  },
+};

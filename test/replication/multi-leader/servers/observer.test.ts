@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest';
+import { MeshObserver } from '../../../../src/replication/multi-leader/servers/observer.ts';
+import type { MeshRules } from '../../../../src/replication/multi-leader/servers/round.ts';
+import type { MeshStatus } from '../../../../src/replication/multi-leader/servers/status.ts';
+import type { ShardReport } from '../../../../src/replication/observer.ts';
+
+const members = ['n1', 'n2', 'n3'];
+
+/** The positions of a server by origin, its digest, and the source at which it has halted. */
+type Server = readonly [positions: readonly number[], digest: string | null, haltedAt?: string];
+
+function describeServer(id: string, [positions, digest, haltedAt]: Server): MeshStatus {
+  const others = members.filter((member) => member !== id);
+  return {
+    written: positions[members.indexOf(id)]!,
+    applied: Object.fromEntries(others.map((other) => [other, positions[members.indexOf(other)]!])),
+    sources: others.map((node) => ({
+      node,
+      isHeard: true,
+      halt: node === haltedAt ? 'duplicate key' : null,
+    })),
+    conflicts: null,
+    digest,
+    keys: 0,
+    suspects: [],
+    stopped: null,
+    pending: 0,
+  };
+}
+
+function judge(
+  servers: readonly (Server | null)[],
+  topology = 'all-to-all',
+  rules?: Partial<MeshRules>,
+): ShardReport {
+  const cluster = { shards: 1, options: { topology }, replaced: [] };
+  const nodes = servers.map((server, i) => ({
+    id: members[i]!,
+    disk: i + 1,
+    state: server === null ? ('killed' as const) : ('running' as const),
+    replicas: server && [describeServer(members[i]!, server)],
+    isAudited: true,
+  }));
+  return new MeshObserver(cluster, { unit: 'transaction', ...rules }).report(nodes).shards[0]!;
+}
+
+const all = [2, 1, 1];
+
+test.each<[string, string, ...(Server | null)[]]>([
+  ['equal', 'the same positions and digests', [all, 'a'], [all, 'a'], [all, 'a']],
+  ['diverged', 'the same positions and another digest', [all, 'a'], [all, 'a'], [all, 'b']],
+  ['diverged', 'that while a node is down', [all, 'a'], [all, 'b'], null],
+  ['behind', 'a write that has not arrived', [all, 'a'], [[1, 1, 1], 'b'], [all, 'a']],
+  ['behind', 'that with equal digests', [all, 'a'], [[1, 1, 1], 'a'], [all, 'a']],
+  ['behind', 'an origin that wrote after its probe', [[1, 1, 1], 'b'], [all, 'a'], [all, 'a']],
+  ['unknown', 'a missing digest', [all, 'a'], [all, null], [all, 'b']],
+  ['unknown', 'a node that is down', [all, 'a'], [all, 'a'], null],
+])('the contents are %s with %s', (contents, _, ...servers) => {
+  expect(judge(servers).contents).toBe(contents);
+});
+
+test('the writes of a dead origin count as lag only if other nodes pass them on', () => {
+  const servers = [[[2, 1, 5], 'a'], [all, 'b'], null] as const;
+  expect(judge(servers).replicas['n2']!.behind).toBe(4);
+  const { replicas, difference } = judge(servers, 'all-to-all', { sendsOnlyOwn: true });
+  expect(replicas['n2']!.behind).toBe(0);
+  expect(difference).toBe('n1 and n2 differ, and not all nodes have the same writes of n3');
+});
+
+test('a halt and a broken ring each name their remedy', () => {
+  const { findings } = judge([[all, 'a'], [[1, 1, 1], 'b', 'n1'], null], 'circular');
+  expect(findings.map(({ text, next }) => [text, next])).toEqual([
+    ['halted at a transaction from n1: duplicate key', 'skip n2'],
+    ['the topology has no path from n2 to n1', 'topology'],
+  ]);
+});
