@@ -27,14 +27,14 @@ const entryPoints: Readonly<Record<string, string>> = {
   library: 'src/app/library/index.ts',
   sim: 'src/verify/sim/worker.ts',
   check: 'src/app/commands/shared/check-worker.ts',
-  reaper: 'src/cluster/supervisor/reaper.ts',
+  reaper: 'src/app/processes/reaper.ts',
 };
 
 /** These start with each cluster or load, or while a node waits, and use most of their code. */
 const processes: readonly Precompiled[] = [
-  { name: 'supervisor', source: 'src/cluster/supervisor/main.ts' },
+  { name: 'supervisor', source: 'src/app/processes/supervisor.ts' },
   { name: 'proxy', source: 'src/cluster/proxy/worker.ts' },
-  { name: 'load', source: 'src/cluster/load/main.ts' },
+  { name: 'load', source: 'src/app/processes/load.ts' },
   { name: 'node', source: 'src/node/process/main.ts', flags: nodeFlags },
   { name: 'sql-trial', source: 'src/node/store/time-limit/main.ts' },
 ];

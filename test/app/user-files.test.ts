@@ -14,7 +14,7 @@ import { blocksOf, type Lab } from '../../src/app/lab/lab.ts';
 import { readLab } from '../../src/app/lab/read-lab.ts';
 import { skeleton } from '../../src/app/lab/skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles, warnOfUnreadAnswers } from '../../src/app/lab/skipped.ts';
-import { loadSinkRule } from '../../src/cluster/client/single-leader/sink/rule.ts';
+import { loadSinkRule } from '../../src/modes/single-leader/sink/rule.ts';
 import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
 import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors/errors.ts';
 import { readRecordedEvents } from '../../src/cluster/recording/read-events.ts';

@@ -1,4 +1,4 @@
-import { withRegions } from '../../src/cluster/client/multi-leader/view.ts';
+import { withRegions } from '../../src/modes/multi-leader/client/view.ts';
 import { valueIn } from '../../src/cluster/client/speech.ts';
 import { topologyKinds } from '../../src/replication/multi-leader/topology.ts';
 import { isNodeId } from '../../src/replication/node-id.ts';

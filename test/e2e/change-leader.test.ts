@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
 import { cluster, reusedCluster } from './replab.ts';
 
 const reused = reusedCluster();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { openResp } from '../../src/cluster/servers/resp-connection.ts';
 import { readRecord } from '../../src/cluster/control/cluster-record.ts';
 import type { LoadReport } from '../../src/cluster/load/report.ts';
-import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
 import { until } from '../support/until.ts';
 import { cluster, type Shell } from './replab.ts';
 

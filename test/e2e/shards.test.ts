@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
 import { snapshotShape } from '../../src/model/snapshot-shape.ts';
 import { misfitsOf } from '../support/misfits.ts';
 import { cluster } from './replab.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { SingleLeaderSnapshot } from '../../src/model/single-leader/snapshot.ts';
-import { withLeaders } from '../../src/cluster/client/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
+import { withLeaders } from '../../src/modes/single-leader/client/snapshot.ts';
 import type { ControlClient } from '../../src/cluster/control/client.ts';
 import { markOf, readRecord, type ClusterRecord } from '../../src/cluster/control/cluster-record.ts';
 import {

@@ -1,4 +1,8 @@
-import type { LogReplicaView, Nullable, SingleLeaderSnapshot } from '../../model/single-leader/snapshot.ts';
+import type {
+  LogReplicaView,
+  Nullable,
+  SingleLeaderSnapshot,
+} from '../../modes/single-leader/client/view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { Layout } from '../../replication/layout.ts';
 import type { HintTotals, LeaderlessReplicaReport } from '../../replication/leaderless/observer.ts';

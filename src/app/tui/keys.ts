@@ -1,4 +1,4 @@
-import { hasOneWriter } from '../../cluster/client/modes.ts';
+import { hasOneWriter } from '../../cluster/client/client-rules.ts';
 import { viewNames, type ViewName } from '../commands/status/watch.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, selectedView, visibleNodes } from './selection.ts';

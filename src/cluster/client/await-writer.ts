@@ -1,7 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { clientRules } from './modes.ts';
+import { clientRules } from './client-rules.ts';
 
 const firstPauseMs = 25;
 const longestPauseMs = 200;

@@ -13,9 +13,9 @@ import {
   type ConditionRow,
   type Missing,
 } from './condition.ts';
-import { leaderlessConditions } from './leaderless/conditions.ts';
-import { clientRules } from './modes.ts';
-import { leaderConditions } from './single-leader/conditions.ts';
+import { leaderlessConditions } from '../../modes/leaderless/client/conditions.ts';
+import { clientRules } from './client-rules.ts';
+import { leaderConditions } from '../../modes/single-leader/client/conditions.ts';
 
 /** The conditions that `wait` knows. */
 export const conditions = {

@@ -6,7 +6,7 @@ import type { Position } from '../../replication/position.ts';
 import { diffServers } from './servers/diff-servers.ts';
 import { isOnRealEngine, type EngineCluster, type Patience } from './servers/drivers.ts';
 import type { ListedConflict } from './listed-conflict.ts';
-import { clientRules } from './modes.ts';
+import { clientRules } from './client-rules.ts';
 
 /** The differences between the nodes of one shard. */
 export interface ClusterDiff {

@@ -7,8 +7,12 @@ import type { Facts } from '../control/message.ts';
 import { errorsWithoutWriter } from '../control/errors/single-leader-errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { isDown } from './cluster-view.ts';
-import { clientRules } from './modes.ts';
-import { findElectionTrouble, findVoterTrouble, offerFailover } from './single-leader/election-trouble.ts';
+import { clientRules } from './client-rules.ts';
+import {
+  findElectionTrouble,
+  findVoterTrouble,
+  offerFailover,
+} from '../../modes/single-leader/client/election-trouble.ts';
 import { diskTrouble, findingTrouble, troubleOf, type Trouble } from './trouble.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { isOnRealEngine } from './servers/drivers.ts';
-import { clientRules } from './modes.ts';
+import { clientRules } from './client-rules.ts';
 import { openNodeReader, type ReaderOf } from '../../engines/replab/node-reader.ts';
 
 /**

@@ -3,7 +3,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
 import { findModeOf } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { clientRules, type ClientRules, type Losses } from './modes.ts';
+import { clientRules, type ClientRules, type Losses } from './client-rules.ts';
 
 /** The rules that the mode of a cluster has for its clients. */
 export interface ModeRules extends ClientRules {

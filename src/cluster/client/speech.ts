@@ -12,7 +12,7 @@ import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import type { Unanswered } from '../servers/unanswered.ts';
-import { writerUnknown } from './single-leader/refusals.ts';
+import { writerUnknown } from '../../modes/single-leader/client/refusals.ts';
 
 /**
  * The contract for talking to one node. Each engine has its own implementation, which translates operations to the

@@ -7,7 +7,7 @@ import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { hasOneWriter } from './modes.ts';
+import { hasOneWriter } from './client-rules.ts';
 
 /** The result of a transaction, in the form that scripts and expectations use. */
 export interface SqlAnswer extends Omit<SqlResult, 'kind'> {

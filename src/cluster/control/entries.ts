@@ -2,9 +2,9 @@ import { fileURLToPath } from 'node:url';
 
 const sources = {
   node: '../../node/process/main.ts',
-  supervisor: '../supervisor/main.ts',
-  reaper: '../supervisor/reaper.ts',
-  load: '../load/main.ts',
+  supervisor: '../../app/processes/supervisor.ts',
+  reaper: '../../app/processes/reaper.ts',
+  load: '../../app/processes/load.ts',
 } as const;
 
 /** The file that a process of replab starts with: in the bundle, or in the source, which Node runs directly. */

@@ -20,7 +20,7 @@ import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
 import { type Pace, createPace } from './pace.ts';
 import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } from './report.ts';
 import { happenedSince, setupOf } from './setup.ts';
-import { loadRules, type WriteWatch } from './modes.ts';
+import { loadRules, type WriteWatch } from './load-rules.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
 import { ownKeyPrefix } from '../servers/attached/attachment.ts';
 

@@ -5,18 +5,18 @@ import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultControl } from './fault-control.ts';
-import { createLeaderlessOperator } from './leaderless/operator.ts';
-import { createMeshOperator } from './multi-leader/engines/operator.ts';
-import { createRegionOperator } from './multi-leader/operator.ts';
+import { createLeaderlessOperator } from '../../modes/leaderless/operator/operator.ts';
+import { createMeshOperator } from '../../modes/multi-leader/servers/operator.ts';
+import { createRegionOperator } from '../../modes/multi-leader/operator/operator.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import type { Roster } from './roster.ts';
 import type { Round, Sampler } from './sampler.ts';
-import { createLeadership } from './single-leader/leadership.ts';
+import { createLeadership } from '../../modes/single-leader/operator/leadership.ts';
 import type { Observer } from '../../replication/observer.ts';
 import { builtInEngine } from '../../engines/engines.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
-import { createServerOperator } from './single-leader/engines/operator.ts';
+import { createServerOperator } from '../../modes/single-leader/servers/operator.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {

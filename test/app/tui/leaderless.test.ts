@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { compareVersions } from '../../../src/cluster/client/leaderless/compare-versions.ts';
+import { compareVersions } from '../../../src/modes/leaderless/client/compare-versions.ts';
 import { noRepairCounts } from '../../../src/replication/repair-counts.ts';
 import { buildSnapshot } from '../../../src/cluster/supervisor/snapshot.ts';
 import { plainPainter } from '../../../src/app/tui/line.ts';

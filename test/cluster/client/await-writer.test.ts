@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { awaitWriter } from '../../../src/cluster/client/await-writer.ts';
-import { errorsDuringElection } from '../../../src/cluster/client/single-leader/elections.ts';
+import { errorsDuringElection } from '../../../src/modes/single-leader/client/elections.ts';
 import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { clusterAt } from './cluster-at.ts';

@@ -1,10 +1,10 @@
-import { withLeaders } from '../../../src/cluster/client/single-leader/snapshot.ts';
+import { withLeaders } from '../../../src/modes/single-leader/client/snapshot.ts';
 import {
   buildSnapshot,
   type NodeObservation,
   type Observations,
 } from '../../../src/cluster/supervisor/snapshot.ts';
-import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { LogReplicaView, SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
+import type { LogReplicaView, SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import { shardOf } from '../../../src/replication/shard.ts';
 import { until } from '../../support/until.ts';
 import { specOf } from './specs.ts';

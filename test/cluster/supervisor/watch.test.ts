@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { SingleLeaderNode } from '../../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderNode } from '../../../src/modes/single-leader/client/view.ts';
 import type { LinkView, Snapshot } from '../../../src/model/snapshot.ts';
 import { attach } from '../../../src/cluster/control/attach.ts';
 import { takeDownCluster } from '../../../src/cluster/control/take-down.ts';

@@ -1,5 +1,5 @@
 import { openResp } from '../../../src/cluster/servers/resp-connection.ts';
-import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import type { nodeErrors } from '../../../src/cluster/control/errors/node-errors.ts';
 import type { leaderErrors } from '../../../src/cluster/control/errors/single-leader-errors.ts';
 import type { User } from './user.ts';

@@ -4,7 +4,7 @@ import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.
 import { keepAdminConnection, mariaAdmin, MariaConnection } from '../../../src/engines/mariadb/connection.ts';
 import { mariadbEngine } from '../../../src/engines/mariadb/mariadb.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
-import type { SingleLeaderSnapshot } from '../../../src/model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
 import { atEnd, until } from '../../support/until.ts';
 import { cluster, type Shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';

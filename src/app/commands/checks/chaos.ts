@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { builtInEngine } from '../../../engines/engines.ts';

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { readPlaces } from '../../../cluster/client/mode-rules.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
 import type { LoadReport, Side } from '../../../cluster/load/report.ts';
 import { count } from '../../../lib/text.ts';

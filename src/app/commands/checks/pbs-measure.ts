@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { PairMeter, type MeasuredPair } from '../../../cluster/load/leaderless/measure-pairs.ts';
+import { PairMeter, type MeasuredPair } from '../../../modes/leaderless/client/measure-pairs.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 import type { PairFigures, PbsPreset, QuorumSizes } from '../../../model/pbs.ts';
 import type { Context } from '../command.ts';

@@ -1,7 +1,7 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../cluster/client/conditions.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
 import { nodeMissing, waitFor } from '../../../cluster/client/wait-for.ts';

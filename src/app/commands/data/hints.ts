@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { readPlacement, readReplicaReport } from '../../../cluster/client/leaderless/view.ts';
+import { readPlacement, readReplicaReport } from '../../../modes/leaderless/client/view.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';

@@ -1,7 +1,7 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { leaderless } from '../../../replication/leaderless/mode.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
-import { readPlacement } from '../../../cluster/client/leaderless/view.ts';
+import { readPlacement } from '../../../modes/leaderless/client/view.ts';
 import { defineCommand } from '../command.ts';
 import { checkWord } from './values.ts';
 import { opening } from '../shared/opening.ts';

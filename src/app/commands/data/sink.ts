@@ -1,4 +1,4 @@
-import { sinkStores } from '../../../cluster/client/single-leader/sink/stores.ts';
+import { sinkStores } from '../../../modes/single-leader/sink/stores.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { describeRepeatedField } from '../../../lib/repeated-fields.ts';

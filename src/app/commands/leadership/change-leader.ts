@@ -1,9 +1,9 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { clientRules, hasOneWriter } from '../../../cluster/client/modes.ts';
+import { clientRules, hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { findMissingMajority } from '../../../cluster/client/single-leader/election-trouble.ts';
-import { listLost } from '../../../cluster/client/single-leader/losses.ts';
+import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
+import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';

@@ -7,7 +7,7 @@ import {
   readRegionSettings,
   withOwnLeaders,
   withRegions,
-} from '../../../cluster/client/multi-leader/view.ts';
+} from '../../../modes/multi-leader/client/view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';

@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import { withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { builtInEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';

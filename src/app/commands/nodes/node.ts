@@ -1,9 +1,9 @@
 import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { awaitJoin, readCopies, type CopyReport } from '../../../cluster/client/single-leader/join.ts';
+import { awaitJoin, readCopies, type CopyReport } from '../../../modes/single-leader/client/join.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { parseRate } from '../../../faults/measures.ts';
 import { formatDuration } from '../../../lib/duration.ts';

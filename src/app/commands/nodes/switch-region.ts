@@ -1,5 +1,5 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
-import { readHave, withOwnLeaders } from '../../../cluster/client/multi-leader/view.ts';
+import { readHave, withOwnLeaders } from '../../../modes/multi-leader/client/view.ts';
 import { count } from '../../../lib/text.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';

@@ -1,4 +1,4 @@
-import { regionOfNode, type RegionsSnapshot } from '../../../cluster/client/multi-leader/view.ts';
+import { regionOfNode, type RegionsSnapshot } from '../../../modes/multi-leader/client/view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';

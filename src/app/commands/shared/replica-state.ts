@@ -1,4 +1,4 @@
-import { hasOneWriter, clientRules } from '../../../cluster/client/modes.ts';
+import { hasOneWriter, clientRules } from '../../../cluster/client/client-rules.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 
 /**

@@ -10,7 +10,7 @@ import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { parseShards } from '../../../replication/token.ts';
 import { formatPosition } from '../../../replication/position.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { files, guaranteesToComplete, identityWords } from './completes.ts';
 import type { Context } from '../command.ts';

@@ -1,9 +1,9 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
-import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/view.ts';
-import { listConflicts } from '../../../cluster/client/multi-leader/list-conflicts.ts';
-import { readClusterRows } from '../../../cluster/client/multi-leader/read-rows.ts';
-import { readRegionSettings, withRegions } from '../../../cluster/client/multi-leader/view.ts';
+import type { MeshSnapshot } from '../../../modes/multi-leader/servers/view.ts';
+import { listConflicts } from '../../../modes/multi-leader/client/list-conflicts.ts';
+import { readClusterRows } from '../../../modes/multi-leader/client/read-rows.ts';
+import { readRegionSettings, withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { builtInEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';

@@ -1,4 +1,4 @@
-import type { MeshSnapshot } from '../../../cluster/client/multi-leader/engines/view.ts';
+import type { MeshSnapshot } from '../../../modes/multi-leader/servers/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { findRealEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';

@@ -2,12 +2,12 @@ import { type ClusterConnection, openCluster } from '../../../cluster/client/clu
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { chooseLog } from '../../../cluster/client/single-leader/choose-log.ts';
-import { followLog, listLog } from '../../../cluster/client/single-leader/log-follower.ts';
-import { withLeaders } from '../../../cluster/client/single-leader/snapshot.ts';
+import { chooseLog } from '../../../modes/single-leader/client/choose-log.ts';
+import { followLog, listLog } from '../../../modes/single-leader/client/log-follower.ts';
+import { withLeaders } from '../../../modes/single-leader/client/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
-import { type SingleLeaderSnapshot, hasSingleLeader } from '../../../model/single-leader/snapshot.ts';
+import { type SingleLeaderSnapshot, hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { type CommandResult, defineCommand, type Context } from '../command.ts';

@@ -1,6 +1,6 @@
 import { withCluster } from '../../../cluster/client/cluster-connection.ts';
 import { defineCommand } from '../command.ts';
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { explainDivergence } from './diff-text.ts';
 import { opening } from '../shared/opening.ts';

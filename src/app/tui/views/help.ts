@@ -1,6 +1,6 @@
 import type { EngineAndMode } from '../../../engines/engines.ts';
 import { fold } from '../../../lib/fold.ts';
-import { hasOneWriter } from '../../../cluster/client/modes.ts';
+import { hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { keyGroups } from '../keys.ts';

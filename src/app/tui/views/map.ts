@@ -1,4 +1,4 @@
-import { clientRules } from '../../../cluster/client/modes.ts';
+import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { Canvas, centred } from '../canvas.ts';
 import { beside, type Line, type Paint, type Span } from '../line.ts';

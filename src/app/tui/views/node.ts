@@ -4,7 +4,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs } from '../history.ts';
 import { safe, type Line, type Span } from '../line.ts';
-import { hasOneWriter } from '../../../cluster/client/modes.ts';
+import { hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { shownReplicaOf } from '../../commands/shared/replica-columns.ts';
 import { cellOf, roleOf, shortBytes, sinceUp, wireOf } from '../node-words.ts';
 import type { Scene } from '../scene.ts';

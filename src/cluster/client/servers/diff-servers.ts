@@ -4,7 +4,7 @@ import { readRecord } from '../../control/cluster-record.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Driver, EngineContents } from '../../servers/driver.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
-import { clientRules, hasOneWriter } from '../modes.ts';
+import { clientRules, hasOneWriter } from '../client-rules.ts';
 import { explainUnread } from '../exchange-errors.ts';
 import { compareContents } from './compare-contents.ts';
 import { askDirectly, findPatience, type EngineCluster, type Patience } from './drivers.ts';

@@ -7,7 +7,7 @@ import { findModeOf, findRealEngine } from '../../../engines/engines.ts';
 import type { Driver, DriverOutcome } from '../../servers/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
-import { clientRules } from '../modes.ts';
+import { clientRules } from '../client-rules.ts';
 import type { ClientOp, Exchange, RequestParts, Speech } from '../speech.ts';
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/server-error.ts';

@@ -1,6 +1,6 @@
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
-import { clientRules } from '../modes.ts';
+import { clientRules } from '../client-rules.ts';
 
 /** The guarantees that a session can have (Terry et al., 1994). */
 export const guarantees = {

@@ -6,7 +6,7 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { byDistance, byPreference } from '../cluster-view.ts';
-import { hasOneWriter, clientRules, type ClientRules } from '../modes.ts';
+import { hasOneWriter, clientRules, type ClientRules } from '../client-rules.ts';
 import { observedRoles, selectNode } from '../selectors.ts';
 import type { TokenCluster } from './token.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { clientRules } from '../../../../cluster/client/modes.ts';
+import { clientRules } from '../../../../cluster/client/client-rules.ts';
 import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { findModeOf } from '../../../../engines/engines.ts';
 import type { ChaosStep } from '../../../../faults/chaos-plan.ts';

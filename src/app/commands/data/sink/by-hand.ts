@@ -4,10 +4,10 @@ import {
   parseDocument,
   StoreTransaction,
   type SinkDocument,
-} from '../../../../cluster/client/single-leader/sink/store-transaction.ts';
-import type { PlacedDocument } from '../../../../cluster/client/single-leader/sink/rule.ts';
-import { type DocumentKey, type SinkStore } from '../../../../cluster/client/single-leader/sink/store.ts';
-import { openSinkStore } from '../../../../cluster/client/single-leader/sink/stores.ts';
+} from '../../../../modes/single-leader/sink/store-transaction.ts';
+import type { PlacedDocument } from '../../../../modes/single-leader/sink/rule.ts';
+import { type DocumentKey, type SinkStore } from '../../../../modes/single-leader/sink/store.ts';
+import { openSinkStore } from '../../../../modes/single-leader/sink/stores.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../../cluster/control/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';

@@ -1,5 +1,5 @@
-import type { SinkStep } from '../../../../cluster/client/single-leader/sink/apply.ts';
-import type { PlacedDocument } from '../../../../cluster/client/single-leader/sink/rule.ts';
+import type { SinkStep } from '../../../../modes/single-leader/sink/apply.ts';
+import type { PlacedDocument } from '../../../../modes/single-leader/sink/rule.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count } from '../../../../lib/text.ts';
 import { epochView, positionView, type PositionView } from '../../../../replication/position-view.ts';

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { streamChanges } from '../../../../cluster/client/single-leader/change-stream.ts';
+import { streamChanges } from '../../../../modes/single-leader/client/change-stream.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { count } from '../../../../lib/text.ts';
 import type { NodeId } from '../../../../replication/node-id.ts';

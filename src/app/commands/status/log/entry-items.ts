@@ -1,6 +1,6 @@
-import type { LogItem } from '../../../../cluster/client/single-leader/log-follower.ts';
+import type { LogItem } from '../../../../modes/single-leader/client/log-follower.ts';
 import { count } from '../../../../lib/text.ts';
-import type { SingleLeaderSnapshot } from '../../../../model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../../../modes/single-leader/client/view.ts';
 import { isWriteEntry, showEntry, type Entry } from '../../../../replication/entry.ts';
 import { diskName, nodeOfDisk, parseDisk } from '../../../../replication/node-id.ts';
 import { positionView } from '../../../../replication/position-view.ts';

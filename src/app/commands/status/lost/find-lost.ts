@@ -1,8 +1,8 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { withLeaders } from '../../../../cluster/client/single-leader/snapshot.ts';
+import { withLeaders } from '../../../../modes/single-leader/client/snapshot.ts';
 import type { ClusterEvent } from '../../../../model/event.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
-import type { SingleLeaderSnapshot } from '../../../../model/single-leader/snapshot.ts';
+import type { SingleLeaderSnapshot } from '../../../../modes/single-leader/client/view.ts';
 import { isWriteEntry } from '../../../../replication/entry.ts';
 import {
   comparePositions,

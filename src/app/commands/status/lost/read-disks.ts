@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
 import { openDiskReader, type DiskReader } from '../../../../engines/replab/disk-reader.ts';
-import type { SingleLeaderNode } from '../../../../model/single-leader/snapshot.ts';
+import type { SingleLeaderNode } from '../../../../modes/single-leader/client/view.ts';
 import type { DiskId } from '../../../../replication/node-id.ts';
 import {
   compareEpochs,

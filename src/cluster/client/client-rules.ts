@@ -1,0 +1,138 @@
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { ModeName } from '../../replication/modes.ts';
+import type { NodeId } from '../../replication/node-id.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import type { RefusedCode, WriteOp } from '../../replication/request.ts';
+import type { ErrorCode } from '../control/errors/error-table.ts';
+import { ReplabError } from '../control/errors/errors.ts';
+import type { Facts } from '../control/message.ts';
+import { builtInEngine, type EngineAndMode } from '../../engines/engines.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
+import type { ClientTarget } from './cluster-view.ts';
+import type { ConditionRow } from './condition.ts';
+import type { ConditionName } from './conditions.ts';
+import type { ClusterDiff } from './diff-cluster.ts';
+import type { Answered } from './key-value.ts';
+import { leaderlessClient } from '../../modes/leaderless/client/client-rules.ts';
+import { multiLeaderClient } from '../../modes/multi-leader/client/client-rules.ts';
+import { meshClient } from '../../modes/multi-leader/servers/client-rules.ts';
+import type { Guarantee } from './session/guarantees.ts';
+import { singleLeaderClient } from '../../modes/single-leader/client/client-rules.ts';
+import { leaderServerClient } from '../../modes/single-leader/servers/client-rules.ts';
+import type { WriterSearch } from '../../modes/single-leader/client/find-writer.ts';
+import type { PlaceRules } from './servers/place-rules.ts';
+
+/** The rules for clients that depend on the mode. */
+export interface ClientRules {
+  /** All nodes keep the same log of writes. Only then do positions say what a session has seen, and which writes are lost. */
+  readonly hasCommonLog: boolean;
+  /** For modes whose nodes do not catch up by themselves: true if `repair` ends this difference between them. */
+  needsRepair?(difference: string): boolean;
+  /**
+   * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
+   */
+  readonly writer: WriterRules | null;
+  /** For a real engine whose nodes share one log. */
+  readonly places?: PlaceRules;
+  /** For modes in which each region has one node that takes writes. */
+  readonly regional?: RegionalRules;
+  /** The conditions of `wait` that have another meaning in this mode. */
+  readonly conditions?: Readonly<Record<string, Omit<ConditionRow, 'summary'>>>;
+  /** For modes in which nodes discard writes that other nodes lack. */
+  readonly losses: LossRules | null;
+  /** The condition that is true once nodes that were down or cut off take part again. */
+  readonly back: ConditionName;
+  /** The commands of an operator that `chaos` mixes with its faults. */
+  readonly chaosCommands: readonly string[];
+  /** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
+  diff(snapshot: Snapshot, shard: number): Promise<ClusterDiff>;
+  /** The reason why a cluster with these options cannot give this guarantee to a session, as a clause; null: it can. */
+  whyNotKept(guarantee: Guarantee, options: ModeOptions): string | null;
+  /**
+   * True if the cluster acknowledged the write, but the answer shows that a value which the write did not replace has
+   * won.
+   */
+  isOverruled(spec: ClusterSpec, op: WriteOp, answered: Answered): boolean;
+  /** For modes with siblings: true if a deletion left values that its client has not seen. */
+  leavesValues?(op: WriteOp, answered: Answered): boolean;
+}
+
+export interface WriterRules {
+  /** The word for this node in output. */
+  readonly noun: string;
+  /** Looks for the node that takes the writes if no snapshot shows it. Null: there is none. */
+  find(cluster: ClusterConnection, search: WriterSearch): Promise<ClientTarget | null>;
+  /** The error if no node takes the writes. */
+  missing(facts: Facts): ReplabError;
+  /** For these reasons a node refuses writes that another node may take. */
+  readonly refusals: readonly RefusedCode[];
+  /** Clients get `errors` while another node takes over. They wait for it if that is possible without an operator. */
+  readonly succession: {
+    readonly errors: readonly ErrorCode[];
+    readonly progress: string;
+    isPossible(snapshot: Snapshot): boolean;
+  };
+  /** A warning if the writer has newer data than the answer to a read; else null. */
+  ahead(answered: Answered, snapshot: Snapshot): string | null;
+}
+
+interface RegionalRules {
+  /** For these reasons a node refuses writes that another node may take. */
+  readonly refusals: readonly RefusedCode[];
+  /** Facts about the cause of an error; null leaves that to the general rules. */
+  explain(snapshot: Snapshot, error: ReplabError): Facts | null;
+  /** A warning if this region, or the region of this node, has no leader; else null. */
+  describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
+  /** The nodes of each region. */
+  listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
+  /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */
+  findHomeNodes(snapshot: Snapshot, key: string): readonly NodeId[];
+  /** True if data flow directly from one node to the other. */
+  sendsTo(snapshot: Snapshot, from: NodeId, to: NodeId): boolean;
+  /** True if `node` notices a silence of `from`. */
+  expectsMessages(snapshot: Snapshot, node: NodeId, from: NodeId): boolean;
+}
+
+export interface LossRules {
+  /** Finds the losses since `before`, the snapshot from when a command began. */
+  since(cluster: ClusterConnection, before: Snapshot): Promise<Losses>;
+  /** The command line that lists lost writes with their values. */
+  list(cluster: string): string;
+}
+
+export interface Losses {
+  /** All losses since `up`, as `--json` shows them. Null: nodes of this mode discard nothing. */
+  readonly lost: object | null;
+  /** The losses that the command caused or brought to light; empty when nothing changed. */
+  readonly lines: readonly string[];
+  readonly next: readonly string[];
+}
+
+/** One row for each mode. */
+const modes: Readonly<Record<ModeName, ClientRules>> = {
+  'single-leader': singleLeaderClient,
+  'multi-leader': multiLeaderClient,
+  leaderless: leaderlessClient,
+};
+
+/** The rules that differ on a real engine. */
+const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = {
+  'single-leader': leaderServerClient,
+  'multi-leader': meshClient,
+};
+
+export function clientRules({ engine, mode }: EngineAndMode): ClientRules {
+  const rules = findRules(mode);
+  return engine === builtInEngine ? rules : (onRealEngines[mode as ModeName] ?? rules);
+}
+
+function findRules(mode: string): ClientRules {
+  if (Object.hasOwn(modes, mode)) return modes[mode as ModeName];
+  throw new ReplabError('internal', { message: `there is no mode ${JSON.stringify(mode)}` });
+}
+
+/** One node takes the writes of a shard, and the others follow it. */
+export function hasOneWriter(mode: string): boolean {
+  return findRules(mode).writer !== null;
+}

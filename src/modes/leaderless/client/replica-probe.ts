@@ -1,0 +1,96 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { parseContext } from '../../../replication/context.ts';
+import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
+import { covers, dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
+import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
+import { readPlacement } from './view.ts';
+import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
+import { isDone, type OkAnswer, type Speech } from '../../../cluster/client/speech.ts';
+import type { WriteWatch } from '../../../cluster/load/load-rules.ts';
+import { quantilesOf } from '../../../cluster/load/quantiles.ts';
+
+/** The questions are extra work for the nodes, so only some writes are followed. */
+const sampleEveryMs = 100;
+/** The pause between two questions about a write is this share of its age, which bounds the error of each time. */
+const pauseShare = 0.2;
+const answerMs = 1000;
+
+/** Asks each home of a write until it has the write. The questions bypass the links, and repair nothing. */
+export class ReplicaProbe implements WriteWatch {
+  readonly #snapshot: () => Promise<Snapshot>;
+  readonly #speeches = new Map<string, Speech>();
+  /** Null: the node did not have the write at the end. */
+  readonly #times = new Map<NodeId, (number | null)[]>();
+  readonly #open = new Set<Promise<unknown>>();
+  readonly #ended = Promise.withResolvers<void>();
+  #hasEnded = false;
+  #sampledAtMs = -Infinity;
+
+  constructor(snapshot: () => Promise<Snapshot>) {
+    this.#snapshot = snapshot;
+  }
+
+  onAcknowledged(key: string, { at, holders = [] }: Pick<OkAnswer, 'at' | 'holders'>): void {
+    const atMs = performance.now();
+    if (atMs - this.#sampledAtMs < sampleEveryMs) return;
+    this.#sampledAtMs = atMs;
+    const dot = dotOfPosition(at);
+    // Without a snapshot the cluster is gone, which the load itself reports.
+    const followed = this.#follow(key, dot, atMs, holders)
+      .catch(() => {})
+      .finally(() => this.#open.delete(followed));
+    this.#open.add(followed);
+  }
+
+  async end(): Promise<readonly ReplicaVisibility[]> {
+    this.#hasEnded = true;
+    this.#ended.resolve();
+    await Promise.all(this.#open);
+    for (const speech of this.#speeches.values()) speech.close();
+    return Array.from(this.#times, ([node, times]) => {
+      const seen = times.filter((ms) => ms !== null);
+      const { p50, p99, max } = quantilesOf(seen);
+      return { node, sampled: times.length, unseen: times.length - seen.length, p50, p99, max };
+    }).toSorted((a, b) => compareNodes(a.node, b.node));
+  }
+
+  async #follow(key: string, dot: Dot, atMs: number, holders: readonly NodeId[]): Promise<void> {
+    const findHomes = async (): Promise<readonly NodeId[]> =>
+      readPlacement(await this.#snapshot()).ring.placeKey(key).readers;
+    await Promise.all(
+      (await findHomes()).map(async (node) => {
+        const ms = holders.includes(node) ? 0 : await this.#measure(() => this.#has(node, key, dot), atMs);
+        // A node from which the key has moved away does not miss it.
+        if (ms === null && !(await findHomes()).includes(node)) return;
+        if (!this.#times.has(node)) this.#times.set(node, []);
+        this.#times.get(node)!.push(ms);
+      }),
+    );
+  }
+
+  async #measure(has: () => Promise<boolean>, atMs: number): Promise<number | null> {
+    for (;;) {
+      const isLast = this.#hasEnded;
+      if (await has()) return performance.now() - atMs;
+      if (isLast) return null;
+      const pauseMs = Math.max(2, (performance.now() - atMs) * pauseShare);
+      await Promise.race([wait(pauseMs, null, { ref: false }), this.#ended.promise]);
+    }
+  }
+
+  async #has(node: NodeId, key: string, dot: Dot): Promise<boolean> {
+    const view = (await this.#snapshot()).nodes.find(({ id, state }) => id === node && state === 'running');
+    const address = view?.address.direct ?? null;
+    if (address === null) return false;
+    if (!this.#speeches.has(address)) this.#speeches.set(address, openNodeSpeech(address));
+    const exchange = await this.#speeches
+      .get(address)!
+      .ask({ kind: 'versions', key }, { replicas: [node] }, answerMs);
+    if (exchange.type !== 'answer') {
+      this.#speeches.get(address)?.close();
+      this.#speeches.delete(address);
+    }
+    return isDone(exchange) && covers(parseContext(key, exchange.outcome.context ?? '')?.seen ?? [], dot);
+  }
+}

@@ -1,0 +1,19 @@
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
+import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { KeyMover } from './key-mover.ts';
+import { repairNodes } from './repair.ts';
+
+export function createLeaderlessOperator(dependencies: OperatorDependencies): ClusterOperator {
+  const { spec } = dependencies;
+  return {
+    ...keepConfiguration(dependencies),
+    finishEarlier: () => Promise.resolve(),
+    promote() {
+      const detail = `The mode ${spec.mode} has no leaders: there is nothing to promote`;
+      return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail }));
+    },
+    repair: (nodes, call) => repairNodes(dependencies, nodes, call),
+    members: new KeyMover(dependencies),
+  };
+}

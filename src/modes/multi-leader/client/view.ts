@@ -1,0 +1,59 @@
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { parseActor } from '../../../replication/actor.ts';
+import { firstLayout } from '../../../replication/layout.ts';
+import type {
+  RegionReplicaReport,
+  RegionsReport,
+  RegionTrouble,
+} from '../../../replication/multi-leader/observer/observer.ts';
+import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
+import { multiLeaderSettings, type MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { VersionVector } from '../../../replication/version-vector.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
+
+export type RegionsSnapshot = Snapshot & RegionsReport;
+
+/** Throws `unsupported` for a cluster of another mode. `subject` is what only this mode has, such as `homes`. */
+export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'): RegionsSnapshot {
+  const { cluster, mode } = snapshot;
+  if (mode === 'multi-leader') return snapshot as RegionsSnapshot;
+  throw new ReplabError('unsupported', {
+    cluster,
+    detail: `The mode ${mode} has no ${subject}; this needs the mode multi-leader`,
+    neededMode: 'multi-leader',
+  });
+}
+
+/** Like `withRegions`, for a thing that real engines lack. */
+export function withOwnLeaders(snapshot: Snapshot, subject: string): RegionsSnapshot {
+  const regions = withRegions(snapshot, subject);
+  const real = findRealEngine(snapshot.engine);
+  if (real === null) return regions;
+  throw new ReplabError('unsupported', {
+    cluster: snapshot.cluster,
+    detail: `${real.title} has no ${subject}; only the built-in nodes have them`,
+    advice: 'Start a cluster of those: `replab up -c regions --mode multi-leader`.',
+  });
+}
+
+export function readRegionSettings({ options, nodes }: Snapshot): MultiLeaderSettings {
+  const regions = Object.fromEntries(nodes.map(({ id, region }) => [id, region ?? id]));
+  return multiLeaderSettings(options as ModeOptions, firstLayout(Object.keys(regions), regions));
+}
+
+/** The changes that a node has applied; none if it did not answer. */
+export function readHave(node: NodeView & Partial<Pick<RegionReplicaReport, 'have'>>): VersionVector {
+  return Object.entries(node.have ?? {}).map(([origin, counter]) => [parseActor(origin)!, counter]);
+}
+
+/** False for a node that did not answer. */
+export function hasTrouble({ troubles }: NodeView, ...names: readonly RegionTrouble[]): boolean {
+  return names.some((name) => troubles?.includes(name));
+}
+
+export function regionOfNode(snapshot: Snapshot, node: NodeId): RegionView {
+  return withRegions(snapshot).regions.find(({ nodes }) => nodes.includes(node))!;
+}

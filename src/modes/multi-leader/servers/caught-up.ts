@@ -1,0 +1,27 @@
+import { count } from '../../../lib/text.ts';
+import { measureLack } from '../../../replication/multi-leader/servers/round.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { isDown } from '../../../cluster/client/cluster-view.ts';
+import { chosen, firstMissing, type Condition } from '../../../cluster/client/condition.ts';
+import type { MeshSnapshot } from './view.ts';
+
+/** Each origin adds to the mark once, when it first answers. So the wait can end while writes go on. */
+export function meshCaughtUp(named: readonly NodeId[]): Condition {
+  const marks: Record<NodeId, number> = {};
+  return (snapshot) => {
+    const { nodes, origins, unit } = snapshot as MeshSnapshot;
+    for (const { id, role } of nodes) if (role !== null) marks[id] ??= origins[id] ?? 0;
+    const unseen = nodes.find(({ id, state }) => state === 'running' && marks[id] === undefined);
+    if (unseen !== undefined) return `${unseen.id} does not answer`;
+    if (nodes.every(isDown)) return 'all nodes are down';
+    return firstMissing(chosen(nodes, named), ({ id, state, have, sources }) => {
+      if (have === null) return state === 'running' ? 'does not answer' : `is ${state}`;
+      const lacks = measureLack(id, have, { ...origins, ...marks });
+      if (lacks === 0) return null;
+      const halted = sources?.find(({ halt }) => halt !== null);
+      return halted === undefined
+        ? `lacks ${count(lacks, unit)}`
+        : `has halted at a transaction from ${halted.node}: ${halted.halt}`;
+    });
+  };
+}

@@ -1,0 +1,21 @@
+import type { ClientRules } from '../../../cluster/client/client-rules.ts';
+import { multiLeaderClient } from '../client/client-rules.ts';
+import { regionConditions } from '../client/conditions.ts';
+import { meshCaughtUp } from './caught-up.ts';
+
+const regional = multiLeaderClient.regional!;
+
+/** Database servers that all take writes. The snapshot shows each of them as a region of its own. */
+export const meshClient: ClientRules = {
+  ...multiLeaderClient,
+  conditions: { ...regionConditions, 'caught-up': { create: meshCaughtUp, describe: () => 'caught up' } },
+  isOverruled: () => false,
+  leavesValues: () => false,
+  regional: {
+    ...regional,
+    explain: () => null,
+    describeOutage: () => null,
+    listGroups: ({ nodes }) => nodes.map((node) => [node]),
+    expectsMessages: (snapshot, node, from) => regional.sendsTo(snapshot, from, node),
+  },
+};

@@ -1,0 +1,112 @@
+import { count, someOf } from '../../../lib/text.ts';
+import type { SingleLeaderNode, SingleLeaderSnapshot } from './view.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import type { PositionView } from '../../../replication/position-view.ts';
+import { whyNotServing } from '../../../replication/single-leader/observer/leadership-findings.ts';
+import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
+import {
+  chosen,
+  describeOutdated,
+  firstMissing,
+  inEveryShard,
+  type Condition,
+  type ConditionRow,
+  type Missing,
+} from '../../../cluster/client/condition.ts';
+import { withLeaders } from './snapshot.ts';
+
+/** The conditions that `wait` knows only for clusters with a leader. */
+export const leaderConditions = {
+  'caught-up': {
+    summary:
+      'every node has all entries that the leader had when the wait began; nodes that are down do not count',
+    create: (nodes) => inEveryShard(() => caughtUp(nodes)),
+    describe: () => 'caught up',
+  },
+  leader: {
+    summary:
+      'every shard has a leader, with its majority if it needs one; or the node that you name leads a shard',
+    create: leader,
+    describe: (snapshot) =>
+      someOf(
+        withLeaders(snapshot, 'leader').leaders.flatMap(({ id, epoch, newest }) =>
+          newest ? [`${id} leads epoch ${epoch.text}`] : [],
+        ),
+      ),
+    remedy: ({ cluster, node, shard }) =>
+      node === null
+        ? null
+        : `replab promote -c ${cluster} ${node}${shard === null ? '' : ` --shard ${shard}`}`,
+  },
+  'no-leader': {
+    summary: 'none of the nodes that answer is a leader',
+    create: () => noLeader,
+    remedy: ({ cluster }) => `replab kill -c ${cluster} @leader`,
+  },
+  transactions: {
+    summary: 'every transaction of `sql --hold` has committed or failed',
+    create: (nodes) =>
+      ofLeaders((snapshot) =>
+        firstMissing(chosen(snapshot.nodes, nodes), ({ openTransactions: open }) => {
+          if (open === null) return 'does not answer';
+          return open === 0 ? null : `has ${count(open, 'open transaction')}`;
+        }),
+      ),
+    describe: () => 'no transaction is open',
+  },
+} as const satisfies Record<string, ConditionRow>;
+
+/**
+ * The mark is the leader's last position when the wait began (or when that leader was first seen), so that the wait can
+ * end while writes go on. A log contains the mark if it is at least as long and is no fork of the leader's log.
+ */
+function caughtUp(nodes: readonly NodeId[]): Condition {
+  let mark: { readonly epoch: string; readonly last: PositionView } | null = null;
+  return ofLeaders((snapshot) => {
+    const newest = snapshot.leaders.find((one) => one.newest);
+    const last = snapshot.nodes.find(({ id }) => id === newest?.id)?.received ?? null;
+    if (newest === undefined || last === null) return 'there is no leader to catch up with';
+    if (mark?.epoch !== newest.epoch.text) mark = { epoch: newest.epoch.text, last };
+    const { last: from } = mark;
+    return (
+      describeOutdated(snapshot) ??
+      firstMissing(chosen(snapshot.nodes, nodes), (node) => behindMark(node, from))
+    );
+  });
+}
+
+function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
+  if (node.applied === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
+  if (node.lag.forked === null) return "has a log that replab cannot compare with the leader's";
+  if (node.stopped !== null) return node.stopped;
+  if (node.keptOut === true) return 'stays out with writes that the leader lacks';
+  const joins = describeJoin({ member: node.member!, copy: node.copy }, node.behind);
+  if (joins !== null) return joins;
+  if (node.rewinding === true) return 'waits for the leader, to compare logs';
+  if (node.lag.forked && node.rival !== null) return 'still leads an old epoch, because fencing is off';
+  if (node.lag.forked) return 'has entries that the leader lacks';
+  return node.applied.index >= mark.index
+    ? null
+    : `was at ${node.applied.text}, and the leader at ${mark.text}`;
+}
+
+function leader(nodes: readonly NodeId[]): Condition {
+  const oneLeads = ofLeaders((snapshot) => {
+    const leading = snapshot.leaders.filter(({ newest }) => newest);
+    if (leading.length === 0) return 'there is no leader';
+    const meant = leading.find(({ id }) => nodes.length === 0 || nodes.includes(id));
+    if (meant === undefined)
+      return `${leading.map(({ id }) => id).join(' and ')} leads, and not ${nodes.join(' or ')}`;
+    const why = whyNotServing(snapshot.nodes.find(({ id }) => id === meant.id)!.replicas[meant.shard]!);
+    return why === null ? describeOutdated(snapshot, [meant.id]) : `${meant.id} ${why}`;
+  });
+  return nodes.length === 0 ? inEveryShard(() => oneLeads) : oneLeads;
+}
+
+const noLeader = ofLeaders(({ leaders }) =>
+  leaders.length === 0 ? null : `${leaders.map(({ id }) => id).join(' and ')} leads`,
+);
+
+function ofLeaders(judge: (snapshot: SingleLeaderSnapshot) => Missing): Condition {
+  return (snapshot) => judge(withLeaders(snapshot, 'leader; use `wait converged`'));
+}

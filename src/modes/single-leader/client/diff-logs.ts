@@ -1,0 +1,178 @@
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { Entry } from '../../../replication/entry.ts';
+import {
+  comparePositions,
+  formatPosition,
+  parsePosition,
+  sameEpoch,
+  samePosition,
+  type Position,
+} from '../../../replication/position.ts';
+import { readContents } from './contents.ts';
+import type { ClusterDiff, NodeResult } from '../../../cluster/client/diff-cluster.ts';
+import { diffContents, type LogContents } from './diff-contents.ts';
+import { diffTables } from '../../../cluster/client/diff-tables.ts';
+import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
+import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
+import {
+  catchTrimmed,
+  openNodeReader,
+  readEntries,
+  type NodeReader,
+  type ReaderOf,
+} from '../../../engines/replab/node-reader.ts';
+
+interface Read {
+  readonly view: NodeView;
+  readonly reader: NodeReader;
+  readonly contents: LogContents;
+  /** Null: they changed while they were read. */
+  readonly tables: TableContents | null;
+}
+
+/**
+ * Reads every node past the proxy and compares each with the newest leader. The leader is read last, so that no
+ * follower without a fork is ahead of it. `shard`: the number of the only shard that the snapshot shows.
+ */
+export async function diffLogs(snapshot: Snapshot, shard: number): Promise<ClusterDiff> {
+  const leader = snapshot.health.shards[0]!.writers[0];
+  const others = await readAll(
+    snapshot.nodes.filter(({ id }) => id !== leader),
+    { cluster: snapshot.cluster, shard },
+  );
+  const [ofLeader] = await readAll(
+    snapshot.nodes.filter(({ id }) => id === leader),
+    { cluster: snapshot.cluster, shard },
+  );
+  const all = [...(ofLeader === undefined ? [] : [ofLeader]), ...others];
+  try {
+    const reads = all.filter((one): one is Read => 'contents' in one);
+    const leads = ofLeader !== undefined && 'contents' in ofLeader;
+    const best = leads
+      ? ofLeader
+      : reads.toSorted((a, b) => comparePositions(b.contents.at, a.contents.at))[0];
+    if (best === undefined) return { reference: null, nodes: inOrder(snapshot, all.map(unknownOf)) };
+    const results = await Promise.all(
+      all.map(async (one) => ('contents' in one ? compare(best, one) : unknownOf(one))),
+    );
+    const { view, contents } = best;
+    return {
+      reference: {
+        name: view.id,
+        about: `${view.id}${leads ? ', the leader,' : leader === undefined ? ' (there is no leader)' : ' (the leader could not be read)'} at ${formatPosition(contents.at)}`,
+        node: view.id,
+        at: contents.at,
+        keys: contents.pairs.size,
+        ...countTables(best.tables, snapshot),
+        leads,
+      },
+      nodes: inOrder(snapshot, results),
+    };
+  } finally {
+    for (const one of all) if ('contents' in one) one.reader.close();
+  }
+}
+
+interface Failed {
+  readonly view: NodeView;
+  readonly reason: string;
+}
+
+async function readAll(views: readonly NodeView[], of: ReaderOf): Promise<readonly (Read | Failed)[]> {
+  return Promise.all(views.map((view) => readOne(view, of)));
+}
+
+async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
+  if (view.state !== 'running') return { view, reason: `it is ${view.state}` };
+  let reader: NodeReader | null = null;
+  try {
+    reader = openNodeReader(view, of);
+    const contents = await readContents(reader);
+    // Only the first shard has tables.
+    const tables = of.shard === 0 ? await readTables(reader) : { at: contents.at, tables: [], objects: [] };
+    return { view, reader, contents, tables };
+  } catch (error) {
+    reader?.close();
+    if (!(error instanceof ReplabError) || error.code === 'internal') throw error;
+    return { view, reason: reasonOf(error) };
+  }
+}
+
+function reasonOf(error: ReplabError): string {
+  const { code, facts } = error;
+  if (facts['keptChanging'] === true) return 'its keys change faster than replab reads them';
+  if (code === 'rewinding') return 'it has yet to compare its log with the leader';
+  if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
+  if (code === 'copying') return 'it has no data until it has copied them from the leader';
+  if (code === 'stopped') return String(facts['detail'] ?? 'halted: it serves no reads');
+  return explainUnread(error);
+}
+
+function unknownOf(one: Read | Failed): NodeResult {
+  return {
+    node: one.view.id,
+    state: 'unknown',
+    reason: 'reason' in one ? one.reason : 'there is no node to compare it with',
+  };
+}
+
+function countTables(contents: TableContents | null, { options }: Snapshot) {
+  const { tables = [] } = contents ?? {};
+  const publish = (options['publish'] ?? 'all') === 'all' ? null : options['publish']!;
+  if (tables.length === 0 && publish === null) return {};
+  return {
+    tables: { count: tables.length, rows: tables.reduce((sum, { rows }) => sum + rows.length, 0), publish },
+  };
+}
+
+async function compare(reference: Read, node: Read): Promise<NodeResult> {
+  const ofKeys = await compareKeys(reference, node);
+  if (ofKeys.state === 'unknown') return ofKeys;
+  const [expected, found] = [reference.tables, node.tables];
+  const unknown = (reason: string): NodeResult =>
+    ofKeys.state === 'diverged' ? ofKeys : { node: node.view.id, state: 'unknown', reason };
+  if (expected === null || found === null) return unknown('the tables change faster than replab reads them');
+  const hasTables = [expected, found].some(({ tables, objects }) => tables.length + objects.length > 0);
+  if (!hasTables && ofKeys.state !== 'equal') return ofKeys;
+  const tables = diffTables(expected, found);
+  const result = hasTables ? { ...ofKeys, tables } : ofKeys;
+  if (ofKeys.state === 'diverged') return result;
+  const entries = await entriesBetween(reference.reader, found.at, expected.at).catch(catchTrimmed);
+  if (entries === null || 'base' in entries) return unknown('the log changed while replab read the tables');
+  if (entries.some(mayChangeTables)) return { ...result, state: 'behind', mayHaveDiverged: true };
+  return tables.length > 0 ? { ...result, state: 'diverged' } : result;
+}
+
+async function compareKeys(reference: Read, { view, contents }: Read): Promise<NodeResult> {
+  const entries = await entriesBetween(reference.reader, contents.at, reference.contents.at).catch(
+    catchTrimmed,
+  );
+  if (entries !== null && 'base' in entries) {
+    // Without the entries in between, a key that is behind looks like one that has diverged.
+    const reason = `it is behind at ${formatPosition(contents.at)}, and ${reference.view.id} has trimmed the entries that would explain its differences`;
+    return { node: view.id, state: 'unknown', reason };
+  }
+  const diff = diffContents(reference.contents, contents, entries);
+  return { node: view.id, at: contents.at, size: contents.pairs.size, ...diff };
+}
+
+/** The reference's entries after `from`, up to `to`; null if that position was never in its log. */
+async function entriesBetween(
+  reader: NodeReader,
+  from: Position,
+  to: Position,
+): Promise<readonly Entry[] | null> {
+  if (samePosition(from, to)) return [];
+  if (from.index > to.index) return null;
+  // A node remembers where each epoch began, even after it has trimmed these entries.
+  const log = await reader.contents();
+  if (log === null) throw new ReplabError('node-silent', { node: reader.node });
+  const start = log.starts.map((text) => parsePosition(text)!).findLast(({ index }) => index <= from.index);
+  if (start !== undefined && !sameEpoch(start.epoch, from.epoch)) return null;
+  return await readEntries(reader, from.index, to.index);
+}
+
+function inOrder(snapshot: Snapshot, results: readonly NodeResult[]): readonly NodeResult[] {
+  return snapshot.nodes.flatMap(({ id }) => results.filter(({ node }) => node === id));
+}

@@ -1,0 +1,275 @@
+import type { NodeId } from '../../../replication/node-id.ts';
+import { formatPosition } from '../../../replication/position.ts';
+import { formatDistance } from '../../../replication/single-leader/servers/fields.ts';
+import {
+  judgeServer,
+  listHeirs,
+  positionOfServer,
+} from '../../../replication/single-leader/servers/servers.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
+import { within } from '../../../cluster/servers/server-prober.ts';
+import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { findRunning } from '../operator/running-node.ts';
+import {
+  epochOfServer,
+  findServer,
+  lookAtAll,
+  lookUntil,
+  type LiveServer,
+  type ServersLook,
+} from './look.ts';
+import { readWriters, recordWriter } from './writers.ts';
+
+export type LeaderChange = Methods['promote']['params'] & {
+  /** For an automatic failover: the followers that take part. */
+  readonly among?: readonly NodeId[];
+};
+
+export type ChangedLeader = Methods['promote']['result'];
+
+export interface ChangeWorld extends OperatorDependencies {
+  /** The followers that take no entries. They follow the leader again after the change, also after a failed one. */
+  readonly detached: Set<NodeId>;
+  /** The old leaders that have handed over. They follow whatever `fencing` and `rejoin` say, because no write is lost. */
+  readonly handedOver: Set<NodeId>;
+}
+
+/** A follower has this long to get the rest of the leader's log, while clients wait. */
+const handoverMs = 10_000;
+/** A server has this long for one step, and an election for its result. */
+const stepMs = 30_000;
+
+/** Carries out `promote`, `failover` or `switchover` on a real engine. */
+export async function changeServerLeader(world: ChangeWorld, change: LeaderChange): Promise<ChangedLeader> {
+  const { node, way, force } = change;
+  const cluster = world.spec.name;
+  if (node !== null) findRunning(world, node);
+  const look = await lookAtAll(world);
+  const { leader, servers } = look;
+  if (node !== null && findServer(look, node) === null)
+    throw new ReplabError('node-silent', { cluster, node });
+  if (leader?.id === node && (leader.control.elect !== undefined || readWriters(world).node === node))
+    return { ...describeChange(world, look, leader), changed: false };
+  if (servers.length === 0) throw new ReplabError('no-follower', { cluster });
+  const { elect, steps } = (leader ?? servers[0]!).control;
+  if (elect !== undefined) return await awaitElection(world, look, change);
+  if (steps === undefined)
+    throw new ReplabError('unsupported', {
+      cluster,
+      detail: 'With these options, no follower of this engine can become the leader',
+      advice: `If the leader is down, start it again: \`replab start -c ${cluster} ${readWriters(world).node}\`.`,
+    });
+  if (way === 'switchover' && leader === null) throw new ReplabError('no-leader', { cluster });
+  const handsOver = leader !== null && leader.id !== node && !force && way !== 'failover';
+  return handsOver ? await handOver(world, look, node) : await takeOver(world, look, change);
+}
+
+function describeChange(world: ChangeWorld, look: ServersLook, leader: LiveServer): ChangedLeader {
+  const led = { node: leader.id, shard: 0, epoch: epochOfServer(look, leader) };
+  return {
+    changed: true,
+    event: world.events.last,
+    ...led,
+    from: null,
+    replaced: null,
+    killed: false,
+    heldMs: null,
+  };
+}
+
+function chooseHeir(
+  world: ChangeWorld,
+  look: ServersLook,
+  { node, among }: Partial<LeaderChange>,
+): LiveServer {
+  const cluster = world.spec.name;
+  const heirs = listHeirs(look.servers, look.lineage).filter(({ id }) => among?.includes(id) ?? true);
+  const named = findServer(look, node ?? null);
+  if (named !== null && !named.status.leads && !heirs.includes(named))
+    throw new ReplabError('still-joining', {
+      cluster,
+      node: named.id,
+      phase: named.status.stopped ?? 'has no complete copy of the data',
+    });
+  const heir = named ?? heirs[0];
+  if (heir === undefined) throw new ReplabError('no-follower', { cluster });
+  return heir;
+}
+
+async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | null): Promise<ChangedLeader> {
+  const old = first.leader!;
+  const near = first.servers.filter(({ id }) => linksPass(world, id, old.id)).map(({ id }) => id);
+  const { id } = chooseHeir(world, first, node === null ? { among: near } : { node });
+  const hasAll = (look: ServersLook, mark: LiveServer): boolean => {
+    const heir = findServer(look, id);
+    return heir !== null && judgeServer(look.lineage, heir.status, mark.status) === 'yes';
+  };
+  if (!near.includes(id)) throw refuseHandover(world, first, old, id);
+  const heldAtMs = performance.now();
+  try {
+    await finishStep(old.control.steps!.holdWrites(true));
+    // The old leader may still log something that is no write, such as a checkpoint. A follower that got it would fork.
+    const others = listHeirs(first.servers, first.lineage).filter((one) => one.id !== id);
+    for (const other of others) world.detached.add(other.id);
+    await Promise.allSettled(others.map(({ control }) => finishStep(control.steps!.detach())));
+    const mark = findServer(await lookAtAll(world), old.id);
+    if (mark === null) throw new ReplabError('node-silent', { cluster: world.spec.name, node: old.id });
+    const look = await lookUntil(world, handoverMs, (one) => hasAll(one, mark));
+    if (!hasAll(look, mark)) throw refuseHandover(world, look, mark, id);
+    const promoted = await promoteServer(world, look, findServer(look, id)!, { handover: true });
+    world.handedOver.add(old.id);
+    return { ...promoted, from: old.id, replaced: old.id, heldMs: Math.round(performance.now() - heldAtMs) };
+  } catch (error) {
+    if (readWriters(world).node === old.id)
+      await finishStep(old.control.steps!.holdWrites(false)).catch(() => {});
+    throw error;
+  }
+}
+
+function refuseHandover(world: ChangeWorld, look: ServersLook, old: LiveServer, node: NodeId): ReplabError {
+  const facts = { cluster: world.spec.name, node };
+  const heir = findServer(look, node);
+  if (heir === null) return new ReplabError('node-silent', facts);
+  const missing = Math.max(0, old.status.received - heir.status.received);
+  return new ReplabError('not-reached', {
+    ...facts,
+    leader: old.id,
+    position: formatEnd(look, heir),
+    leaderPosition: formatEnd(look, old),
+    missing: missing === 0 ? 0 : formatDistance(missing, look.unit),
+    ...(missing > 0 && { ahead: old.id, aheadPosition: formatEnd(look, old) }),
+  });
+}
+
+/** The followers first stop taking entries, so that no write is acknowledged after their logs were compared. */
+async function takeOver(
+  world: ChangeWorld,
+  first: ServersLook,
+  change: LeaderChange,
+): Promise<ChangedLeader> {
+  const { nodes, detached, spec } = world;
+  const replaced = readWriters(world).node;
+  refuseIfBehind(world, first, chooseHeir(world, first, change), change);
+  const old = nodes.find(({ id }) => id === replaced && id !== change.node);
+  const killed =
+    change.killsOld === true && (await old?.kill({ process: false, wipe: false }))?.changed === true;
+  const followers = listHeirs(first.servers, first.lineage).filter(
+    ({ id }) => change.among?.includes(id) ?? true,
+  );
+  for (const { id } of followers) detached.add(id);
+  const ended = await Promise.allSettled(followers.map(({ control }) => finishStep(control.steps!.detach())));
+  const failed = followers.find((_, i) => ended[i]!.status === 'rejected');
+  if (failed !== undefined) throw new ReplabError('node-silent', { cluster: spec.name, node: failed.id });
+  const look = await lookAtAll(world);
+  const silent = followers.find(({ id }) => findServer(look, id) === null);
+  if (silent !== undefined) throw new ReplabError('node-silent', { cluster: spec.name, node: silent.id });
+  const heir = chooseHeir(world, look, change);
+  refuseIfBehind(world, look, heir, change);
+  const promoted = await promoteServer(world, look, heir, { handover: false, force: change.force });
+  return { ...promoted, replaced, killed };
+}
+
+function refuseIfBehind(
+  world: ChangeWorld,
+  look: ServersLook,
+  heir: LiveServer,
+  { force, among }: LeaderChange,
+): void {
+  const best = listHeirs(look.servers, look.lineage).find(({ id }) => among?.includes(id) ?? true);
+  if (force || best === undefined || judgeServer(look.lineage, heir.status, best.status) === 'yes') return;
+  throw new ReplabError('behind', {
+    cluster: world.spec.name,
+    node: heir.id,
+    ahead: best.id,
+    position: formatEnd(look, heir),
+    aheadPosition: formatEnd(look, best),
+  });
+}
+
+async function promoteServer(
+  world: ChangeWorld,
+  before: ServersLook,
+  heir: LiveServer,
+  fields: Readonly<Record<string, boolean>>,
+): Promise<ChangedLeader> {
+  const { id, control, status } = heir;
+  const event = world.events.append(id, 'promote', fields);
+  // The record comes first. If the step fails halfway, the node may lead, so the choice stands.
+  recordWriter(world, id, false);
+  world.detached.delete(id);
+  const taken = before.lineage.map(({ branch }) => branch);
+  // An old leader that stays out holds its writes back.
+  const step = status.leads ? control.steps!.holdWrites(false) : control.steps!.promote(taken);
+  const failure = await finishStep(step).then(() => null, describeFailure);
+  const look = await lookUntil(
+    world,
+    failure === null ? stepMs : 0,
+    ({ leader }) => leader?.id === id || heir.node.process === null,
+  );
+  if (look.leader?.id !== id)
+    throw new ReplabError('not-taken-over', {
+      cluster: world.spec.name,
+      node: id,
+      detail: failure ?? 'It does not answer as a leader',
+    });
+  const changed = describeChange(world, look, look.leader);
+  world.events.append(id, 'promoted', { epoch: changed.epoch, handover: fields['handover']! });
+  return { ...changed, event };
+}
+
+async function awaitElection(
+  world: ChangeWorld,
+  first: ServersLook,
+  change: LeaderChange,
+): Promise<ChangedLeader> {
+  const { node, killsOld = false } = change;
+  const old = first.leader;
+  const event = world.events.append(node, 'promote', { handover: !killsOld && change.way !== 'failover' });
+  if (killsOld) await old?.node.kill({ process: false, wipe: false });
+  const asked = (killsOld ? null : old) ?? first.servers.find(({ id }) => id !== old?.id);
+  if (asked === undefined) throw new ReplabError('no-follower', { cluster: world.spec.name });
+  const isChanged = ({ leader }: ServersLook): boolean =>
+    leader !== null && leader.id !== old?.id && leader.id === (node ?? leader.id);
+  const failure = await finishStep(asked.control.elect!(node)).then(
+    () => null,
+    (error: unknown) => {
+      if (error instanceof ReplabError) throw error;
+      return describeFailure(error);
+    },
+  );
+  const look = await lookUntil(world, failure === null ? stepMs : 0, isChanged);
+  if (isChanged(look))
+    return {
+      ...describeChange(world, look, look.leader!),
+      event,
+      from: asked === old && old.control.handsOver === true ? old.id : null,
+      replaced: old?.id ?? null,
+      killed: killsOld && old !== null,
+    };
+  throw new ReplabError('not-taken-over', {
+    cluster: world.spec.name,
+    node: node ?? asked.id,
+    leader: look.leader?.id ?? null,
+    detail: failure ?? 'The servers choose their leader themselves, and have not chosen another one',
+  });
+}
+
+function formatEnd({ lineage }: ServersLook, { status }: LiveServer): string {
+  return formatPosition(positionOfServer(lineage, status, status.received));
+}
+
+/** A server that is paused during a step never answers. */
+export async function finishStep<T>(step: Promise<T>): Promise<T> {
+  const done = await within(
+    step.then((value) => ({ value })),
+    stepMs,
+  );
+  if (done === null) throw new Error('the server did not answer in time');
+  return done.value;
+}
+
+export function describeFailure(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

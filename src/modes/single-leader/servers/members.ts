@@ -1,0 +1,99 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import { checkOptions } from '../../../replication/check-options.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { findModeOf } from '../../../engines/engines.ts';
+import type {
+  ChangeCall,
+  ClusterOperator,
+  Led,
+  MemberOperator,
+  OperatorDependencies,
+} from '../../../cluster/supervisor/operator.ts';
+import { finishStep } from './change-leader.ts';
+import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
+import { readWriters } from './writers.ts';
+import { within } from '../../../cluster/servers/server-prober.ts';
+import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+
+/** A Sentinel asks the master for its replicas every ten seconds. */
+const discoveryMs = 25_000;
+
+/** `node add` and `node rm` on a real engine with one leader. */
+export function createServerMembers(
+  dependencies: OperatorDependencies,
+  promote: ClusterOperator['promote'],
+): MemberOperator {
+  const { spec } = dependencies;
+  const cluster = spec.name;
+  const lookAtLeader = async (): Promise<ServersLook & { readonly leader: LiveServer }> => {
+    const look = await lookAtAll(dependencies);
+    const { leader } = look;
+    // An old leader is no source: it lacks the writes of the chosen one.
+    if (
+      leader === null ||
+      (leader.control.elect === undefined && leader.id !== readWriters(dependencies).node)
+    )
+      throw new ReplabError('no-leader', { cluster });
+    return { ...look, leader };
+  };
+  return {
+    findSource: async () => (await lookAtLeader()).leader.id,
+    async admit(node) {
+      await finishStep((await lookAtLeader()).leader.control.admit?.(node) ?? Promise.resolve());
+    },
+    settle: ({ item }) => awaitDiscovery(dependencies, item),
+    async release(node, removal) {
+      const { leader, options } = await lookAtLeader();
+      const remaining = spec.nodes.filter((id) => id !== node);
+      const mode = findModeOf(spec)!;
+      const mistake = remaining.length === 0 ? null : checkOptions(mode, options, remaining);
+      if (remaining.length === 0)
+        throw new ReplabError('unsupported', {
+          cluster,
+          detail: `${node} is its last node`,
+          advice: `End the cluster: \`replab down -c ${cluster}\`.`,
+        });
+      if (mistake !== null) {
+        const name = 'name' in mistake ? mistake.name : 'sync';
+        throw new ReplabError('unsupported', {
+          cluster,
+          detail: `The setting ${name}=${options[name]} needs ${node}`,
+          advice: `Change it first: \`replab set -c ${cluster} ${name}=${mode.options.find((one) => one.name === name)?.fallback}\`.`,
+        });
+      }
+      const handedOver: Led[] = [];
+      if (leader.id === node) {
+        removal.item({ progress: `${node} hands over` });
+        const {
+          shard,
+          epoch,
+          node: heir,
+        } = await promote({ node: null, force: false, way: 'switchover' }, removal);
+        handedOver.push({ shard, node: heir, epoch });
+      }
+      removal.refuseIfEnded();
+      await finishStep((await lookAtLeader()).leader.control.dismiss?.(node) ?? Promise.resolve());
+      removal.announce();
+      return {
+        handedOver,
+        options: checkOptions(mode, spec.options, remaining) === null ? spec.options : options,
+      };
+    },
+  };
+}
+
+async function awaitDiscovery(dependencies: OperatorDependencies, item: ChangeCall['item']): Promise<void> {
+  const endMs = performance.now() + discoveryMs;
+  for (let tries = 0; performance.now() < endMs; tries += 1, await wait(100)) {
+    const { servers, leader } = await lookAtAll(dependencies);
+    if (leader === null) return;
+    const near = servers.filter(({ id }) => id === leader.id || linksPass(dependencies, id, leader.id));
+    const answers = await Promise.all(
+      near.map(({ control }) =>
+        within(control.knowsMembers?.(near.length) ?? Promise.resolve(true), 1000).catch(() => false),
+      ),
+    );
+    if (answers.every((knows) => knows === true)) return;
+    if (tries === 0) item({ progress: 'waiting until the servers know each other' });
+  }
+}

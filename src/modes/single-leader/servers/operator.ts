@@ -1,0 +1,218 @@
+import type { NodeId } from '../../../replication/node-id.ts';
+import { beginClientFact } from '../../../cluster/control/unseen-clients.ts';
+import { within } from '../../../cluster/servers/server-prober.ts';
+import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
+import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
+import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
+import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import {
+  changeServerLeader,
+  describeFailure,
+  type ChangedLeader,
+  type ChangeWorld,
+  type LeaderChange,
+} from './change-leader.ts';
+import { LeaderLossDetector, type LeaderLoss } from './detector.ts';
+import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.ts';
+import { createServerMembers } from './members.ts';
+import { Reconciler } from './reconcile.ts';
+import { skipAtFollower } from './skip-transaction.ts';
+import { planServerStart, readWriters, recordWriter, refuseLeaderDisk } from './writers.ts';
+
+/** After a promotion, the command waits this long for the other nodes to follow. */
+const followMs = 15_000;
+/** After these events the supervisor may have to act, and should not wait for the next regular round. */
+const urgentEvents: readonly string[] = ['killed', 'exited', 'stopped', 'healed', 'expired', 'resumed'];
+
+/** Operates the servers of a real engine with one leader, as Patroni or Orchestrator would. */
+export function createServerOperator(dependencies: OperatorDependencies): ClusterOperator {
+  const keeper = new LeaderKeeper(dependencies);
+  const configuration = keepConfiguration(dependencies);
+  const promote: ClusterOperator['promote'] = (what) => keeper.change(what);
+  return {
+    async setUp(kept) {
+      await configuration.setUp(kept);
+      if (kept || dependencies.record.now.attached !== undefined) return [];
+      const { dir, now } = dependencies.record;
+      beginClientFact(dir, 'writes-are-recorded');
+      // A reset keeps the password.
+      if (now.phase !== 'ready') beginClientFact(dir, 'password-is-secret');
+      const look = await awaitFirstLeader(dependencies);
+      if (look.leader === null) return [];
+      recordWriter(dependencies, look.leader.id, look.leader.control.elect !== undefined);
+      return [{ shard: 0, node: look.leader.id, epoch: epochOfServer(look, look.leader) }];
+    },
+    finishEarlier: () => Promise.resolve(),
+    planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
+    refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
+    promote,
+    skip: (node) => skipAtFollower(dependencies, node),
+    members: createServerMembers(dependencies, promote),
+    async set(settings, expected) {
+      const result = await configuration.set(settings, expected);
+      await dependencies.sampler.fresh();
+      return result;
+    },
+  };
+}
+
+/** Any server can win the first election. Scripts and labs expect that the first node leads, as in every new cluster. */
+async function awaitFirstLeader(dependencies: OperatorDependencies): Promise<ServersLook> {
+  const look = await lookUntil(dependencies, 60_000, ({ leader }) => leader !== null);
+  const first = dependencies.nodes[0]!.id;
+  if (look.leader?.control.handsOver !== true || look.leader.id === first) return look;
+  // If the handover fails, the cluster works with the leader that it has.
+  const hasBegun = await look.leader.control.elect!(first).then(
+    () => true,
+    () => false,
+  );
+  return await lookUntil(
+    dependencies,
+    10_000,
+    ({ leader }) => leader !== null && (!hasBegun || leader.id === first),
+  );
+}
+
+/** Runs the changes of the leader one after the other. Between them, it acts on each round of probes. */
+class LeaderKeeper {
+  readonly #world: ChangeWorld;
+  readonly #reconciler: Reconciler;
+  readonly #detector: LeaderLossDetector;
+  #changes: Promise<unknown> = Promise.resolve();
+  #waiting = 0;
+  /** The last leader that was seen. */
+  #seen: {
+    readonly life: string;
+    readonly id: NodeId;
+    readonly epoch: string;
+    readonly atMs: number;
+  } | null = null;
+
+  constructor(dependencies: OperatorDependencies) {
+    this.#world = { ...dependencies, detached: new Set(), handedOver: new Set() };
+    this.#reconciler = new Reconciler(this.#world);
+    this.#detector = new LeaderLossDetector(dependencies);
+    const { sampler, events, record } = dependencies;
+    const isServing = (): boolean =>
+      record.now.servedLife === record.now.life && record.now.phase !== 'stopping';
+    sampler.onRound((round) => {
+      if (isServing() && record.lost() === null) this.#act(lookAtRound(dependencies, round));
+    });
+    events.subscribe(({ name }) => {
+      if (name === 'reset') this.#detector.forget();
+      if (urgentEvents.includes(name) && isServing()) void sampler.fresh();
+    });
+  }
+
+  change(change: LeaderChange, onPromoted?: (changed: ChangedLeader) => void): Promise<ChangedLeader> {
+    this.#waiting += 1;
+    const done = this.#changes.then(async () => {
+      // An order that still runs could point the new leader at the old one.
+      await within(this.#reconciler.settle(), followMs);
+      const changed = await changeServerLeader(this.#world, change);
+      onPromoted?.(changed);
+      await this.#awaitFollowers(changed.node);
+      return changed;
+    });
+    this.#changes = done
+      .catch(() => {})
+      .finally(() => {
+        this.#waiting -= 1;
+        this.#detector.forget();
+      });
+    return done;
+  }
+
+  /** Waits only for nodes that can follow: not for those that are cut off, stay out, or lead without fencing. */
+  async #awaitFollowers(leader: NodeId): Promise<void> {
+    const world = this.#world;
+    await lookUntil(world, followMs, (look) => {
+      if (look.leader?.id !== leader) return true;
+      if (look.leader.control.elect === undefined) this.#reconciler.reconcile(look);
+      return world.nodes.every(({ id }) => {
+        if (this.#reconciler.isBusyWith(id)) return false;
+        const status = look.servers.find((one) => one.id === id)?.status;
+        if (id === leader || status === undefined || !linksPass(world, id, leader)) return true;
+        return status.source !== leader || status.hearsSource || status.stopped !== null;
+      });
+    });
+  }
+
+  #act(look: ServersLook): void {
+    const isElecting = look.servers.some(({ control }) => control.elect !== undefined);
+    if (isElecting) this.#noteElection(look);
+    else if (look.leader?.id === readWriters(this.#world).node) this.#remember(look);
+    if (isElecting || this.#waiting > 0) return;
+    this.#reconciler.reconcile(look);
+    const detection = this.#world.record.now.phase === 'ready' ? this.#detector.detect(look) : null;
+    if (detection !== null) void this.#failOver(detection, look);
+  }
+
+  #remember(look: ServersLook): void {
+    const { life } = this.#world.record.now;
+    const leader = look.leader!;
+    this.#seen = { life, id: leader.id, epoch: epochOfServer(look, leader), atMs: performance.now() };
+  }
+
+  /** The servers do not say when they noticed the loss, so only the time without a leader is known. */
+  #noteElection(look: ServersLook): void {
+    const { leader, options } = look;
+    const { events, record } = this.#world;
+    const before = this.#seen?.life === record.now.life ? this.#seen : null;
+    if (leader === null) return;
+    const epoch = epochOfServer(look, leader);
+    // An old leader that answers while the new one misses a probe has not been elected again.
+    if (before !== null && Number.parseInt(epoch) < Number.parseInt(before.epoch)) return;
+    this.#remember(look);
+    if (before?.epoch === epoch) return;
+    try {
+      recordWriter(this.#world, leader.id, true);
+    } catch (error) {
+      console.error(error);
+    }
+    if (before === null) return;
+    events.append(leader.id, 'promoted', { epoch });
+    if (this.#waiting > 0) return;
+    const ms = Math.round(performance.now() - before.atMs);
+    events.append(leader.id, 'failover-chosen', {
+      epoch,
+      from: before.epoch,
+      by: options['failover'] ?? 'outside',
+      votes: null,
+      ms,
+    });
+  }
+
+  async #failOver({ among, ms }: LeaderLoss, look: ServersLook): Promise<void> {
+    const { events } = this.#world;
+    const { node: old } = readWriters(this.#world);
+    const from = this.#seen?.id === old ? this.#seen.epoch : (look.lineage.at(-1)?.epoch.text ?? '0@-');
+    const by = look.options['failover']!;
+    let sinceMs = performance.now();
+    const lap = (): number => {
+      const beganMs = sinceMs;
+      sinceMs = performance.now();
+      return Math.round(sinceMs - beganMs);
+    };
+    try {
+      const change = { way: 'failover', node: null, force: false, among } as const;
+      const { node, epoch } = await this.change(change, (chosen) => {
+        events.append(chosen.node, 'failover-detected', { leader: old, ms });
+        const votes = by === 'quorum' ? among.length : null;
+        const fields = {
+          epoch: chosen.epoch,
+          from,
+          by,
+          votes,
+          ms: lap(),
+        };
+        events.append(chosen.node, 'failover-chosen', fields);
+      });
+      const followers = among.filter((id) => id !== node).join();
+      events.append(node, 'failover-reconfigured', { epoch, followers, ms: lap() });
+    } catch (error) {
+      if (this.#world.record.now.phase === 'ready')
+        events.append(null, 'promote-failed', { why: describeFailure(error) });
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import type { NodeId } from '../../../replication/node-id.ts';
+import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
+import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { describeFailure, finishStep, type ChangeWorld } from './change-leader.ts';
+import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
+import { readWriters, recordFollower } from './writers.ts';
+
+/** A server has this long to connect to its source. Then it gets the order again. */
+const repeatMs = 5000;
+
+/** Makes each server follow the chosen leader, once the links between them pass. A node gets one order at a time. */
+export class Reconciler {
+  readonly #world: ChangeWorld;
+  readonly #running = new Map<NodeId, Promise<void>>();
+  /** The last order to each node, or the last time at which it needed none. */
+  readonly #last = new Map<NodeId, { readonly situation: string; readonly atMs: number }>();
+
+  constructor(world: ChangeWorld) {
+    this.#world = world;
+  }
+
+  isBusyWith(id: NodeId): boolean {
+    return this.#running.has(id);
+  }
+
+  /** Settles when the orders that run now have ended. */
+  async settle(): Promise<void> {
+    await Promise.all(this.#running.values());
+  }
+
+  reconcile(look: ServersLook): void {
+    const { leader, servers } = look;
+    const { node: chosen } = readWriters(this.#world);
+    if (leader?.id !== chosen) return this.#releaseDetached(look, chosen);
+    for (const server of servers) {
+      const { id, status } = server;
+      if (id === chosen || this.#running.has(id) || !linksPass(this.#world, id, chosen)) continue;
+      const relation = judgeServer(look.lineage, leader.status, status);
+      const isForked = relation === 'forked' || (relation === 'unrelated' && status.source !== chosen);
+      if (this.#needsOrder(look, server, isForked)) this.#run(id, () => this.#follow(look, server, isForked));
+    }
+  }
+
+  /** A server gets an order when its situation has changed, and again after `repeatMs` if it still does not follow. */
+  #needsOrder(
+    { leader, options }: ServersLook,
+    { id, status, node }: LiveServer,
+    isForked: boolean,
+  ): boolean {
+    const hasRightSource = status.source === leader!.id && !this.#world.detached.has(id);
+    const facts = [node.process?.identity?.pid, leader!.id, isForked, hasRightSource];
+    const situation = [...facts, options['rejoin'], options['fencing']].join();
+    const last = this.#last.get(id);
+    const isNew = last?.situation !== situation;
+    const follows = hasRightSource && (status.hearsSource || status.copy !== null || status.stopped !== null);
+    if (!follows && !isNew && performance.now() - last.atMs < repeatMs) return false;
+    this.#last.set(id, { situation, atMs: performance.now() });
+    // A server that has just got the right source needs time to connect.
+    return !follows && !(isNew && hasRightSource && !isForked);
+  }
+
+  /** A change that has failed leaves followers detached, and the old leader may come back. */
+  #releaseDetached({ servers }: ServersLook, chosen: NodeId): void {
+    for (const { id, control } of servers) {
+      if (id === chosen || this.#running.has(id) || !this.#world.detached.delete(id)) continue;
+      this.#run(id, async () => void (await finishStep(control.steps!.follow(chosen, false))));
+    }
+  }
+
+  #run(id: NodeId, act: () => Promise<void>): void {
+    const { events, nodes } = this.#world;
+    const done = act()
+      .catch((error: unknown) => {
+        if (nodes.some((node) => node.id === id && node.state === 'running'))
+          events.append(id, 'follow-failed', { reason: describeFailure(error) });
+      })
+      .finally(() => this.#running.delete(id));
+    this.#running.set(id, done);
+  }
+
+  async #follow(look: ServersLook, server: LiveServer, isForked: boolean): Promise<void> {
+    const { id, status, node, control } = server;
+    const { events, detached } = this.#world;
+    const { steps } = control;
+    const [leader, { process }] = [look.leader!, node];
+    if (steps === undefined || process === null) return;
+    if (status.leads && look.options['fencing'] === 'off' && !this.#world.handedOver.has(id)) return;
+    const staysOut = isForked && look.options['rejoin'] === 'refuse' && !this.#world.handedOver.has(id);
+    if (staysOut && !(status.leads && steps.holdsReads === true))
+      return await finishStep(status.leads ? steps.holdWrites(true) : steps.detach());
+    recordFollower(this.#world, node.disk);
+    const fields = { leader: leader.id, epoch: epochOfServer(look, leader) };
+    if (staysOut || (await finishStep(steps.follow(leader.id, isForked))) === 'restart')
+      await node.restart(process);
+    detached.delete(id);
+    this.#world.handedOver.delete(id);
+    if (status.leads)
+      events.append(id, 'stepped-down', { epoch: epochOfServer(look, server), for: leader.id });
+    if (!staysOut) events.append(id, 'following', fields);
+  }
+}
