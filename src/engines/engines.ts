@@ -6,19 +6,33 @@ import { mariadbEngine } from './mariadb/mariadb.ts';
 import { postgresEngine } from './postgres/postgres.ts';
 import type { RealEngine, RealMode } from '../cluster/servers/real-engine.ts';
 import { redisEngine } from './redis/redis.ts';
+import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
+import type { EngineRow } from './engine-row.ts';
+import { replabEngine } from './replab/replab.ts';
 
-export { builtInEngine };
+/** One row for each engine. README.md says what a new one needs. */
+export const engines: readonly EngineRow[] = [
+  replabEngine,
+  postgresEngine,
+  redisEngine,
+  mariadbEngine,
+  etcdEngine,
+];
 
-/** One row for each real engine. README.md says what a new one needs. */
-export const realEngines: readonly RealEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];
+export const engineNames: readonly string[] = engines.map(({ name }) => name);
 
-export const engineNames: readonly string[] = [builtInEngine, ...realEngines.map(({ name }) => name)];
-
-/** A specification and a snapshot both have these fields. */
-export interface EngineAndMode {
-  readonly engine: string;
-  readonly mode: string;
+export function findEngine(name: string): EngineRow | null {
+  return engines.find((engine) => engine.name === name) ?? null;
 }
+
+/** Null if there is no such engine, or if it lacks the mode. */
+export function findKind(names: EngineAndMode): (ClusterKind & { readonly engine: EngineRow }) | null {
+  const engine = findEngine(names.engine);
+  if (engine === null || !Object.hasOwn(engine.modes, names.mode)) return null;
+  return { engine, face: engine.modes[names.mode as ModeName]!.face };
+}
+
+export const realEngines: readonly RealEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];
 
 /** Null for the built-in engine. */
 export function findRealEngine(name: string): RealEngine | null {

@@ -1,5 +1,6 @@
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, visit, type Node, type YAMLMap } from 'yaml';
-import { builtInEngine, engineNames } from '../../engines/engines.ts';
+import { engineNames } from '../../engines/engines.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { replicationModes } from '../../replication/modes.ts';
 import { checkYamlDepth } from './lab-syntax.ts';

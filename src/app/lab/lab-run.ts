@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { openCluster } from '../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../modes/open-cluster.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
 import { compileExpectation, type Beside } from '../../cluster/client/expectation/expectation.ts';
 import { valueOf } from '../../cluster/client/expectation/value-of.ts';

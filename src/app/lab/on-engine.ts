@@ -1,4 +1,4 @@
-import { builtInEngine } from '../../engines/engines.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import type { CommandLine } from './lab.ts';
 import { mistake } from './mistake.ts';
 

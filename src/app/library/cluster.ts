@@ -1,8 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import {
-  openCluster,
-  type ClusterConnection as Connection,
-} from '../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../modes/open-cluster.ts';
 import type { ConditionName } from '../../cluster/client/conditions.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { LostReport } from '../../model/lost-report.ts';

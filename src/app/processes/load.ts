@@ -3,7 +3,7 @@
  * told there of the first acknowledged operation. Everything else goes over the control socket, as for any load. The
  * process ends with the load, or when the channel closes because the supervisor has ended.
  */
-import { openCluster } from '../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../modes/open-cluster.ts';
 import { ReplabError, toReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { FromLoad, ToLoad } from '../../cluster/control/load-message.ts';

@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { ClusterSpec } from '../../model/spec.ts';
+import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -7,7 +7,7 @@ import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import type { ErrorCode } from '../control/errors/error-table.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { builtInEngine, type EngineAndMode } from '../../engines/engines.ts';
+import type { EngineAndMode, ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
@@ -22,6 +22,13 @@ import { singleLeaderClient } from '../../modes/single-leader/client/client-rule
 import { leaderServerClient } from '../../modes/single-leader/servers/client-rules.ts';
 import type { WriterSearch } from '../../modes/single-leader/client/find-writer.ts';
 import type { PlaceRules } from './servers/place-rules.ts';
+import type { EngineAccess } from './engine-access.ts';
+
+/** One mode on one engine, as a client needs it. */
+export interface ClientKind extends ClusterKind {
+  readonly rules: ClientRules;
+  readonly access: EngineAccess;
+}
 
 /** The rules for clients that depend on the mode. */
 export interface ClientRules {

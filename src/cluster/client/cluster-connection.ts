@@ -6,13 +6,14 @@ import type { RequestOptions } from '../control/client.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Method, Methods } from '../control/message.ts';
 import { stateRoot } from '../control/state-dir.ts';
-import { explained } from './explain.ts';
 import type { Attachment } from '../control/attachment.ts';
+import type { ClientKind } from './client-rules.ts';
 
 /** The connection to a cluster that is up. */
 export interface ClusterConnection {
   readonly name: string;
   readonly spec: ClusterSpec;
+  readonly kind: ClientKind;
   readonly dir: string;
   /** Only for a cluster that runs elsewhere. It contains logins, which no output may show. */
   readonly attached?: Attachment | undefined;
@@ -33,7 +34,7 @@ export interface ClusterConnection {
   ): Promise<Methods[M]['result']>;
   /** Returns the snapshot of a probe round that begins now. `expect` and `wait` use it. */
   freshSnapshot(): Promise<Snapshot>;
-  /** Returns the snapshot of the newest probe round at once. It is up to 100 ms old. */
+  /** Returns the snapshot of the newest probe round at once. Rounds are 200 to 1,000 ms apart. */
   recentSnapshot(): Promise<Snapshot>;
   /** Tells the user why an operation waits. */
   readonly progress?: ((line: string) => void) | undefined;
@@ -56,13 +57,10 @@ export interface OpenOptions {
  * Connects to a cluster's supervisor. Throws ReplabError: `no-cluster`, `several-clusters` without a name;
  * `no-such-cluster`, `cluster-kept`, `supervisor-gone`, `unresponsive` with one.
  */
-export async function openCluster({
-  name,
-  signal,
-  progress,
-  root = stateRoot(),
-  withinMs,
-}: OpenOptions): Promise<ClusterConnection> {
+export async function connectCluster(
+  { name, signal, progress, root = stateRoot(), withinMs }: OpenOptions,
+  loadKind: (spec: ClusterSpec) => Promise<ClientKind>,
+): Promise<ClusterConnection> {
   const { client, spec, life, unnamedLife, dir, attached, isOutdated } = await attach(
     root,
     name ?? onlyCluster(root),
@@ -72,10 +70,15 @@ export async function openCluster({
     client.close();
     throw new ReplabError('runs-older', { cluster: spec.name });
   }
+  const kind = await loadKind(spec).catch((error: unknown) => {
+    client.close();
+    throw error;
+  });
   const own = signal === undefined ? {} : { signal };
   return {
     name: spec.name,
     spec,
+    kind,
     dir,
     attached,
     progress,
@@ -90,19 +93,4 @@ export async function openCluster({
     recentSnapshot: () => client.request('snapshot', { fresh: false }, own),
     close: () => client.close(),
   };
-}
-
-/** Opens a cluster while `use` runs. If `use` fails, the error gets the cause that the cluster shows. */
-export async function withCluster<T>(
-  options: OpenOptions,
-  use: (cluster: ClusterConnection) => Promise<T>,
-): Promise<T> {
-  const cluster = await openCluster(options);
-  try {
-    return await use(cluster);
-  } catch (error) {
-    throw await explained(error, cluster);
-  } finally {
-    cluster.close();
-  }
 }

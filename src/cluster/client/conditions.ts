@@ -2,7 +2,7 @@ import { connectivityOf } from '../../faults/connectivity.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { EngineAndMode } from '../../engines/engines.ts';
+import type { EngineAndMode } from '../servers/kind.ts';
 import { isDown } from './cluster-view.ts';
 import {
   chosen,

@@ -4,7 +4,7 @@ import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { endsPromises, serverEvents } from '../../verify/checkers/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import { builtInEngine } from '../../engines/engines.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
 
 /** Reads the settings that a load's promises depend on, as they are when the load begins. */

@@ -12,7 +12,7 @@ import type { ServerControl } from './server.ts';
 export { nothingSynced, type LostUnsynced, type Synced };
 
 /** The way in which the supervisor runs nodes: the built-in ones, or the servers of a real engine. */
-export interface Engine {
+export interface NodeRunner {
   /** A node has this long from the start of its process until it serves. */
   readonly bootMs: number;
   readonly disk: EngineDisk;

@@ -5,18 +5,13 @@ import type { UrlReader } from './urls/url-parts.ts';
 import type { OpenDriver } from './driver.ts';
 import type { ServerRecipe } from './server.ts';
 import type { Endpoint } from '../control/attachment.ts';
+import type { Engine } from './kind.ts';
 
 /**
  * A database that replab did not write. Every command imports the row of each engine, so a row loads the code that
  * needs a client library only on demand.
  */
-export interface RealEngine {
-  /** The word for `--engine`. */
-  readonly name: string;
-  /** Other names that users try. replab answers them with a suggestion. */
-  readonly aliases: readonly string[];
-  /** The name of the product, such as `PostgreSQL`. */
-  readonly title: string;
+export interface RealEngine extends Engine {
   /** The names of its packages, for the advice to install it. */
   readonly packages: { readonly debian: string; readonly brew: string };
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
@@ -35,8 +30,6 @@ export interface RealEngine {
   readonly hidesSuspects?: true;
   /** Whether the error of a new connection is the server's refusal of the user or the password. */
   isLoginRefusal?(error: Error & { readonly code?: unknown; readonly errno?: unknown }): boolean;
-  /** A sentence that `up` prints about every cluster of this engine. */
-  readonly warning?: string;
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
   readonly modes: Readonly<Partial<Record<ModeName, RealMode>>>;

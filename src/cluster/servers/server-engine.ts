@@ -1,14 +1,14 @@
 import { cp, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ReplabError } from '../control/errors/errors.ts';
-import { nothingSynced, type Engine } from './node-runner.ts';
+import { nothingSynced, type NodeRunner } from './node-runner.ts';
 import { ServerProcess, type ServerWorld } from './server-process.ts';
 
 /** A new node may copy much data over a slow link before its server starts. */
 const bootMs = 3_600_000;
 
 /** Lets the supervisor run the servers of a real engine as nodes. */
-export function createServerEngine(world: ServerWorld): Engine {
+export function createServerEngine(world: ServerWorld): NodeRunner {
   return {
     bootMs,
     start: (options) => new ServerProcess(options, world),

@@ -6,12 +6,12 @@ import type { Handlers } from '../control/server.ts';
 import { AttachedServer } from '../servers/attached/attached-server.ts';
 import { viewAttachedServer } from '../servers/attached/attachment.ts';
 import { requireWritePermission } from '../servers/attached/guard.ts';
-import { nothingSynced, type Engine } from '../servers/node-runner.ts';
+import { nothingSynced, type NodeRunner } from '../servers/node-runner.ts';
 import { findRealMode } from '../../engines/engines.ts';
 import type { Attachment } from '../control/attachment.ts';
 
 /** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
-export async function loadAttachedEngine(spec: ClusterSpec, attached: Attachment): Promise<Engine> {
+export async function loadAttachedEngine(spec: ClusterSpec, attached: Attachment): Promise<NodeRunner> {
   const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
   const refuse = (): never => refuseAttached(spec.name, 'reach the disks of its servers');
   return {

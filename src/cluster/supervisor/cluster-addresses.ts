@@ -2,7 +2,8 @@ import { regionOfClient } from '../../model/place.ts';
 import { clientPlaces, latencyMs } from '../../model/regions.ts';
 import type { AddressView } from '../../model/snapshot.ts';
 import { shardsOf } from '../../replication/shard.ts';
-import { builtInEngine, findRealEngine } from '../../engines/engines.ts';
+import { findRealEngine } from '../../engines/engines.ts';
+import { builtInEngine } from '../../model/spec.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { judgeRound, type StatusDependencies } from './status.ts';
 

@@ -1,7 +1,7 @@
 import { codeOfStoreError } from '../servers/disk-failure.ts';
 import { ReplabError, saysNoFreePort } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { BootError, type Engine, type LostUnsynced } from '../servers/node-runner.ts';
+import { BootError, type NodeRunner, type LostUnsynced } from '../servers/node-runner.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
@@ -12,7 +12,7 @@ import type { Reaper } from './reaper-link.ts';
 
 /** The parts of the cluster that a node needs. */
 export interface NodeDependencies extends DiskDependencies {
-  readonly engine: Engine;
+  readonly engine: NodeRunner;
   readonly proxy: Pick<Proxy, 'upstream' | 'identify' | 'discard'>;
   readonly events: EventLog;
   readonly reaper: Reaper;

@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '../../model/spec.ts';
+import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods, MovedKeys } from '../control/message.ts';
@@ -14,7 +14,6 @@ import type { Roster } from './roster.ts';
 import type { Round, Sampler } from './sampler.ts';
 import { createLeadership } from '../../modes/single-leader/operator/leadership.ts';
 import type { Observer } from '../../replication/observer.ts';
-import { builtInEngine } from '../../engines/engines.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
 import { createServerOperator } from '../../modes/single-leader/servers/operator.ts';
 

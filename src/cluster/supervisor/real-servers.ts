@@ -3,20 +3,20 @@ import { connectivityAmong } from '../../faults/connectivity.ts';
 import { assert } from '../../lib/assert.ts';
 import { regionNames } from '../../model/regions.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Engine } from '../servers/node-runner.ts';
+import type { NodeRunner } from '../servers/node-runner.ts';
 import { findRealEngine, findRealMode } from '../../engines/engines.ts';
 import { buildEndpoint } from '../servers/login.ts';
 import type { Installation } from '../servers/real-engine.ts';
 import { requireFit } from '../servers/require-engine.ts';
 import { createServerEngine } from '../servers/server-engine.ts';
 import { chooseServerUser } from '../servers/server-user.ts';
-import { replabEngine } from '../../engines/replab/runner.ts';
+import { replabRunner } from '../../engines/replab/runner.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { RecordFile } from './record-file.ts';
 import { loadAttachedEngine } from './attached.ts';
 
 export interface ClusterEngine {
-  readonly engine: Engine;
+  readonly engine: NodeRunner;
   /** The services of each node that need a hub. */
   readonly services: readonly string[];
 }
@@ -29,7 +29,7 @@ export async function loadEngine(
 ): Promise<ClusterEngine> {
   const { spec } = record.now;
   const real = findRealEngine(spec.engine);
-  if (real === null) return { engine: replabEngine, services: [] };
+  if (real === null) return { engine: replabRunner, services: [] };
   const { attached } = record.now;
   if (attached !== undefined) return { engine: await loadAttachedEngine(spec, attached), services: [] };
   assert(installation !== undefined, 'the launcher has found the programs of a real engine');

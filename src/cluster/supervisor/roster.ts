@@ -1,6 +1,6 @@
 import { clientAt, clientPlace, linkName, linksOf, type ClientPlace } from '../../model/place.ts';
 import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
-import type { ClusterSpec } from '../../model/spec.ts';
+import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
 import type { MemberAddresses } from '../../node/process/ipc.ts';
 import { diskOf, type NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -9,7 +9,6 @@ import type { OpenLink } from '../proxy/message.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from './serial-queue.ts';
-import { builtInEngine } from '../../engines/engines.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;

@@ -1,9 +1,9 @@
 import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
-import type { RealEngine } from '../../cluster/servers/real-engine.ts';
 import { etcdLeaderMode } from './mode.ts';
 import { nameSecretHost } from './secret-host.ts';
+import { defineServerEngine } from '../engine-row.ts';
 
-export const etcdEngine: RealEngine = {
+export const etcdEngine = defineServerEngine({
   name: 'etcd',
   aliases: [],
   title: 'etcd',
@@ -21,4 +21,4 @@ export const etcdEngine: RealEngine = {
     return server === null || version === null ? null : { version, server, programs: {} };
   },
   loadDriver: async () => (await import('./driver.ts')).openEtcdDriver,
-};
+});

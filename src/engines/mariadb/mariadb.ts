@@ -1,10 +1,11 @@
 import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
-import type { Installation, RealEngine } from '../../cluster/servers/real-engine.ts';
+import type { Installation } from '../../cluster/servers/real-engine.ts';
 import { defineMariaMesh } from './mesh-mode.ts';
 import { defineMariaLeader } from './mode.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
+import { defineServerEngine } from '../engine-row.ts';
 
-export const mariadbEngine: RealEngine = {
+export const mariadbEngine = defineServerEngine({
   name: 'mariadb',
   aliases: ['mysql', 'maria'],
   title: 'MariaDB',
@@ -18,7 +19,7 @@ export const mariadbEngine: RealEngine = {
   },
   find: findMariadb,
   loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
-};
+});
 
 async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null> {
   const server = findProgram(['mariadbd'], env);

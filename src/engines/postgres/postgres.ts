@@ -1,9 +1,9 @@
-import type { RealEngine } from '../../cluster/servers/real-engine.ts';
 import { findPostgres } from './find-postgres.ts';
 import { pgMeshMode } from './mesh-mode.ts';
 import { pgLeaderMode } from './mode.ts';
+import { defineServerEngine } from '../engine-row.ts';
 
-export const postgresEngine: RealEngine = {
+export const postgresEngine = defineServerEngine({
   name: 'postgres',
   aliases: ['postgresql', 'pg', 'psql'],
   title: 'PostgreSQL',
@@ -15,4 +15,4 @@ export const postgresEngine: RealEngine = {
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
   loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,
-};
+});

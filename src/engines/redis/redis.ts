@@ -1,8 +1,8 @@
 import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
-import type { RealEngine } from '../../cluster/servers/real-engine.ts';
 import { redisLeaderMode } from './mode.ts';
+import { defineServerEngine } from '../engine-row.ts';
 
-export const redisEngine: RealEngine = {
+export const redisEngine = defineServerEngine({
   name: 'redis',
   aliases: ['valkey'],
   title: 'Redis',
@@ -24,4 +24,4 @@ export const redisEngine: RealEngine = {
     return server === null || version === null ? null : { version, server, programs: {} };
   },
   loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
-};
+});

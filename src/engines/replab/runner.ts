@@ -3,14 +3,14 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { identify, markVariable } from '../../cluster/control/process-identity.ts';
 import { copyDisk, loseUnsynced, syncDisk } from '../../node/store/disk-files.ts';
-import type { Engine } from '../../cluster/servers/node-runner.ts';
+import type { NodeRunner } from '../../cluster/servers/node-runner.ts';
 import { entryFile } from '../../cluster/control/entries.ts';
 import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
 import { nodeFlags } from './node-flags.ts';
 import { ReplabProcess } from './process.ts';
 
 /** The built-in nodes: each is a Node.js process, connected to the supervisor by its IPC channel. */
-export const replabEngine: Engine = {
+export const replabRunner: NodeRunner = {
   // Fifty nodes at once on two cores take several seconds.
   bootMs: 30_000,
   disk: { copy: copyDisk, sync: syncDisk, loseUnsynced },

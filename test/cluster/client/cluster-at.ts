@@ -1,6 +1,7 @@
 import type { ClusterConnection } from '../../../src/cluster/client/cluster-connection.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { at, node, sample, type NodeSample } from './sample.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 /** A cluster of nodes at these ports, and the leader a snapshot shows. */
 export function clusterAt(

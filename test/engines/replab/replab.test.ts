@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { isAlive, listMarked } from '../../../src/cluster/control/process-identity.ts';
 import type { NodeProcess } from '../../../src/cluster/servers/node-runner.ts';
 import { entryFile } from '../../../src/cluster/control/entries.ts';
-import { replabEngine } from '../../../src/engines/replab/runner.ts';
+import { replabRunner } from '../../../src/engines/replab/runner.ts';
 import { parentDeathCommand } from '../../../src/cluster/servers/parent-death.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import type { NodeInit } from '../../../src/node/process/ipc.ts';
@@ -27,7 +27,7 @@ function start(over: Partial<NodeInit> = {}): Started {
   const mark = `engine-${process.pid}-${performance.now()}`;
   const traced: string[] = [];
   const onEvent = (name: string): void => void traced.push(name);
-  const node = replabEngine.start({ node: 'n1', logFile, mark, onEvent, onShutDown: () => {} });
+  const node = replabRunner.start({ node: 'n1', logFile, mark, onEvent, onShutDown: () => {} });
   onTestFinished(async () => {
     node.kill();
     await node.exited;

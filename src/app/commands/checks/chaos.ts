@@ -1,11 +1,10 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { builtInEngine } from '../../../engines/engines.ts';
 import { chaosProfiles, planChaos, type ChaosRequest } from '../../../faults/chaos-plan.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { maxNodes, type ClusterSpec } from '../../../model/spec.ts';
+import { maxNodes, type ClusterSpec, builtInEngine } from '../../../model/spec.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';

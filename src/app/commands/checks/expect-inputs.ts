@@ -1,4 +1,5 @@
-import { openCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../../modes/open-cluster.ts';
 import type { Beside } from '../../../cluster/client/expectation/expectation.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readSaved } from '../../../cluster/control/saved-results.ts';

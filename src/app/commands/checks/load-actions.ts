@@ -1,4 +1,5 @@
-import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../cluster/control/state-dir.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';

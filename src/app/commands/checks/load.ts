@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';

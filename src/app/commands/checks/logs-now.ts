@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { PairMeter, type MeasuredPair } from '../../../modes/leaderless/client/measure-pairs.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 import type { PairFigures, PbsPreset, QuorumSizes } from '../../../model/pbs.ts';

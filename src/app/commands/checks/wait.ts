@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../cluster/client/conditions.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';

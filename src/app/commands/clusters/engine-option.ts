@@ -1,12 +1,8 @@
 import type { ClusterSummary } from '../../../cluster/control/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import {
-  builtInEngine,
-  engineNames,
-  findModeOf,
-  findRealEngine,
-  type EngineAndMode,
-} from '../../../engines/engines.ts';
+import { engineNames, findModeOf, findRealEngine } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { fixed } from '../shared/completes.ts';

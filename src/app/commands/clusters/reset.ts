@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';

@@ -1,4 +1,5 @@
-import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { placeIn, targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
 import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';

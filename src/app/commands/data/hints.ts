@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { readPlacement, readReplicaReport } from '../../../modes/leaderless/client/view.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { formatDuration } from '../../../lib/duration.ts';

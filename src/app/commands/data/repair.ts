@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { leaderless } from '../../../replication/leaderless/mode.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import { readPlacement } from '../../../modes/leaderless/client/view.ts';

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/control/state-dir.ts';

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { defineCommand } from '../command.ts';
 import { faultTable, slowLinkTable } from '../shared/fault-text.ts';
 import { opening } from '../shared/opening.ts';

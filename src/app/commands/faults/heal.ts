@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { findLosses, waitUntilBack } from '../../../cluster/client/mode-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { fold } from '../../../lib/fold.ts';

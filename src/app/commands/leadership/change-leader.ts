@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { clientRules, hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import type { Missing } from '../../../cluster/client/condition.ts';
 import {
   hasTrouble,

@@ -1,6 +1,8 @@
-import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine, findModeOf } from '../../../engines/engines.ts';
+import { findModeOf } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 import { formatRegions, type Regions } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { OptionSpec } from '../../../replication/mode.ts';

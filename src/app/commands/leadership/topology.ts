@@ -1,6 +1,6 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { withRegions } from '../../../modes/multi-leader/client/view.ts';
-import { builtInEngine } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { RegionReplicaReport } from '../../../replication/multi-leader/observer/observer.ts';

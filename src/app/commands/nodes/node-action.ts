@@ -1,4 +1,5 @@
-import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';

@@ -1,4 +1,5 @@
-import { withCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';

@@ -1,7 +1,7 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
-import { builtInEngine } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { opening } from '../shared/opening.ts';

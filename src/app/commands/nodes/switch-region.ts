@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { readHave, withOwnLeaders } from '../../../modes/multi-leader/client/view.ts';
 import { count } from '../../../lib/text.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';

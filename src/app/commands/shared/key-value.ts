@@ -1,4 +1,5 @@
-import { openCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../../modes/open-cluster.ts';
 import { isOnRealEngine } from '../../../cluster/client/servers/drivers.ts';
 import {
   historyValues,

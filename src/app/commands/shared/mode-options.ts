@@ -8,7 +8,8 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
-import { builtInEngine, realEngines } from '../../../engines/engines.ts';
+import { realEngines } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
 const builtInOptions: readonly OptionSpec[] = [

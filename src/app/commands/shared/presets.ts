@@ -1,5 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine, findModeOf, type EngineAndMode } from '../../../engines/engines.ts';
+import { findModeOf } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
+import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';

@@ -1,4 +1,5 @@
-import { type EngineAndMode, findModeOf } from '../../../engines/engines.ts';
+import { findModeOf } from '../../../engines/engines.ts';
+import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../../replication/observer.ts';
 

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { tryReading } from '../../../engines/replab/node-reader.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';

@@ -1,11 +1,11 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
 import type { MeshSnapshot } from '../../../modes/multi-leader/servers/view.ts';
 import { listConflicts } from '../../../modes/multi-leader/client/list-conflicts.ts';
 import { readClusterRows } from '../../../modes/multi-leader/client/read-rows.ts';
 import { readRegionSettings, withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
-import { builtInEngine } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { diffShards } from '../../../cluster/client/diff-cluster.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';

@@ -1,4 +1,5 @@
-import { openCluster, type ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../../modes/open-cluster.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';

@@ -1,4 +1,5 @@
-import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../../modes/open-cluster.ts';
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';

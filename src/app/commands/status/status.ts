@@ -1,4 +1,4 @@
-import { withCluster } from '../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../modes/open-cluster.ts';
 import { defineCommand } from '../command.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';

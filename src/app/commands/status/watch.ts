@@ -1,4 +1,5 @@
-import { type ClusterConnection, openCluster } from '../../../cluster/client/cluster-connection.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../../modes/open-cluster.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';

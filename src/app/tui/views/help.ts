@@ -1,4 +1,4 @@
-import type { EngineAndMode } from '../../../engines/engines.ts';
+import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { fold } from '../../../lib/fold.ts';
 import { hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';

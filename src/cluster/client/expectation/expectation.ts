@@ -5,7 +5,8 @@ import { checkPaths } from './check-paths.ts';
 import { type ExpectationVerdict, judgeExpression } from './judge.ts';
 import { type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';
 import { outcomeNames } from '../../control/errors/exit-codes.ts';
-import { builtInEngine, findRealMode } from '../../../engines/engines.ts';
+import { findRealMode } from '../../../engines/engines.ts';
+import { builtInEngine } from '../../../model/spec.ts';
 
 /** A checked expression. */
 export interface Expectation {

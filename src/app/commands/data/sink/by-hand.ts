@@ -1,4 +1,4 @@
-import { withCluster } from '../../../../cluster/client/cluster-connection.ts';
+import { withCluster } from '../../../../modes/open-cluster.ts';
 import {
   ownPrefix,
   parseDocument,

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { openCluster } from '../../../../cluster/client/cluster-connection.ts';
+import { openCluster } from '../../../../modes/open-cluster.ts';
 import { requireBuiltInNodes } from '../../../../cluster/client/servers/drivers.ts';
 import { openNodeReader } from '../../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';

@@ -1,0 +1,19 @@
+import type { EngineAccess } from '../cluster/client/engine-access.ts';
+import type { Engine } from '../cluster/servers/kind.ts';
+import type { RealEngine } from '../cluster/servers/real-engine.ts';
+
+/** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
+export interface EngineRow extends Engine {
+  /** The contract through which a mode steers the nodes: commands to replicas, or the `ServerControl` of a server. */
+  readonly steering: 'replicas' | 'servers';
+  loadAccess(): Promise<EngineAccess>;
+}
+
+/** Makes a row for a database server, from its driver and its recipes. */
+export function defineServerEngine(engine: RealEngine): EngineRow & RealEngine {
+  return {
+    ...engine,
+    steering: 'servers',
+    loadAccess: async () => (await import('../cluster/client/servers/access.ts')).createServerAccess(),
+  };
+}

@@ -1,0 +1,11 @@
+import { replicationModes } from '../../replication/modes.ts';
+import type { EngineRow } from '../engine-row.ts';
+
+export const replabEngine: EngineRow = {
+  name: 'replab',
+  aliases: [],
+  title: 'replab',
+  modes: Object.fromEntries(replicationModes.map((face) => [face.name, { face }])),
+  steering: 'replicas',
+  loadAccess: async () => (await import('./access.ts')).replabAccess,
+};
