@@ -1,6 +1,6 @@
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
 import type { Engine } from '../cluster/servers/kind.ts';
-import type { RealEngine } from '../cluster/servers/real-engine.ts';
+import type { RealEngine } from '../cluster/servers/server-engine.ts';
 
 /** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
 export interface EngineRow extends Engine {

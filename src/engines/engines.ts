@@ -4,7 +4,7 @@ import { findMode, type ModeName } from '../replication/modes.ts';
 import { etcdEngine } from './etcd/etcd.ts';
 import { mariadbEngine } from './mariadb/mariadb.ts';
 import { postgresEngine } from './postgres/postgres.ts';
-import type { RealEngine, RealMode } from '../cluster/servers/real-engine.ts';
+import type { RealEngine, RealMode } from '../cluster/servers/server-engine.ts';
 import { redisEngine } from './redis/redis.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from './engine-row.ts';

@@ -1,5 +1,10 @@
-import { openNodeSpeech } from '../../src/engines/replab/node-speech.ts';
-import { isDone, type ClientOp, type OkAnswer, type RequestParts } from '../../src/cluster/client/speech.ts';
+import { openNodeSpeech } from '../../src/engines/replab/connection.ts';
+import {
+  isDone,
+  type ClientOp,
+  type OkAnswer,
+  type RequestParts,
+} from '../../src/cluster/client/node-connection.ts';
 import type { Bench } from './cluster.ts';
 
 export type AskNode = (op: ClientOp, parts?: RequestParts) => Promise<OkAnswer>;

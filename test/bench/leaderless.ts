@@ -1,4 +1,4 @@
-import { siblingsIn } from '../../src/cluster/client/speech.ts';
+import { siblingsIn } from '../../src/cluster/client/node-connection.ts';
 import type { RepairCounts } from '../../src/replication/repair-counts.ts';
 import { runClients, type AskNode } from './clients.ts';
 import type { Bench } from './cluster.ts';

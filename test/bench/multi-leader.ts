@@ -1,5 +1,5 @@
 import { withRegions } from '../../src/modes/multi-leader/client/view.ts';
-import { valueIn } from '../../src/cluster/client/speech.ts';
+import { valueIn } from '../../src/cluster/client/node-connection.ts';
 import { topologyKinds } from '../../src/replication/multi-leader/topology.ts';
 import { isNodeId } from '../../src/replication/node-id.ts';
 import { runClients } from './clients.ts';

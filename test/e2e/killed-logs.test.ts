@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { openNodeSpeech } from '../../src/engines/replab/node-speech.ts';
-import { isDone } from '../../src/cluster/client/speech.ts';
+import { openNodeSpeech } from '../../src/engines/replab/connection.ts';
+import { isDone } from '../../src/cluster/client/node-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
 import { cluster } from './replab.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { openNodeSpeech } from '../../src/engines/replab/node-speech.ts';
-import type { Speech } from '../../src/cluster/client/speech.ts';
+import { openNodeSpeech } from '../../src/engines/replab/connection.ts';
+import type { Speech } from '../../src/cluster/client/node-connection.ts';
 import { withLeaders } from '../../src/modes/single-leader/client/snapshot.ts';
 import { formatPosition } from '../../src/replication/position.ts';
 import { connectTo } from './control.ts';

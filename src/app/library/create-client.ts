@@ -5,7 +5,7 @@ import type { SessionRead, SessionWrite, Session } from '../../cluster/client/se
 import { keptGuarantees, parseGuarantees, guaranteeWords } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { showCounts } from '../../cluster/client/session/state.ts';
-import { resultAs, siblingsIn, valueIn } from '../../cluster/client/speech.ts';
+import { resultAs, siblingsIn, valueIn } from '../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql } from '../../cluster/client/sql.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';

@@ -20,7 +20,7 @@ import { meshClient } from '../../modes/multi-leader/servers/client-rules.ts';
 import type { Guarantee } from './session/guarantees.ts';
 import { singleLeaderClient } from '../../modes/single-leader/client/client-rules.ts';
 import { leaderServerClient } from '../../modes/single-leader/servers/client-rules.ts';
-import type { WriterSearch } from '../../modes/single-leader/client/find-writer.ts';
+import type { WriterSearch } from '../../modes/single-leader/client/find-leader.ts';
 import type { PlaceRules } from './servers/place-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 

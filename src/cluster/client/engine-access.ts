@@ -1,6 +1,6 @@
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
-import type { Speech } from './speech.ts';
+import type { Speech } from './node-connection.ts';
 
 /** The way in which clients talk to the nodes of an engine. */
 export interface EngineAccess {

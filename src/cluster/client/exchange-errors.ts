@@ -3,7 +3,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { errorOfFailure, type Exchange } from './speech.ts';
+import { errorOfFailure, type Exchange } from './node-connection.ts';
 
 export function errorOfExchange(exchange: Exchange, facts: Facts, withinMs: number): ReplabError {
   switch (exchange.type) {

@@ -7,14 +7,14 @@ import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { findRealEngine } from '../../engines/engines.ts';
-import { awaitWriter, type Attempt } from './await-writer.ts';
+import { awaitWriter, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
-import { openDriverSpeech } from './servers/driver-speech.ts';
+import { openDriverSpeech } from './servers/driver-connection.ts';
 import { isOnRealEngine } from './servers/drivers.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
-import { openNodeSpeech } from '../../engines/replab/node-speech.ts';
+import { openNodeSpeech } from '../../engines/replab/connection.ts';
 import {
   isDone,
   keysOf,
@@ -25,7 +25,7 @@ import {
   type OkAnswer,
   type RequestParts,
   type Speech,
-} from './speech.ts';
+} from './node-connection.ts';
 
 /**
  * Reads and writes the keys of one cluster. An operation goes to the shard of its key. If it is not done, the promise

@@ -47,7 +47,7 @@ import {
   type IssuedToken,
   type SessionToken,
 } from './session/token.ts';
-import { keysOf, shardOfOp, type ClientOp, type ClientRead } from './speech.ts';
+import { keysOf, shardOfOp, type ClientOp, type ClientRead } from './node-connection.ts';
 
 const defaultWaitMs = 1000;
 

@@ -12,7 +12,7 @@ import type { SessionWrite, Session } from '../client/session/contract.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import { parseReadPolicy } from '../client/session/read-policy.ts';
 import { firstState, type SessionCounts } from '../client/session/state.ts';
-import { resultAs, siblingsIn, valueIn } from '../client/speech.ts';
+import { resultAs, siblingsIn, valueIn } from '../client/node-connection.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import type { WriteWatch } from './load-rules.ts';

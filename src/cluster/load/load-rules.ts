@@ -1,7 +1,7 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ReplicaVisibility } from '../../verify/history/replica-facts.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import type { OkAnswer } from '../client/speech.ts';
+import type { OkAnswer } from '../client/node-connection.ts';
 import type { FinalPlan } from './final-reading.ts';
 import { planFinals, repairAtEnd } from '../../modes/leaderless/client/finals.ts';
 import { ReplicaProbe } from '../../modes/leaderless/client/replica-probe.ts';

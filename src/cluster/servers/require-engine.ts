@@ -2,7 +2,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { findRealMode } from '../../engines/engines.ts';
 import { readEnginePath } from './find-program.ts';
-import type { Installation, RealEngine } from './real-engine.ts';
+import type { Installation, RealEngine } from './server-engine.ts';
 
 /** Throws `not-installed` if the machine lacks the engine. `last`: the server of a kept cluster, which may be in another project. */
 export async function requireInstallation(

@@ -1,5 +1,5 @@
 import { hideLogin } from './attached/attachment.ts';
-import type { Endpoint } from './real-engine.ts';
+import type { Endpoint } from './server-engine.ts';
 
 const socketFailure = /\bE(?:CONN(?:REFUSED|RESET|ABORTED)|PIPE|TIMEDOUT|(?:HOST|NET)UNREACH)\b/;
 /** The ways in which the clients of the engines say that the connection has ended. */

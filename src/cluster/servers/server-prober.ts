@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
-import type { Endpoint } from './real-engine.ts';
+import type { Endpoint } from './server-engine.ts';
 import { quoteServerError } from './server-error.ts';
 import type { ServerControl } from './server.ts';
 

@@ -25,7 +25,7 @@ import { ClusterRecorder } from './recorder.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
-import type { Installation } from '../servers/real-engine.ts';
+import type { Installation } from '../servers/server-engine.ts';
 import { loadEngine } from './real-servers.ts';
 
 /** The parts of a running cluster. */

@@ -14,7 +14,7 @@ import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
-import type { Installation } from '../servers/real-engine.ts';
+import type { Installation } from '../servers/server-engine.ts';
 import { findRealEngine } from '../../engines/engines.ts';
 import { requireInstallation } from '../servers/require-engine.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';

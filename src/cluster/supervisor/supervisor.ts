@@ -13,7 +13,7 @@ import { type Life, createHandlers } from './methods.ts';
 import type { MigrationWatch } from './migrate-cluster.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/errors/error-table.ts';
-import type { Installation } from '../servers/real-engine.ts';
+import type { Installation } from '../servers/server-engine.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { limitToAttached } from './attached.ts';
 

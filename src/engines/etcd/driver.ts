@@ -9,7 +9,7 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import { EtcdError, EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
 import {

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import mysql, { type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2';
-import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
 export const mariaAdmin = 'replab_admin';

@@ -1,7 +1,7 @@
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import type { Op } from '../../replication/request.ts';
 import { electionTimeout } from '../../replication/shared-options.ts';
-import type { RealMode } from '../../cluster/servers/real-engine.ts';
+import type { RealMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from './options.ts';
 
 export function defineMariaMesh(operations: readonly Op['kind'][]): RealMode {

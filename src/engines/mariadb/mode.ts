@@ -3,7 +3,7 @@ import type { Op } from '../../replication/request.ts';
 import { wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import type { RealMode } from '../../cluster/servers/real-engine.ts';
+import type { RealMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from './options.ts';
 
 const syncOption: OptionSpec = {

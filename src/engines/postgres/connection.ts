@@ -1,7 +1,7 @@
 import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
 import { maxResult } from '../../replication/limits.ts';
-import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { createPgClient } from './client.ts';
 
 /** The result of one statement. All values are in the text form of PostgreSQL. */

@@ -1,6 +1,6 @@
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { listMeshEdges } from '../../replication/multi-leader/servers/topology.ts';
-import type { RealMode } from '../../cluster/servers/real-engine.ts';
+import type { RealMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 

@@ -4,7 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import { fixedWordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import type { RealMode } from '../../cluster/servers/real-engine.ts';
+import type { RealMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 

@@ -1,7 +1,7 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import type { Endpoint } from '../../cluster/servers/real-engine.ts';
+import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { speakResp, type RespConnection } from '../../cluster/servers/resp-connection.ts';
 

@@ -4,7 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import { durationFrom, fixedWordOption, wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import type { RealMode } from '../../cluster/servers/real-engine.ts';
+import type { RealMode } from '../../cluster/servers/server-engine.ts';
 
 const [sync] = pickLeaderOptions('sync');
 const [electionTimeout] = pickLeaderOptions('election-timeout');

@@ -1,5 +1,5 @@
 import type { EngineAccess } from '../../cluster/client/engine-access.ts';
-import { openNodeSpeech } from './node-speech.ts';
+import { openNodeSpeech } from './connection.ts';
 
 export const replabAccess: EngineAccess = {
   connect: (_cluster, { address }) => openNodeSpeech(address),

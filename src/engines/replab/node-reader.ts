@@ -9,8 +9,8 @@ import type { HeldHint, Result } from '../../replication/request.ts';
 import type { StatementResult, TablesResult } from '../../replication/sql/tables.ts';
 import type { Checkpoint } from '../../replication/store.ts';
 import { explainUnread } from '../../cluster/client/exchange-errors.ts';
-import { openNodeSpeech, type Told } from './node-speech.ts';
-import { errorOfFailure, isDone, resultAs, type Exchange } from '../../cluster/client/speech.ts';
+import { openNodeSpeech, type Told } from './connection.ts';
+import { errorOfFailure, isDone, resultAs, type Exchange } from '../../cluster/client/node-connection.ts';
 
 /**
  * Reads the data of one node in one shard, past the proxy. So `diff` and `log` show the real data of the node, even if

@@ -5,7 +5,7 @@ import type { RespValue } from '../../node/process/resp-value.ts';
 import { parsePosition } from '../../replication/position.ts';
 import type { HeldHint, Outcome, Result, Version } from '../../replication/request.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import type { ClientOp } from '../../cluster/client/speech.ts';
+import type { ClientOp } from '../../cluster/client/node-connection.ts';
 
 /** `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
 export function readOkReply(op: ClientOp, value: RespValue): Outcome {

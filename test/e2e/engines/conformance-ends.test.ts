@@ -7,7 +7,7 @@ import { readRecord, type ClusterRecord } from '../../../src/cluster/control/clu
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';
 import { waitGone } from '../../../src/cluster/control/process-identity.ts';
 import { realEngines } from '../../../src/engines/engines.ts';
-import type { RealEngine } from '../../../src/cluster/servers/real-engine.ts';
+import type { RealEngine } from '../../../src/cluster/servers/server-engine.ts';
 import { copyPackage } from '../../support/copy-package.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';

@@ -1,11 +1,11 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openNodeSpeech } from '../../../src/engines/replab/node-speech.ts';
+import { openNodeSpeech } from '../../../src/engines/replab/connection.ts';
 import {
   isDone,
   type ClientOp,
   type OkAnswer,
   type RequestParts,
-} from '../../../src/cluster/client/speech.ts';
+} from '../../../src/cluster/client/node-connection.ts';
 import { leaderless } from '../../../src/replication/leaderless/mode.ts';
 import { respClient } from './resp-client.ts';
 import { until } from '../../support/until.ts';

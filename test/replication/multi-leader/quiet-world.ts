@@ -1,4 +1,4 @@
-import { valueIn, type OkAnswer } from '../../../src/cluster/client/speech.ts';
+import { valueIn, type OkAnswer } from '../../../src/cluster/client/node-connection.ts';
 import { parseLatency } from '../../../src/model/latency.ts';
 import { parseRegions, type Dealt, type LatencyMatrix } from '../../../src/model/regions.ts';
 import type { ChangeTraffic, MultiLeaderStatus } from '../../../src/replication/multi-leader/status.ts';

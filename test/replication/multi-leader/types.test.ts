@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { OkAnswer } from '../../../src/cluster/client/speech.ts';
+import type { OkAnswer } from '../../../src/cluster/client/node-connection.ts';
 import type { FaultParams } from '../../../src/faults/fault.ts';
 import { parseFault } from '../../../src/faults/faults.ts';
 import { nodeOfActor } from '../../../src/replication/actor.ts';

@@ -1,5 +1,5 @@
 import type { RecordedOp } from '../../../cluster/client/manual-history.ts';
-import { resultAs } from '../../../cluster/client/speech.ts';
+import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand } from '../command.ts';
 import { warnOfHints } from '../shared/holders.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';

@@ -1,4 +1,4 @@
-import { valueIn } from '../../../cluster/client/speech.ts';
+import { valueIn } from '../../../cluster/client/node-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
 import { defineCommand } from '../command.ts';

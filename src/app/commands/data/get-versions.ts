@@ -1,4 +1,4 @@
-import { resultAs } from '../../../cluster/client/speech.ts';
+import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { compareNodes } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { positionView } from '../../../replication/position-view.ts';

@@ -4,7 +4,7 @@ import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { Session, SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
-import { siblingsIn, valueIn } from '../../../cluster/client/speech.ts';
+import { siblingsIn, valueIn } from '../../../cluster/client/node-connection.ts';
 import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';

@@ -1,5 +1,5 @@
 import { historyValue } from '../../../cluster/client/manual-history.ts';
-import { resultAs } from '../../../cluster/client/speech.ts';
+import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand, type Arg } from '../command.ts';
 import { lookAt, lostNote, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { checkWord } from './values.ts';

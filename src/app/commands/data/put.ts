@@ -7,7 +7,7 @@ import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { warnOfHints } from '../shared/holders.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
 import { checkWord, countedMore, valueOfBytes } from './values.ts';
-import { siblingsIn } from '../../../cluster/client/speech.ts';
+import { siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { files } from '../shared/completes.ts';
 import { quoted } from '../shared/quoted.ts';
 import { writeLevel } from '../shared/replica-options.ts';

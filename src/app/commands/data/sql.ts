@@ -1,7 +1,7 @@
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { modeRules } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
-import { resultAs } from '../../../cluster/client/speech.ts';
+import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
 import { usageError, ReplabError } from '../../../cluster/control/errors/errors.ts';

@@ -1,4 +1,4 @@
-import type { OkAnswer } from '../../../cluster/client/speech.ts';
+import type { OkAnswer } from '../../../cluster/client/node-connection.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { compareNodes, nodeList, type NodeId } from '../../../replication/node-id.ts';
 import type { StandIn } from '../../../replication/request.ts';

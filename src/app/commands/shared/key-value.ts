@@ -17,7 +17,7 @@ import type { PositionView } from '../../../replication/position-view.ts';
 import { viewAnswerPlace } from './answer-place.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { explained } from '../../../cluster/client/explain.ts';
-import { shardOfOp, siblingsIn } from '../../../cluster/client/speech.ts';
+import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
 import { ReplabError, toReplabError } from '../../../cluster/control/errors/errors.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';

@@ -7,7 +7,7 @@ import { stateRoot } from '../../control/state-dir.ts';
 import { findRealEngine } from '../../../engines/engines.ts';
 import type { Driver } from '../../servers/driver.ts';
 import { buildEndpoint } from '../../servers/login.ts';
-import type { Endpoint } from '../../servers/real-engine.ts';
+import type { Endpoint } from '../../servers/server-engine.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';

@@ -1,6 +1,6 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
-import { errorOfFailure, resultAs } from '../speech.ts';
-import { findOptionsInForce } from './driver-speech.ts';
+import { errorOfFailure, resultAs } from '../node-connection.ts';
+import { findOptionsInForce } from './driver-connection.ts';
 import { askDirectly, type EngineCluster } from './drivers.ts';
 
 const pageKeys = 5000;

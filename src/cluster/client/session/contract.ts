@@ -3,7 +3,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../key-value.ts';
-import type { ClientRead, RequestParts } from '../speech.ts';
+import type { ClientRead, RequestParts } from '../node-connection.ts';
 import type { Guarantee } from './guarantees.ts';
 import type { Moved, ReadWait } from './read-in-order.ts';
 import type { ReadPolicy } from './read-policy.ts';

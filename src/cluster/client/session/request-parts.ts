@@ -1,5 +1,5 @@
 import { compareEpochs, type Position } from '../../../replication/position.ts';
-import type { RequestParts } from '../speech.ts';
+import type { RequestParts } from '../node-connection.ts';
 import type { SessionOptions } from './contract.ts';
 import type { SessionState } from './state.ts';
 import { positionsOf } from './token.ts';

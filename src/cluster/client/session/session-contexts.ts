@@ -1,7 +1,7 @@
 import { coversContext, joinContexts } from '../../../replication/context.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { Answered, ReadOptions } from '../key-value.ts';
-import { keysOf, type ClientOp, type RequestParts } from '../speech.ts';
+import { keysOf, type ClientOp, type RequestParts } from '../node-connection.ts';
 import { mergeContexts, type Contexts } from './token.ts';
 
 /**

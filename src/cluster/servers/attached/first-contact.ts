@@ -5,7 +5,7 @@ import { ReplabError, usageError } from '../../control/errors/errors.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import { findRealEngine, findRealMode } from '../../../engines/engines.ts';
 import type { Driver } from '../driver.ts';
-import type { Endpoint } from '../real-engine.ts';
+import type { Endpoint } from '../server-engine.ts';
 import { describeServerError, logInAt } from '../urls/log-in.ts';
 import type { UrlServer } from '../urls/url-parts.ts';
 import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';

@@ -1,6 +1,6 @@
 import { usageError } from '../../control/errors/errors.ts';
 import { realEngines } from '../../../engines/engines.ts';
-import type { RealEngine } from '../real-engine.ts';
+import type { RealEngine } from '../server-engine.ts';
 import { splitUrl, UrlError, type UrlContext, type UrlServer } from './url-parts.ts';
 
 export interface EngineServers {

@@ -1,6 +1,6 @@
 import { differentVersions } from '../../../replication/leaderless/observer.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
-import { leavesValues } from '../../../cluster/client/speech.ts';
+import { leavesValues } from '../../../cluster/client/node-connection.ts';
 import { diffVersions } from './diff-versions.ts';
 import { whyNotKept } from './guarantees.ts';
 import { isOverruled } from './overruled.ts';

@@ -18,7 +18,7 @@ import type {
   NodeResult,
   PlacedKey,
 } from '../../../cluster/client/diff-cluster.ts';
-import { showValues } from '../../../cluster/client/speech.ts';
+import { showValues } from '../../../cluster/client/node-connection.ts';
 import { findVersions, type NodeVersions } from './read-versions.ts';
 
 /** If all nodes agree on all keys, the keys are listed only if there are at most this many. */

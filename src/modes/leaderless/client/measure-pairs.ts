@@ -1,14 +1,14 @@
 import type { QuorumSizes } from '../../../model/pbs.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { readPlacement } from './view.ts';
-import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
+import { openNodeSpeech } from '../../../engines/replab/connection.ts';
 import {
   errorOfFailure,
   isDone,
   valueIn,
   type ClientOp,
   type Speech,
-} from '../../../cluster/client/speech.ts';
+} from '../../../cluster/client/node-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 
 /** More clients would make the processes busy, and their own time would blur the delays. */

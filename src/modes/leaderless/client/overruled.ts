@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
-import { siblingsIn, leavesValues } from '../../../cluster/client/speech.ts';
+import { siblingsIn, leavesValues } from '../../../cluster/client/node-connection.ts';
 
 /**
  * True if the last write wins in this cluster, and the key has a newer value than this acknowledged write. This happens

@@ -5,8 +5,8 @@ import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { covers, dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import { readPlacement } from './view.ts';
-import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
-import { isDone, type OkAnswer, type Speech } from '../../../cluster/client/speech.ts';
+import { openNodeSpeech } from '../../../engines/replab/connection.ts';
+import { isDone, type OkAnswer, type Speech } from '../../../cluster/client/node-connection.ts';
 import type { WriteWatch } from '../../../cluster/load/load-rules.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 

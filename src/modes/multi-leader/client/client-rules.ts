@@ -7,7 +7,7 @@ import { RegionMap } from '../../../replication/multi-leader/topology.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
-import { leavesValues, siblingsIn } from '../../../cluster/client/speech.ts';
+import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { regionConditions } from './conditions.ts';
 import { diffRegions } from './diff-regions.ts';
 import { explainRegions } from './explain-regions.ts';

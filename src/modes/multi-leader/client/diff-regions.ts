@@ -16,7 +16,7 @@ import {
   joinClocks,
 } from '../../../replication/version-vector.ts';
 import type { ClusterDiff, KeyDiff, NodeResult } from '../../../cluster/client/diff-cluster.ts';
-import { showValues } from '../../../cluster/client/speech.ts';
+import { showValues } from '../../../cluster/client/node-connection.ts';
 import { listConflicts } from './list-conflicts.ts';
 import { readClusterRows, type NodeRows } from './read-rows.ts';
 import { hasTrouble, readRegionSettings } from './view.ts';

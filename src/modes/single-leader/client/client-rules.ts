@@ -2,7 +2,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { diffLogs } from './diff-logs.ts';
 import { canElect, errorsDuringElection } from './elections.ts';
-import { findWriter } from './find-writer.ts';
+import { findWriter } from './find-leader.ts';
 import { listLost, lossesSince } from './losses.ts';
 import { writerAhead } from './writer-ahead.ts';
 

@@ -1,5 +1,5 @@
 import { historyValue } from '../../../../cluster/client/manual-history.ts';
-import { resultAs } from '../../../../cluster/client/speech.ts';
+import { resultAs } from '../../../../cluster/client/node-connection.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count, someOf } from '../../../../lib/text.ts';

@@ -5,7 +5,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
 import { isOnRealEngine, tryDriver } from '../../../cluster/client/servers/drivers.ts';
-import { openNodeSpeech } from '../../../engines/replab/node-speech.ts';
+import { openNodeSpeech } from '../../../engines/replab/connection.ts';
 import { resolvePlace } from '../servers/places.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { openNodeSpeech, type NodeSpeech } from '../../../src/engines/replab/node-speech.ts';
-import type { ClientOp, RequestParts } from '../../../src/cluster/client/speech.ts';
+import { openNodeSpeech, type NodeSpeech } from '../../../src/engines/replab/connection.ts';
+import type { ClientOp, RequestParts } from '../../../src/cluster/client/node-connection.ts';
 import { formatPosition, parsePosition } from '../../../src/replication/position.ts';
 import type { Outcome, Result } from '../../../src/replication/request.ts';
 import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-node.ts';

@@ -11,7 +11,7 @@ import type { Checkpoint } from '../../replication/store.ts';
 import { formatShards } from '../../replication/token.ts';
 import { readJsonItems, readOkReply, textOfReply } from './node-replies.ts';
 import { openResp } from '../../cluster/servers/resp-connection.ts';
-import type { ClientOp, Exchange, RequestParts, Speech } from '../../cluster/client/speech.ts';
+import type { ClientOp, Exchange, RequestParts, Speech } from '../../cluster/client/node-connection.ts';
 
 /**
  * The client port of replab's own nodes. This file alone translates operations to RESP commands.

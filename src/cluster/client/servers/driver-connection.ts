@@ -8,7 +8,7 @@ import type { Driver, DriverOutcome } from '../../servers/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { clientRules } from '../client-rules.ts';
-import type { ClientOp, Exchange, RequestParts, Speech } from '../speech.ts';
+import type { ClientOp, Exchange, RequestParts, Speech } from '../node-connection.ts';
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitWriter } from '../../../src/cluster/client/await-writer.ts';
+import { awaitWriter } from '../../../src/cluster/client/await-leader.ts';
 import { errorsDuringElection } from '../../../src/modes/single-leader/client/elections.ts';
 import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';

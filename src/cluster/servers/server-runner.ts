@@ -1,0 +1,33 @@
+import { cp, readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ReplabError } from '../control/errors/errors.ts';
+import { nothingSynced, type NodeRunner } from './node-runner.ts';
+import { ServerProcess, type ServerWorld } from './server-process.ts';
+
+/** A new node may copy much data over a slow link before its server starts. */
+const bootMs = 3_600_000;
+
+/** Lets the supervisor run the servers of a real engine as nodes. */
+export function createServerEngine(world: ServerWorld): NodeRunner {
+  return {
+    bootMs,
+    start: (options) => new ServerProcess(options, world),
+    disk: {
+      copy: copyFiles,
+      sync: () => Promise.resolve(nothingSynced),
+      loseUnsynced() {
+        throw new ReplabError('unsupported', {
+          detail: 'replab does not know which data a real engine has synced',
+        });
+      },
+    },
+  };
+}
+
+async function copyFiles(from: string, to: string): Promise<number> {
+  // A socket belongs to a running process, and cannot be copied.
+  await cp(from, to, { recursive: true, filter: async (path) => !(await stat(path)).isSocket() });
+  const names = await readdir(to, { recursive: true });
+  const files = await Promise.all(names.map((name) => stat(join(to, name))));
+  return files.reduce((sum, file) => sum + (file.isFile() ? file.size : 0), 0);
+}
