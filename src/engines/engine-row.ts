@@ -1,6 +1,6 @@
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
 import type { Engine } from '../cluster/servers/kind.ts';
-import type { RealEngine } from '../cluster/servers/server-engine.ts';
+import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 
 /** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
 export interface EngineRow extends Engine {
@@ -10,7 +10,7 @@ export interface EngineRow extends Engine {
 }
 
 /** Makes a row for a database server, from its driver and its recipes. */
-export function defineServerEngine(engine: RealEngine): EngineRow & RealEngine {
+export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngine {
   return {
     ...engine,
     steering: 'servers',

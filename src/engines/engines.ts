@@ -4,7 +4,7 @@ import { findMode, type ModeName } from '../replication/modes.ts';
 import { etcdEngine } from './etcd/etcd.ts';
 import { mariadbEngine } from './mariadb/mariadb.ts';
 import { postgresEngine } from './postgres/postgres.ts';
-import type { RealEngine, RealMode } from '../cluster/servers/server-engine.ts';
+import type { ServerEngine, ServerMode } from '../cluster/servers/server-engine.ts';
 import { redisEngine } from './redis/redis.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from './engine-row.ts';
@@ -32,14 +32,14 @@ export function findKind(names: EngineAndMode): (ClusterKind & { readonly engine
   return { engine, face: engine.modes[names.mode as ModeName]!.face };
 }
 
-export const realEngines: readonly RealEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];
+export const realEngines: readonly ServerEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];
 
 /** Null for the built-in engine. */
-export function findRealEngine(name: string): RealEngine | null {
+export function findRealEngine(name: string): ServerEngine | null {
   return realEngines.find((engine) => engine.name === name) ?? null;
 }
 
-export function findRealMode({ engine, mode }: EngineAndMode): RealMode | null {
+export function findRealMode({ engine, mode }: EngineAndMode): ServerMode | null {
   const modes = findRealEngine(engine)?.modes ?? {};
   return Object.hasOwn(modes, mode) ? modes[mode as ModeName]! : null;
 }

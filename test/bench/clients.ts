@@ -1,4 +1,4 @@
-import { openNodeSpeech } from '../../src/engines/replab/connection.ts';
+import { openReplabConnection } from '../../src/engines/replab/connection.ts';
 import {
   isDone,
   type ClientOp,
@@ -18,13 +18,13 @@ export async function runClients(
 ): Promise<void> {
   const { nodes } = await bench.snapshot(name);
   const runClient = async (client: number): Promise<void> => {
-    const speech = openNodeSpeech(nodes[client % nodes.length]!.address.client!);
+    const connection = openReplabConnection(nodes[client % nodes.length]!.address.client!);
     const ask: AskNode = async (op, parts = {}) => {
-      const exchange = await speech.ask(op, parts, 60_000);
+      const exchange = await connection.ask(op, parts, 60_000);
       if (!isDone(exchange)) throw new Error(`an operation failed: ${JSON.stringify(exchange)}`);
       return exchange.outcome;
     };
-    await work(ask, client).finally(() => speech.close());
+    await work(ask, client).finally(() => connection.close());
   };
   await Promise.all(Array.from({ length: count }, (_, client) => runClient(client)));
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { openNodeSpeech } from '../../src/engines/replab/connection.ts';
+import { openReplabConnection } from '../../src/engines/replab/connection.ts';
 import { isDone } from '../../src/cluster/client/node-connection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { until } from '../support/until.ts';
@@ -27,9 +27,11 @@ test(
     const insert = async (): Promise<boolean> => {
       const id = `order-${(sent += 1)}`;
       // A kill ends a connection for good.
-      const speech = openNodeSpeech(nodes[leader]!.address.client!);
-      const isStored = isDone(await speech.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000));
-      speech.close();
+      const connection = openReplabConnection(nodes[leader]!.address.client!);
+      const isStored = isDone(
+        await connection.ask({ kind: 'sql', sql: insertOrder, params: [id] }, {}, 10_000),
+      );
+      connection.close();
       if (isStored) acknowledged.push(id);
       return isStored;
     };

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { openNodeSpeech } from '../../src/engines/replab/connection.ts';
-import type { Speech } from '../../src/cluster/client/node-connection.ts';
+import { openReplabConnection } from '../../src/engines/replab/connection.ts';
+import type { NodeConnection } from '../../src/cluster/client/node-connection.ts';
 import { withLeaders } from '../../src/modes/single-leader/client/snapshot.ts';
 import { formatPosition } from '../../src/replication/position.ts';
 import { connectTo } from './control.ts';
@@ -34,10 +34,10 @@ export class Writers {
   }
 
   async #write(writer: number): Promise<void> {
-    let connection: Speech | null = null;
+    let connection: NodeConnection | null = null;
     for (let i = 0; !this.#stopped; i += 1) {
       connection ??= await this.#connect();
-      const next: Speech | null =
+      const next: NodeConnection | null =
         connection === null ? null : await this.#put(connection, `w${writer}-${i}`, i);
       if (next !== connection) connection?.close();
       connection = next;
@@ -47,9 +47,9 @@ export class Writers {
   }
 
   /** Answers with the connection for the next write; null: the leader has to be looked for. A key is never written twice. */
-  async #put(speech: Speech, key: string, i: number): Promise<Speech | null> {
+  async #put(connection: NodeConnection, key: string, i: number): Promise<NodeConnection | null> {
     const value = `${key}:${'v'.repeat((i * 37) % 900)}`;
-    const exchange = await speech.ask({ kind: 'put', key, value }, {}, answerMs);
+    const exchange = await connection.ask({ kind: 'put', key, value }, {}, answerMs);
     if (exchange.type !== 'answer') {
       if (exchange.type !== 'unreachable') this.unknown += 1;
       return null;
@@ -57,14 +57,14 @@ export class Writers {
     const { outcome, writerAddress } = exchange;
     if (outcome.type === 'ok') {
       this.acknowledged.set(key, { value, at: formatPosition(outcome.at) });
-      return speech;
+      return connection;
     }
     if (outcome.type === 'unknown') this.unknown += 1;
     else this.refused += 1;
-    return writerAddress === null ? null : openNodeSpeech(writerAddress);
+    return writerAddress === null ? null : openReplabConnection(writerAddress);
   }
 
-  async #connect(): Promise<Speech | null> {
+  async #connect(): Promise<NodeConnection | null> {
     const client = await connectTo(this.#dir);
     if (client === null) return null;
     try {
@@ -73,7 +73,7 @@ export class Writers {
       const { leaders, nodes } = withLeaders(snapshot, 'leader');
       const led = leaders.find(({ newest }) => newest)?.id;
       const address = nodes.find(({ id }) => id === led)?.address.client ?? null;
-      return address === null ? null : openNodeSpeech(address);
+      return address === null ? null : openReplabConnection(address);
     } catch {
       return null;
     } finally {

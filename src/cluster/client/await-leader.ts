@@ -1,7 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { clientRules } from './client-rules.ts';
 
 const firstPauseMs = 25;
 const longestPauseMs = 200;
@@ -23,7 +22,7 @@ export async function awaitWriter<T>(
   end: number,
   attempt: (state: Attempt) => Promise<T>,
 ): Promise<T> {
-  const succession = clientRules(cluster.spec).writer?.succession;
+  const succession = cluster.kind.rules.writer?.succession;
   for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
     try {
       return await attempt({ end, isFirst: pauseMs === firstPauseMs });

@@ -10,11 +10,11 @@ import { findRealEngine } from '../../engines/engines.ts';
 import { awaitWriter, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
-import { openDriverSpeech } from './servers/driver-connection.ts';
+import { openDriverConnection } from './servers/driver-connection.ts';
 import { isOnRealEngine } from './servers/drivers.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
 import { modeRules, type ModeRules } from './mode-rules.ts';
-import { openNodeSpeech } from '../../engines/replab/connection.ts';
+import { openReplabConnection } from '../../engines/replab/connection.ts';
 import {
   isDone,
   keysOf,
@@ -24,7 +24,7 @@ import {
   type Exchange,
   type OkAnswer,
   type RequestParts,
-  type Speech,
+  type NodeConnection,
 } from './node-connection.ts';
 
 /**
@@ -79,7 +79,7 @@ class LinkedClient implements KeyValueClient {
   readonly #place: ClientPlace;
   readonly #rules: ModeRules;
   /** The open connections, by address. */
-  readonly #speeches = new Map<string, Speech>();
+  readonly #connections = new Map<string, NodeConnection>();
 
   constructor(cluster: ClusterConnection, region: string | null) {
     this.#cluster = cluster;
@@ -88,8 +88,8 @@ class LinkedClient implements KeyValueClient {
   }
 
   close(): void {
-    for (const speech of this.#speeches.values()) speech.close();
-    this.#speeches.clear();
+    for (const connection of this.#connections.values()) connection.close();
+    this.#connections.clear();
   }
 
   write(op: WriteOp, options: WriteOptions): Promise<Answered> {
@@ -208,22 +208,24 @@ class LinkedClient implements KeyValueClient {
   async #ask(target: ClientTarget, op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
     const { address } = target;
     const end = performance.now() + withinMs;
-    const kept = this.#speeches.get(address);
-    const speech = kept ?? this.#open(target);
-    this.#speeches.set(address, speech);
-    const exchange = await speech.ask(op, parts, withinMs);
+    const kept = this.#connections.get(address);
+    const connection = kept ?? this.#open(target);
+    this.#connections.set(address, connection);
+    const exchange = await connection.ask(op, parts, withinMs);
     const hasEnded = exchange.type !== 'answer' && exchange.type !== 'late';
     // Another operation of a pipeline may have opened a new connection already.
-    if (hasEnded && this.#speeches.get(address) === speech) this.#speeches.delete(address);
+    if (hasEnded && this.#connections.get(address) === connection) this.#connections.delete(address);
     // A kept connection may have ended with an earlier process of the node. Nothing was sent on it then.
     if (kept !== undefined && exchange.type === 'unreachable')
       return await this.#ask(target, op, parts, end - performance.now());
     return exchange;
   }
 
-  #open(target: ClientTarget): Speech {
+  #open(target: ClientTarget): NodeConnection {
     const cluster = this.#cluster;
-    return isOnRealEngine(cluster.spec) ? openDriverSpeech(cluster, target) : openNodeSpeech(target.address);
+    return isOnRealEngine(cluster.spec)
+      ? openDriverConnection(cluster, target)
+      : openReplabConnection(target.address);
   }
 
   #shardOf(op: ClientOp): number {

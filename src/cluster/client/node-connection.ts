@@ -18,7 +18,7 @@ import { writerUnknown } from '../../modes/single-leader/client/refusals.ts';
  * The contract for talking to one node. Each engine has its own implementation, which translates operations to the
  * words of that engine. The code above knows only operations and results.
  */
-export interface Speech {
+export interface NodeConnection {
   /** Never rejects. If no answer comes in `withinMs`, the connection ends, so that a late answer reaches no client. */
   ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange>;
   /** Ends the connection. Operations that still wait for an answer end as `lost`. */

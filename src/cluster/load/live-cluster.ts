@@ -2,7 +2,6 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { shardOf } from '../../replication/shard.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { findModeOf } from '../../engines/engines.ts';
 
 /** The latest snapshot of the cluster, which all clients of a load share. */
 export interface LiveCluster {
@@ -34,7 +33,7 @@ export async function openLiveCluster(cluster: ClusterConnection): Promise<LiveC
   );
   const onEnd = (): void => gone.abort();
   watching.then(onEnd, onEnd);
-  const readRoles = Object.keys(findModeOf(cluster.spec)?.readRoles ?? {});
+  const readRoles = Object.keys(cluster.kind.face.readRoles ?? {});
   return {
     connectionOf(client) {
       let seen = latest;

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import type { ClusterRecord } from '../control/cluster-record.ts';
-import type { Endpoint, RealEngine } from './server-engine.ts';
+import type { Endpoint, ServerEngine } from './server-engine.ts';
 
 /**
  * The way to a server of a cluster at `address` (`127.0.0.1:41001`). Users copy the password into their programs, so it
  * must not reveal the token, which gives control of the cluster.
  */
 export function buildEndpoint(
-  engine: RealEngine,
+  engine: ServerEngine,
   { token }: Pick<ClusterRecord, 'token'>,
   address: string,
 ): Endpoint {

@@ -2,11 +2,11 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { findRealMode } from '../../engines/engines.ts';
 import { readEnginePath } from './find-program.ts';
-import type { Installation, RealEngine } from './server-engine.ts';
+import type { Installation, ServerEngine } from './server-engine.ts';
 
 /** Throws `not-installed` if the machine lacks the engine. `last`: the server of a kept cluster, which may be in another project. */
 export async function requireInstallation(
-  engine: RealEngine,
+  engine: ServerEngine,
   env: NodeJS.ProcessEnv,
   last?: string,
 ): Promise<Installation> {

@@ -11,7 +11,7 @@ import type { Engine } from './kind.ts';
  * A database that replab did not write. Every command imports the row of each engine, so a row loads the code that
  * needs a client library only on demand.
  */
-export interface RealEngine extends Engine {
+export interface ServerEngine extends Engine {
   /** The names of its packages, for the advice to install it. */
   readonly packages: { readonly debian: string; readonly brew: string };
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
@@ -32,7 +32,7 @@ export interface RealEngine extends Engine {
   isLoginRefusal?(error: Error & { readonly code?: unknown; readonly errno?: unknown }): boolean;
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
-  readonly modes: Readonly<Partial<Record<ModeName, RealMode>>>;
+  readonly modes: Readonly<Partial<Record<ModeName, ServerMode>>>;
   /**
    * Null if the engine is not installed. It never talks to a server that runs on the machine. The search for an npm
    * package begins at `from`, or else in the working directory.
@@ -41,7 +41,7 @@ export interface RealEngine extends Engine {
   loadDriver(): Promise<OpenDriver>;
 }
 
-export interface RealMode {
+export interface ServerMode {
   readonly face: ModeFace;
   /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */
   findMisfit?(installation: Installation, options: ModeOptions): string | null;

@@ -8,7 +8,7 @@ import { ServerProcess, type ServerWorld } from './server-process.ts';
 const bootMs = 3_600_000;
 
 /** Lets the supervisor run the servers of a real engine as nodes. */
-export function createServerEngine(world: ServerWorld): NodeRunner {
+export function createServerRunner(world: ServerWorld): NodeRunner {
   return {
     bootMs,
     start: (options) => new ServerProcess(options, world),

@@ -8,7 +8,7 @@ import { findRealEngine, findRealMode } from '../../engines/engines.ts';
 import { buildEndpoint } from '../servers/login.ts';
 import type { Installation } from '../servers/server-engine.ts';
 import { requireFit } from '../servers/require-engine.ts';
-import { createServerEngine } from '../servers/server-runner.ts';
+import { createServerRunner } from '../servers/server-runner.ts';
 import { chooseServerUser } from '../servers/server-user.ts';
 import { replabRunner } from '../../engines/replab/runner.ts';
 import type { RunningCluster } from './cluster.ts';
@@ -36,7 +36,7 @@ export async function loadEngine(
   requireFit(installation, spec);
   record.tryChange({ serverProgram: installation.server });
   const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
-  const engine = createServerEngine({
+  const engine = createServerRunner({
     recipe,
     installation,
     user: chooseServerUser(recipe),

@@ -2,7 +2,7 @@ import { parseDuration } from '../../lib/duration.ts';
 import { electionTimeout, fixedWordOption, wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { singleLeader } from '../../replication/single-leader/mode.ts';
-import type { RealMode } from '../../cluster/servers/server-engine.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 
 /** etcd does not start with a longer election timeout. */
 const longestTimeoutMs = 50_000;
@@ -33,7 +33,7 @@ const face = defineLeaderEngineMode({
       : null,
 });
 
-export const etcdLeaderMode: RealMode = {
+export const etcdLeaderMode: ServerMode = {
   face: {
     ...face,
     presets: singleLeader.presets

@@ -3,7 +3,7 @@ import type { Op } from '../../replication/request.ts';
 import { wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import type { RealMode } from '../../cluster/servers/server-engine.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from './options.ts';
 
 const syncOption: OptionSpec = {
@@ -16,7 +16,7 @@ const syncOption: OptionSpec = {
   },
 };
 
-export function defineMariaLeader(operations: readonly Op['kind'][]): RealMode {
+export function defineMariaLeader(operations: readonly Op['kind'][]): ServerMode {
   return {
     face: defineLeaderEngineMode({
       summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',

@@ -1,10 +1,10 @@
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
 import { listMeshEdges } from '../../replication/multi-leader/servers/topology.ts';
-import type { RealMode } from '../../cluster/servers/server-engine.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 
-export const pgMeshMode: RealMode = {
+export const pgMeshMode: ServerMode = {
   face: defineMeshEngineMode({
     summary:
       'each server takes writes, and subscribes to the own changes of all others; nothing resolves conflicts',

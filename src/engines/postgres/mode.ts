@@ -4,7 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import { fixedWordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import type { RealMode } from '../../cluster/servers/server-engine.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { readMajorVersion } from './find-postgres.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 
@@ -33,7 +33,7 @@ function findLogicalMistake(options: ModeOptions): string | null {
     : null;
 }
 
-export const pgLeaderMode: RealMode = {
+export const pgLeaderMode: ServerMode = {
   face: defineLeaderEngineMode({
     summary: 'a primary takes the writes and streams its WAL to hot standbys, or its rows to subscribers',
     options: [...pickLeaderOptions('sync', 'ack', 'write-timeout'), ...supervisedOptions, walKeep, logKind],

@@ -4,7 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import { durationFrom, fixedWordOption, wordOption } from '../../replication/shared-options.ts';
 import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
 import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
-import type { RealMode } from '../../cluster/servers/server-engine.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 
 const [sync] = pickLeaderOptions('sync');
 const [electionTimeout] = pickLeaderOptions('election-timeout');
@@ -65,7 +65,7 @@ export function readRedisMs(given: ModeOptions, name: 'election-timeout' | 'writ
   return parseDuration(readRedisOption(given, name))!;
 }
 
-export const redisLeaderMode: RealMode = {
+export const redisLeaderMode: ServerMode = {
   face: defineLeaderEngineMode({
     summary: 'a master sends its stream of commands to replicas, and never waits for them by itself',
     options,

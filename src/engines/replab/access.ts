@@ -1,6 +1,6 @@
 import type { EngineAccess } from '../../cluster/client/engine-access.ts';
-import { openNodeSpeech } from './connection.ts';
+import { openReplabConnection } from './connection.ts';
 
 export const replabAccess: EngineAccess = {
-  connect: (_cluster, { address }) => openNodeSpeech(address),
+  connect: (_cluster, { address }) => openReplabConnection(address),
 };

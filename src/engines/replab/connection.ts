@@ -11,13 +11,18 @@ import type { Checkpoint } from '../../replication/store.ts';
 import { formatShards } from '../../replication/token.ts';
 import { readJsonItems, readOkReply, textOfReply } from './node-replies.ts';
 import { openResp } from '../../cluster/servers/resp-connection.ts';
-import type { ClientOp, Exchange, RequestParts, Speech } from '../../cluster/client/node-connection.ts';
+import type {
+  ClientOp,
+  Exchange,
+  RequestParts,
+  NodeConnection,
+} from '../../cluster/client/node-connection.ts';
 
 /**
  * The client port of replab's own nodes. This file alone translates operations to RESP commands.
  * `src/node/process/README.md` lists the commands.
  */
-export interface NodeSpeech extends Speech {
+export interface ReplabConnection extends NodeConnection {
   /**
    * The facts that the node reports about its replica of a shard. In a mode without a leader these facts are missing.
    */
@@ -32,7 +37,7 @@ export interface NodeSpeech extends Speech {
 export type Told<T> = { readonly type: 'told'; readonly told: T } | Exchange;
 
 /** `address`: `127.0.0.1:41001`. */
-export function openNodeSpeech(address: string): NodeSpeech {
+export function openReplabConnection(address: string): ReplabConnection {
   const connection = openResp(address);
   /** The node knows a session of this connection, and applies it to all commands until the next `RL.SESSION`. */
   let hasSession = false;

@@ -9,7 +9,7 @@ import type { HeldHint, Result } from '../../replication/request.ts';
 import type { StatementResult, TablesResult } from '../../replication/sql/tables.ts';
 import type { Checkpoint } from '../../replication/store.ts';
 import { explainUnread } from '../../cluster/client/exchange-errors.ts';
-import { openNodeSpeech, type Told } from './connection.ts';
+import { openReplabConnection, type Told } from './connection.ts';
 import { errorOfFailure, isDone, resultAs, type Exchange } from '../../cluster/client/node-connection.ts';
 
 /**
@@ -59,7 +59,7 @@ export interface ReaderOf {
 export function openNodeReader({ id, state, address }: NodeView, { cluster, shard }: ReaderOf): NodeReader {
   const facts = { cluster, node: id, state };
   if (address.direct === null) throw new ReplabError('node-down', facts);
-  const speech = openNodeSpeech(address.direct);
+  const connection = openReplabConnection(address.direct);
   const errorOf = (exchange: Exchange): ReplabError => {
     if (exchange.type !== 'answer')
       return new ReplabError(exchange.type === 'silent' ? 'node-silent' : 'node-down', facts);
@@ -75,42 +75,42 @@ export function openNodeReader({ id, state, address }: NodeView, { cluster, shar
   return {
     node: id,
     async page(after, limit) {
-      const exchange = await speech.ask({ kind: 'scan', after, limit }, { shard, local: true }, answerMs);
+      const exchange = await connection.ask({ kind: 'scan', after, limit }, { shard, local: true }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
       const { pairs, more } = resultAs('page', exchange.outcome);
       return { at: exchange.outcome.at, pairs, more };
     },
     async versions(after, limit) {
-      const exchange = await speech.ask({ kind: 'scan-versions', after, limit }, { shard }, answerMs);
+      const exchange = await connection.ask({ kind: 'scan-versions', after, limit }, { shard }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
       return resultAs('version-page', exchange.outcome);
     },
     async tables() {
-      const exchange = await speech.ask({ kind: 'tables' }, { shard, local: true }, answerMs);
+      const exchange = await connection.ask({ kind: 'tables' }, { shard, local: true }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
       return { ...resultAs('tables', exchange.outcome), at: exchange.outcome.at };
     },
     async query(sql) {
-      const exchange = await speech.ask({ kind: 'query', sql }, { shard, local: true }, answerMs);
+      const exchange = await connection.ask({ kind: 'query', sql }, { shard, local: true }, answerMs);
       if (isDone(exchange))
         return { ...resultAs('sql', exchange.outcome).statements[0]!, at: exchange.outcome.at };
       const error = errorOf(exchange);
       if (error.code === 'sql-error') return null;
       throw error;
     },
-    checkpoint: () => told(speech.checkpoint(shard, answerMs)),
+    checkpoint: () => told(connection.checkpoint(shard, answerMs)),
     async hints() {
-      const exchange = await speech.ask({ kind: 'hints' }, { shard }, answerMs);
+      const exchange = await connection.ask({ kind: 'hints' }, { shard }, answerMs);
       if (!isDone(exchange)) throw errorOf(exchange);
       return resultAs('hints', exchange.outcome).hints;
     },
-    log: (index, maxBytes) => told(speech.log(shard, index, maxBytes, answerMs)),
-    discarded: () => told(speech.discarded(shard, answerMs)),
+    log: (index, maxBytes) => told(connection.log(shard, index, maxBytes, answerMs)),
+    discarded: () => told(connection.discarded(shard, answerMs)),
     async contents() {
-      const { starts = null, received = null } = await told(speech.who(shard, answerMs));
+      const { starts = null, received = null } = await told(connection.who(shard, answerMs));
       return starts === null || received === null ? null : { starts, last: received };
     },
-    close: () => speech.close(),
+    close: () => connection.close(),
   };
 }
 

@@ -30,6 +30,7 @@ export function clusterAt(
       durability: 'normal',
       regions: { of: {}, latencyMs: { eu: { eu: 0, us: 40 }, us: { eu: 40, us: 0 } } },
     },
+    kind: kindOf(),
     dir: '',
     life: () => 'now',
     request: () => Promise.reject(new Error('not asked for here')),

@@ -7,7 +7,7 @@ import { readRecord, type ClusterRecord } from '../../../src/cluster/control/clu
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';
 import { waitGone } from '../../../src/cluster/control/process-identity.ts';
 import { realEngines } from '../../../src/engines/engines.ts';
-import type { RealEngine } from '../../../src/cluster/servers/server-engine.ts';
+import type { ServerEngine } from '../../../src/cluster/servers/server-engine.ts';
 import { copyPackage } from '../../support/copy-package.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
@@ -46,7 +46,7 @@ function openUserShell() {
   return { run, stateHome: env.XDG_STATE_HOME };
 }
 
-async function expectCleanDeath({ name }: RealEngine): Promise<void> {
+async function expectCleanDeath({ name }: ServerEngine): Promise<void> {
   const { run, stateHome } = openUserShell();
   await run('up', '--engine', name, '--nodes', '2');
   await run('pause', 'n2');
@@ -60,7 +60,7 @@ async function expectCleanDeath({ name }: RealEngine): Promise<void> {
   });
 }
 
-async function expectCleanInterrupt(engine: RealEngine): Promise<void> {
+async function expectCleanInterrupt(engine: ServerEngine): Promise<void> {
   const stateHome = tempDir();
   const server = realpathSync((await engine.find(process.env))!.server);
   // With `--foreground`, the signal also ends a cluster that gets ready before it.

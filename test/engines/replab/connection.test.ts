@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { openNodeSpeech, type NodeSpeech } from '../../../src/engines/replab/connection.ts';
+import { openReplabConnection, type ReplabConnection } from '../../../src/engines/replab/connection.ts';
 import type { ClientOp, RequestParts } from '../../../src/cluster/client/node-connection.ts';
 import { formatPosition, parsePosition } from '../../../src/replication/position.ts';
 import type { Outcome, Result } from '../../../src/replication/request.ts';
@@ -7,10 +7,10 @@ import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-no
 
 const withinMs = 3000;
 
-function speakTo(port: number): NodeSpeech {
-  const speech = openNodeSpeech(`127.0.0.1:${port}`);
-  onTestFinished(() => speech.close());
-  return speech;
+function speakTo(port: number): ReplabConnection {
+  const connection = openReplabConnection(`127.0.0.1:${port}`);
+  onTestFinished(() => connection.close());
+  return connection;
 }
 
 const at = parsePosition('1@n1/7')!;
@@ -74,10 +74,10 @@ test.for<readonly [ClientOp, RequestParts, Result]>([
 
 test('a session is of one request, and not of the next on the same connection', async () => {
   const node = await scriptedNode(() => okOf({ kind: 'written' }));
-  const speech = speakTo(node.clientPort);
+  const connection = speakTo(node.clientPort);
   const put = { kind: 'put', key: 'x', value: '1' } as const;
-  await speech.ask(put, { client: 'alice', seq: 3, after: [at], waitMs: 20 }, withinMs);
-  await speech.ask(put, {}, withinMs);
+  await connection.ask(put, { client: 'alice', seq: 3, after: [at], waitMs: 20 }, withinMs);
+  await connection.ask(put, {}, withinMs);
   const [first, second] = node.asked.map(({ request }) => request);
   expect(first).toMatchObject({ client: 'alice', seq: 3, waitMs: 20 });
   expect(first!.after!.map(formatPosition)).toEqual(['1@n1/7']);
@@ -107,12 +107,12 @@ test('a write that too few replicas have: which ones, and what it left there', a
 
 test('a mode refuses parts that it does not follow', async () => {
   const leader = await lonelyLeader();
-  const speech = speakTo(leader.clientPort);
+  const connection = speakTo(leader.clientPort);
   for (const op of [
     { kind: 'get', key: 'x' },
     { kind: 'put', key: 'x', value: '1' },
   ] as const) {
-    const exchange = await speech.ask(op, { level: 'all' }, withinMs);
+    const exchange = await connection.ask(op, { level: 'all' }, withinMs);
     expect(exchange).toMatchObject({ outcome: { type: 'refused', code: 'unsupported' } });
   }
 });

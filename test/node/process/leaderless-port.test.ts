@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openNodeSpeech } from '../../../src/engines/replab/connection.ts';
+import { openReplabConnection } from '../../../src/engines/replab/connection.ts';
 import {
   isDone,
   type ClientOp,
@@ -33,10 +33,10 @@ test('HELLO, INFO and RL.WHO need no leader', async () => {
 
 test('contexts: a write replaces what its client has read, and nothing else', async () => {
   const { clientPort } = await startNode(leaderless, { options });
-  const speech = openNodeSpeech(`127.0.0.1:${clientPort}`);
-  onTestFinished(() => speech.close());
+  const connection = openReplabConnection(`127.0.0.1:${clientPort}`);
+  onTestFinished(() => connection.close());
   const ask = async (op: ClientOp, parts: RequestParts = {}): Promise<OkAnswer> => {
-    const exchange = await speech.ask(op, parts, 3000);
+    const exchange = await connection.ask(op, parts, 3000);
     if (!isDone(exchange)) throw new Error(JSON.stringify(exchange));
     return exchange.outcome;
   };

@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames, findRealEngine } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
-import type { Installation, RealEngine } from '../../../cluster/servers/server-engine.ts';
+import type { Installation, ServerEngine } from '../../../cluster/servers/server-engine.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';
 import { engineMisfits } from '../../../faults/on-engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
@@ -47,7 +47,7 @@ export const enginesCommand = defineCommand({
 interface FoundEngine {
   readonly name: string;
   /** Null for the built-in engine. */
-  readonly real: RealEngine | null;
+  readonly real: ServerEngine | null;
   readonly installation: Installation | null;
   readonly faces: readonly ModeFace[];
 }
@@ -94,7 +94,10 @@ function readVersion({ real, installation }: FoundEngine): string | null {
   return real === null ? packageJson.version : (installation?.version ?? null);
 }
 
-function listInstallCommands({ packages }: RealEngine): { readonly debian: string; readonly macos: string } {
+function listInstallCommands({ packages }: ServerEngine): {
+  readonly debian: string;
+  readonly macos: string;
+} {
   return { debian: `apt-get install ${packages.debian}`, macos: `brew install ${packages.brew}` };
 }
 
@@ -138,7 +141,7 @@ export function describeAbsence(env: NodeJS.ProcessEnv): string {
   return readEnginePath(env) === null ? 'not installed' : 'not in REPLAB_ENGINE_PATH';
 }
 
-export function adviseInstall(engine: RealEngine, env: NodeJS.ProcessEnv): string {
+export function adviseInstall(engine: ServerEngine, env: NodeJS.ProcessEnv): string {
   const only = readEnginePath(env);
   const { debian, macos } = listInstallCommands(engine);
   const ways = `with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS`;

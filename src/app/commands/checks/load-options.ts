@@ -141,11 +141,7 @@ function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
   if (levels === undefined) return;
   refuseReplicaOptions(levels, cluster);
   const { options, nodes, regions } = cluster.spec;
-  const message = findModeOf(cluster.spec)!.findOptionsMistake(
-    { ...options, ...levels },
-    nodes,
-    regions?.of ?? {},
-  );
+  const message = cluster.kind.face.findOptionsMistake({ ...options, ...levels }, nodes, regions?.of ?? {});
   if (message !== null) throw new ReplabError('usage', { command: 'load', message });
 }
 

@@ -45,7 +45,7 @@ export const setCommand = defineCommand({
   async run(context, { args, options }) {
     return await withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
       if (args.settings.length === 0 && options.preset === null) return await listSettings(cluster);
-      const mode = findModeOf(cluster.spec)!;
+      const mode = cluster.kind.face;
       refusePair(args.settings, mode.options);
       // Every other option of `up` has the form NAME=VALUE here, so the preset may have it too.
       const { presets = [], single = [] } = Object.groupBy(args.settings, (word) =>

@@ -1,6 +1,6 @@
 import type { EngineAccess } from '../engine-access.ts';
-import { openDriverSpeech } from './driver-connection.ts';
+import { openDriverConnection } from './driver-connection.ts';
 
 export function createServerAccess(): EngineAccess {
-  return { connect: openDriverSpeech };
+  return { connect: openDriverConnection };
 }

@@ -8,7 +8,7 @@ import type { Driver, DriverOutcome } from '../../servers/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { clientRules } from '../client-rules.ts';
-import type { ClientOp, Exchange, RequestParts, Speech } from '../node-connection.ts';
+import type { ClientOp, Exchange, RequestParts, NodeConnection } from '../node-connection.ts';
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';
@@ -20,14 +20,14 @@ const pauseMs = 10;
 const sqlGraceMs = 200;
 
 /** Talks to one server of a real engine. */
-export function openDriverSpeech(cluster: ClusterConnection, target: ClientTarget): Speech {
-  return new DriverSpeech(cluster, target);
+export function openDriverConnection(cluster: ClusterConnection, target: ClientTarget): NodeConnection {
+  return new DriverConnection(cluster, target);
 }
 
-class DriverSpeech implements Speech {
+class DriverConnection implements NodeConnection {
   readonly #cluster: ClusterConnection;
   readonly #target: ClientTarget;
-  /** Aborts when the speech has ended. It sends nothing after that. */
+  /** Aborts when the connection has ended. It sends nothing after that. */
   readonly #ended = new AbortController();
   #driver: Driver | null = null;
   /** A driver does one thing at a time, so operations wait for their turn. */

@@ -1,10 +1,10 @@
 import { usageError } from '../../control/errors/errors.ts';
 import { realEngines } from '../../../engines/engines.ts';
-import type { RealEngine } from '../server-engine.ts';
+import type { ServerEngine } from '../server-engine.ts';
 import { splitUrl, UrlError, type UrlContext, type UrlServer } from './url-parts.ts';
 
 export interface EngineServers {
-  readonly engine: RealEngine;
+  readonly engine: ServerEngine;
   readonly servers: readonly UrlServer[];
 }
 
@@ -19,7 +19,7 @@ export async function readServerUrl(text: string, name: string, context: UrlCont
   }
 }
 
-function findUrlEngine(text: string): RealEngine {
+function findUrlEngine(text: string): ServerEngine {
   // Only etcdctl takes HOST:PORT.
   const scheme = /^[^/@=]+:\d+$/.test(text) ? 'etcd' : (/^(\w+):\/\//.exec(text)?.[1]?.toLowerCase() ?? '');
   const engine = realEngines.find(({ schemes }) => schemes.includes(scheme));

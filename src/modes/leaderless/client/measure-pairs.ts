@@ -1,13 +1,13 @@
 import type { QuorumSizes } from '../../../model/pbs.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { readPlacement } from './view.ts';
-import { openNodeSpeech } from '../../../engines/replab/connection.ts';
+import { openReplabConnection } from '../../../engines/replab/connection.ts';
 import {
   errorOfFailure,
   isDone,
   valueIn,
   type ClientOp,
-  type Speech,
+  type NodeConnection,
 } from '../../../cluster/client/node-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 
@@ -38,14 +38,14 @@ export class PairMeter {
     onPair: (pair: MeasuredPair) => void,
   ): Promise<void> {
     const { address } = this.#snapshot.nodes.at(-1)!;
-    const speeches = Array.from({ length: clients }, () => openNodeSpeech(address.direct!));
-    const close = (): void => speeches.forEach((speech) => speech.close());
+    const connections = Array.from({ length: clients }, () => openReplabConnection(address.direct!));
+    const close = (): void => connections.forEach((connection) => connection.close());
     signal.addEventListener('abort', close);
     let left = count;
     try {
       await Promise.all(
-        speeches.map(async (speech) => {
-          while ((left -= 1) >= 0 && !signal.aborted) onPair(await this.#runPair(speech, sizes));
+        connections.map(async (connection) => {
+          while ((left -= 1) >= 0 && !signal.aborted) onPair(await this.#runPair(connection, sizes));
         }),
       );
     } finally {
@@ -56,12 +56,12 @@ export class PairMeter {
   }
 
   /** Both requests go at once. The node begins the read when it has answered the write, as the model assumes. */
-  async #runPair(speech: Speech, { w, r }: QuorumSizes): Promise<MeasuredPair> {
+  async #runPair(connection: NodeConnection, { w, r }: QuorumSizes): Promise<MeasuredPair> {
     const { value: key } = this.#keys.next();
     const facts = { cluster: this.#snapshot.cluster, node: this.#snapshot.nodes.at(-1)!.id };
     const beganMs = performance.now();
     const ask = async (op: ClientOp, level: number) => {
-      const exchange = await speech.ask(op, { level: String(level) }, answerMs);
+      const exchange = await connection.ask(op, { level: String(level) }, answerMs);
       if (isDone(exchange)) return { value: valueIn(exchange.outcome), atMs: performance.now() };
       throw exchange.type === 'answer'
         ? errorOfFailure(exchange.outcome, facts)

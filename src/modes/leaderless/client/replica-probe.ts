@@ -5,8 +5,8 @@ import { compareNodes, type NodeId } from '../../../replication/node-id.ts';
 import { covers, dotOfPosition, type Dot } from '../../../replication/version-vector.ts';
 import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts';
 import { readPlacement } from './view.ts';
-import { openNodeSpeech } from '../../../engines/replab/connection.ts';
-import { isDone, type OkAnswer, type Speech } from '../../../cluster/client/node-connection.ts';
+import { openReplabConnection } from '../../../engines/replab/connection.ts';
+import { isDone, type OkAnswer, type NodeConnection } from '../../../cluster/client/node-connection.ts';
 import type { WriteWatch } from '../../../cluster/load/load-rules.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 
@@ -19,7 +19,7 @@ const answerMs = 1000;
 /** Asks each home of a write until it has the write. The questions bypass the links, and repair nothing. */
 export class ReplicaProbe implements WriteWatch {
   readonly #snapshot: () => Promise<Snapshot>;
-  readonly #speeches = new Map<string, Speech>();
+  readonly #connections = new Map<string, NodeConnection>();
   /** Null: the node did not have the write at the end. */
   readonly #times = new Map<NodeId, (number | null)[]>();
   readonly #open = new Set<Promise<unknown>>();
@@ -47,7 +47,7 @@ export class ReplicaProbe implements WriteWatch {
     this.#hasEnded = true;
     this.#ended.resolve();
     await Promise.all(this.#open);
-    for (const speech of this.#speeches.values()) speech.close();
+    for (const connection of this.#connections.values()) connection.close();
     return Array.from(this.#times, ([node, times]) => {
       const seen = times.filter((ms) => ms !== null);
       const { p50, p99, max } = quantilesOf(seen);
@@ -83,13 +83,13 @@ export class ReplicaProbe implements WriteWatch {
     const view = (await this.#snapshot()).nodes.find(({ id, state }) => id === node && state === 'running');
     const address = view?.address.direct ?? null;
     if (address === null) return false;
-    if (!this.#speeches.has(address)) this.#speeches.set(address, openNodeSpeech(address));
-    const exchange = await this.#speeches
+    if (!this.#connections.has(address)) this.#connections.set(address, openReplabConnection(address));
+    const exchange = await this.#connections
       .get(address)!
       .ask({ kind: 'versions', key }, { replicas: [node] }, answerMs);
     if (exchange.type !== 'answer') {
-      this.#speeches.get(address)?.close();
-      this.#speeches.delete(address);
+      this.#connections.get(address)?.close();
+      this.#connections.delete(address);
     }
     return isDone(exchange) && covers(parseContext(key, exchange.outcome.context ?? '')?.seen ?? [], dot);
   }

@@ -5,7 +5,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
 import { isOnRealEngine, tryDriver } from '../../../cluster/client/servers/drivers.ts';
-import { openNodeSpeech } from '../../../engines/replab/connection.ts';
+import { openReplabConnection } from '../../../engines/replab/connection.ts';
 import { resolvePlace } from '../servers/places.ts';
 
 /**
@@ -65,9 +65,9 @@ async function askServerForEpoch(
 }
 
 async function epochLedBy({ address }: ClientTarget, shard: number, withinMs: number): Promise<Epoch | null> {
-  const speech = openNodeSpeech(address);
-  const answer = await speech.who(shard, withinMs);
-  speech.close();
+  const connection = openReplabConnection(address);
+  const answer = await connection.who(shard, withinMs);
+  connection.close();
   if (answer.type !== 'told') return null;
   const { role, holding, epoch = null } = answer.told;
   // During a promotion there may be no leader for a moment. The old one holds writes back until it knows the new one.
