@@ -34,6 +34,8 @@ export interface ClientKind extends ClusterKind {
 export interface ClientRules {
   /** All nodes keep the same log of writes. Only then do positions say what a session has seen, and which writes are lost. */
   readonly hasCommonLog: boolean;
+  /** Answers name no position, because each node counts in a log of its own. */
+  readonly lacksPositions?: true;
   /** For modes whose nodes do not catch up by themselves: true if `repair` ends this difference between them. */
   needsRepair?(difference: string): boolean;
   /**

@@ -10,11 +10,7 @@ import { findRealEngine } from '../../engines/engines.ts';
 import { awaitWriter, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
-import { openDriverConnection } from './servers/driver-connection.ts';
-import { isOnRealEngine } from './servers/drivers.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
-import { modeRules, type ModeRules } from './mode-rules.ts';
-import { openReplabConnection } from '../../engines/replab/connection.ts';
 import {
   isDone,
   keysOf,
@@ -26,6 +22,7 @@ import {
   type RequestParts,
   type NodeConnection,
 } from './node-connection.ts';
+import type { ClientRules } from './client-rules.ts';
 
 /**
  * Reads and writes the keys of one cluster. An operation goes to the shard of its key. If it is not done, the promise
@@ -77,14 +74,14 @@ export function createKeyValueClient(
 class LinkedClient implements KeyValueClient {
   readonly #cluster: ClusterConnection;
   readonly #place: ClientPlace;
-  readonly #rules: ModeRules;
+  readonly #rules: ClientRules;
   /** The open connections, by address. */
   readonly #connections = new Map<string, NodeConnection>();
 
   constructor(cluster: ClusterConnection, region: string | null) {
     this.#cluster = cluster;
     this.#place = placeIn(cluster, region);
-    this.#rules = modeRules(cluster.spec);
+    this.#rules = cluster.kind.rules;
   }
 
   close(): void {
@@ -209,7 +206,7 @@ class LinkedClient implements KeyValueClient {
     const { address } = target;
     const end = performance.now() + withinMs;
     const kept = this.#connections.get(address);
-    const connection = kept ?? this.#open(target);
+    const connection = kept ?? this.#cluster.kind.access.connect(this.#cluster, target);
     this.#connections.set(address, connection);
     const exchange = await connection.ask(op, parts, withinMs);
     const hasEnded = exchange.type !== 'answer' && exchange.type !== 'late';
@@ -219,13 +216,6 @@ class LinkedClient implements KeyValueClient {
     if (kept !== undefined && exchange.type === 'unreachable')
       return await this.#ask(target, op, parts, end - performance.now());
     return exchange;
-  }
-
-  #open(target: ClientTarget): NodeConnection {
-    const cluster = this.#cluster;
-    return isOnRealEngine(cluster.spec)
-      ? openDriverConnection(cluster, target)
-      : openReplabConnection(target.address);
   }
 
   #shardOf(op: ClientOp): number {

@@ -21,7 +21,7 @@ import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { roundAxisMs } from '../../node/process/recording/axis.ts';
 import { openAxisClock } from './axis-clock.ts';
-import type { ModeRules } from './mode-rules.ts';
+import type { KeyRules } from './mode-rules.ts';
 
 /** An operation in the form that histories use. */
 export interface RecordedOp {
@@ -45,7 +45,7 @@ export interface RecordOptions {
   readonly nodes: readonly NodeId[];
   /** Identifies the cluster's present data: `reset` begins another life. */
   readonly life: string;
-  readonly rules: Pick<ModeRules, 'hasSiblings' | 'dropsWrites'>;
+  readonly rules: Pick<KeyRules, 'hasSiblings' | 'dropsWrites'>;
   /** The name of the user; null: the command has no user, so it is a process of its own. */
   readonly as: string | null;
   /** The process number from an earlier operation of the same user; null if there is none. */

@@ -1,12 +1,10 @@
-import type { ClusterSpec } from '../../model/spec.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
-import { findModeOf } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { clientRules, type ClientRules, type Losses } from './client-rules.ts';
+import type { Losses } from './client-rules.ts';
 
-/** The rules that the mode of a cluster has for its clients. */
-export interface ModeRules extends ClientRules {
+/** How a cluster keeps a key. That depends on its mode and on its options. */
+export interface KeyRules {
   /** Answers name the versions that they show, and writes say which of them they replace. */
   readonly hasContexts: boolean;
   /** The number of nodes that keep each key. */
@@ -15,24 +13,15 @@ export interface ModeRules extends ClientRules {
   readonly hasSiblings: boolean;
   /** Several nodes take writes of a key, and only one of concurrent writes stays. */
   readonly dropsWrites: boolean;
-  /** The role in which a node answers reads. */
-  readRole(takesWrites: boolean): string;
 }
 
-export function modeRules(spec: ClusterSpec): ModeRules {
-  const { options, nodes } = spec;
-  const rules = clientRules(spec);
-  const { accepted, readRoles, replicasOfKey, hasSiblings } = findModeOf(spec)!;
+export function keyRulesOf({ kind, spec }: Pick<ClusterConnection, 'kind' | 'spec'>): KeyRules {
+  const hasSiblings = kind.face.hasSiblings(spec.options);
   return {
-    ...rules,
-    hasContexts: accepted.parts.includes('context'),
-    replicas: replicasOfKey(options, nodes),
-    hasSiblings: hasSiblings(options),
-    dropsWrites: rules.writer === null && !hasSiblings(options),
-    readRole(takesWrites) {
-      const roles = Object.keys(readRoles);
-      return (takesWrites ? roles[0] : roles.at(-1)) ?? 'replica';
-    },
+    hasContexts: kind.face.accepted.parts.includes('context'),
+    replicas: kind.face.replicasOfKey(spec.options, spec.nodes),
+    hasSiblings,
+    dropsWrites: kind.rules.writer === null && !hasSiblings,
   };
 }
 
@@ -43,12 +32,12 @@ export function readPlaces(mode: string, readsAt: Readonly<Record<string, number
 }
 
 /** The command line that waits until nodes that were down or cut off take part again. */
-export function waitUntilBack({ name, spec }: { readonly name: string; readonly spec: ClusterSpec }): string {
-  return `replab wait -c ${name} ${clientRules(spec).back}`;
+export function waitUntilBack({ name, kind }: Pick<ClusterConnection, 'name' | 'kind'>): string {
+  return `replab wait -c ${name} ${kind.rules.back}`;
 }
 
 /** Finds the writes that nodes have discarded since `before`, the snapshot from when a command began. */
 export async function findLosses(cluster: ClusterConnection, before: Snapshot): Promise<Losses> {
-  const { losses } = clientRules(before);
+  const { losses } = cluster.kind.rules;
   return losses === null ? { lost: null, lines: [], next: [] } : await losses.since(cluster, before);
 }

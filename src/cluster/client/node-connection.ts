@@ -12,7 +12,6 @@ import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import type { Unanswered } from '../servers/unanswered.ts';
-import { writerUnknown } from '../../modes/single-leader/client/refusals.ts';
 
 /**
  * The contract for talking to one node. Each engine has its own implementation, which translates operations to the
@@ -90,8 +89,10 @@ export function valueIn(answer: { readonly result: Result }): string | null {
 
 /** The error for an operation that a node refused, or whose outcome it does not know. */
 export function errorOfFailure(outcome: Outcome, facts: Facts): ReplabError {
-  const unknown = outcome.type === 'refused' ? writerUnknown(outcome.code, facts) : null;
-  const error = unknown ?? errorOfOutcome(outcome, facts);
+  // This node knows no leader, but another node may know one.
+  if (outcome.type === 'refused' && outcome.code === 'no-leader')
+    return new ReplabError('leader-unknown', facts);
+  const error = errorOfOutcome(outcome, facts);
   assert(error !== null, 'an operation that was done is no failure');
   return error;
 }

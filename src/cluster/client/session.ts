@@ -5,13 +5,12 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { createChance, type Chance } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { parsePosition, type Position } from '../../replication/position.ts';
+import { parsePosition, type Position, compareEpochs } from '../../replication/position.ts';
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
 import { requireBuiltInNodes } from './servers/drivers.ts';
 import { createKeyValueClient, type Answered, type KeyValueClient, type ReadOptions } from './key-value.ts';
-import { modeRules, type ModeRules } from './mode-rules.ts';
 import type {
   Lost,
   Session,
@@ -21,7 +20,6 @@ import type {
   SessionWrite,
   SessionWriteOptions,
 } from './session/contract.ts';
-import { lossIn, withSessionFacts } from './session/failures.ts';
 import {
   defaultPolicy,
   readOrder,
@@ -30,7 +28,6 @@ import {
   type ReadPolicy,
 } from './session/read-policy.ts';
 import { readInOrder, type Moved, type ReadWait } from './session/read-in-order.ts';
-import { describeSession } from './session/request-parts.ts';
 import { readCovering, SessionContexts } from './session/session-contexts.ts';
 import { counted, firstState, type SessionCounts, type SessionState } from './session/state.ts';
 import {
@@ -47,7 +44,8 @@ import {
   type IssuedToken,
   type SessionToken,
 } from './session/token.ts';
-import { keysOf, shardOfOp, type ClientOp, type ClientRead } from './node-connection.ts';
+import { keysOf, shardOfOp, type ClientOp, type ClientRead, type RequestParts } from './node-connection.ts';
+import type { ClientRules } from './client-rules.ts';
 
 const defaultWaitMs = 1000;
 
@@ -67,7 +65,7 @@ class ClusterSession implements Session {
   readonly #options: SessionOptions;
   readonly #place: ClientPlace;
   readonly #chance: Chance;
-  readonly #rules: ModeRules;
+  readonly #rules: ClientRules;
   readonly #contexts: SessionContexts;
   #state: Omit<SessionState, 'contexts'>;
 
@@ -78,7 +76,7 @@ class ClusterSession implements Session {
     this.#place = placeIn(cluster, options.region ?? null);
     this.#options = options;
     this.#chance = options.chance ?? createChance(0);
-    this.#rules = modeRules(cluster.spec);
+    this.#rules = cluster.kind.rules;
     const { contexts, ...state } = options.state ?? firstState(options.as);
     this.#contexts = new SessionContexts(contexts);
     this.#state = state;
@@ -175,7 +173,8 @@ class ClusterSession implements Session {
       }),
     );
     const { writers } = ofShard(snapshot, shard).health.shards[0]!;
-    const role = this.#rules.readRole(asked === 'writer' || writers.includes(answered.node));
+    const leads = asked === 'writer' || writers.includes(answered.node);
+    const role = Object.keys(this.#cluster.kind.face.readRoles).at(leads ? 0 : -1) ?? 'replica';
     this.#count({
       readsAt: { [role]: 1 },
       waits: waited.length,
@@ -255,6 +254,7 @@ class ClusterSession implements Session {
       sinceWriteMs: wroteAt === null ? null : Date.now() - wroteAt,
       place: this.#place,
       near: this.#options.near,
+      prefersWritable: this.#rules.writer === null,
       chance: this.#chance,
     };
     const order = readOrder(policy, reader, snapshot);
@@ -297,4 +297,57 @@ class ClusterSession implements Session {
   #keep(done: boolean): void {
     this.#options.keep?.(this.state(), done);
   }
+}
+
+/** The loss that the answer of a node reports, or null. */
+function lossIn(error: unknown): Lost | null {
+  if (!(error instanceof ReplabError) || error.code !== 'write-lost') return null;
+  const { node, token, forkedAt, perhaps } = error.facts;
+  return {
+    node: String(node),
+    token: String(token),
+    forkedAt: String(forkedAt),
+    ...(perhaps === true && { perhaps }),
+  };
+}
+
+/**
+ * Adds the name of the session to errors whose texts depend on it. A session with a name replaces other versions than
+ * one without.
+ */
+function withSessionFacts(error: unknown, as: string | null): unknown {
+  if (!(error instanceof ReplabError)) return error;
+  if (error.code === 'too-many-siblings' || error.code === 'conflict')
+    return new ReplabError(error.code, { ...error.facts, as });
+  return error;
+}
+
+interface Asked {
+  readonly shard: number;
+  readonly after: readonly Position[];
+  readonly waitMs?: number;
+  /** The number of a write. */
+  readonly seq?: number;
+  /** The read asks for the node's own state. Any epoch will do then, so the session shows none. */
+  readonly isLocal?: boolean;
+}
+
+/** The facts that a session adds to a request. An anonymous session that has seen nothing does not name itself. */
+function describeSession(
+  { as, showEpoch = false }: SessionOptions,
+  { client, seen }: Pick<SessionState, 'client' | 'seen'>,
+  { shard, after, waitMs = 0, seq, isLocal = false }: Asked,
+): RequestParts {
+  const shown = showEpoch && !isLocal ? positionsOf(seen, ['wrote', 'read'], String(shard)) : [];
+  const epochSeen = shown
+    .map(({ epoch }) => epoch)
+    .toSorted(compareEpochs)
+    .at(-1);
+  return {
+    ...(as === null && after.length === 0 && epochSeen === undefined ? {} : { client }),
+    ...(as === null || seq === undefined ? {} : { seq }),
+    ...(after.length === 0 ? {} : { after, waitMs: Math.round(waitMs) }),
+    ...(epochSeen === undefined ? {} : { epochSeen }),
+    ...(isLocal ? { local: true } : {}),
+  };
 }

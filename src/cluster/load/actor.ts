@@ -6,7 +6,7 @@ import { formatPlace } from '../../replication/token.ts';
 import { registerValue } from '../../verify/history/value.ts';
 import type { Answer, Call } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { modeRules } from '../client/mode-rules.ts';
+import { keyRulesOf } from '../client/mode-rules.ts';
 import { openSession } from '../client/session.ts';
 import type { SessionWrite, Session } from '../client/session/contract.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
@@ -54,9 +54,9 @@ function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }
   const { read, region, guarantee, waitMs } = plan;
   // Only sessions with a name have guarantees, and say what they have read with each write. All others save the command
   // that tells nodes the name.
-  const named = guarantee.length > 0 || modeRules(cluster.spec).hasContexts;
+  const named = guarantee.length > 0 || keyRulesOf(cluster).hasContexts;
   // Clients without a region are spread over the regions, or only one node would get writes.
-  const groups = region === null ? modeRules(cluster.spec).regional?.listGroups(cluster.spec) : undefined;
+  const groups = region === null ? cluster.kind.rules.regional?.listGroups(cluster.spec) : undefined;
   return openSession(cluster, {
     near: groups?.[client % groups.length],
     as: named ? as : null,

@@ -1,7 +1,7 @@
 import type { Snapshot } from '../../model/snapshot.ts';
 import { openAxisClock } from '../client/axis-clock.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { modeRules } from '../client/mode-rules.ts';
+import { keyRulesOf } from '../client/mode-rules.ts';
 import { type ReplabError, toReplabError } from '../control/errors/errors.ts';
 import { loadLimits, type LoadPlan } from '../control/load-plan.ts';
 import { paths } from '../control/state-dir.ts';
@@ -141,14 +141,14 @@ function createHeader(
     model,
     claims: claimsOf(workload, model),
     setup: setupOf(opening, cluster.spec.shards, plan),
-    ...(modeRules(cluster.spec).dropsWrites ? { dropsWrites: true } : {}),
+    ...(keyRulesOf(cluster).dropsWrites ? { dropsWrites: true } : {}),
     appended: true,
   };
 }
 
 /** The type of the workload's keys in this cluster. */
-function modelIn({ spec }: ClusterConnection, { model }: Workload): SubjectKind {
-  return model === 'register' && modeRules(spec).hasSiblings ? 'multi-value-register' : model;
+function modelIn(cluster: ClusterConnection, { model }: Workload): SubjectKind {
+  return model === 'register' && keyRulesOf(cluster).hasSiblings ? 'multi-value-register' : model;
 }
 
 interface LoadDependencies {

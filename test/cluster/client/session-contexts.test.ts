@@ -9,6 +9,7 @@ import { zeroPosition } from '../../../src/replication/position.ts';
 import type { Outcome, Request } from '../../../src/replication/request.ts';
 import { scriptedNode, type Asked } from '../../node/process/scripted-node.ts';
 import { clusterAt } from './cluster-at.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 const put = { kind: 'put', key: 'x', value: '1' } as const;
 const get = { kind: 'get', key: 'x' } as const;
@@ -35,7 +36,11 @@ async function leaderless(
 ) {
   const node = await scriptedNode(script, { self: 'n1' });
   const at = clusterAt({ n1: node.clientPort }, 'n1');
-  const cluster = { ...at, spec: { ...at.spec, mode: 'leaderless', options: settings } };
+  const cluster = {
+    ...at,
+    kind: kindOf({ mode: 'leaderless' }),
+    spec: { ...at.spec, mode: 'leaderless', options: settings },
+  };
   const open = (more: Partial<SessionOptions> = {}) => {
     const session = openSession(cluster, { as: 'ann', ...options, ...more });
     onTestFinished(() => session.close());
@@ -128,8 +133,6 @@ describe('a session that was promised its own writes', () => {
     expect(keptGuarantees(all, cluster, true)).toEqual(['read-your-writes', 'monotonic-reads']);
     const lww = { ...cluster, spec: { ...cluster.spec, options: { versions: 'lww' } } };
     expect(() => keptGuarantees(['read-your-writes'], lww)).toThrow(/unsupported/);
-    expect(keptGuarantees(all, { ...cluster, spec: { ...cluster.spec, mode: 'single-leader' } })).toEqual(
-      all,
-    );
+    expect(keptGuarantees(all, { ...cluster, kind: kindOf() })).toEqual(all);
   });
 });

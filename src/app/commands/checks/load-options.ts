@@ -1,6 +1,6 @@
 import { placeIn } from '../../../cluster/client/cluster-view.ts';
 import { keptGuarantees, parseGuarantees } from '../../../cluster/client/session/guarantees.ts';
-import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import {
   defaultPolicy,
   parseReadPolicy,
@@ -121,7 +121,7 @@ export async function planFor(
   const { region, workload, guarantee } = asked;
   refuseWorkload(workloads[workload as WorkloadName], cluster);
   refuseLevels(asked, cluster);
-  const read = asked.read ?? defaultPolicy(modeRules(cluster.spec)).kind;
+  const read = asked.read ?? defaultPolicy(cluster.kind.rules).kind;
   const policy = parseReadPolicy(read);
   refusePolicy(policy, cluster);
   if (guarantee !== '') keptGuarantees(parseGuarantees(guarantee), cluster);
@@ -133,7 +133,7 @@ export async function planFor(
     throw new ReplabError('usage', { command: 'load', message });
   }
   // A scan shows one node, so it would miss the elements that belong to others. Only the final reads show such a set.
-  const isSpread = workload === 'set' && modeRules(cluster.spec).replicas < cluster.spec.nodes.length;
+  const isSpread = workload === 'set' && keyRulesOf(cluster).replicas < cluster.spec.nodes.length;
   return { ...asked, read, ...(isSpread && { reads: 0 }) };
 }
 

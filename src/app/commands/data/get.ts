@@ -1,6 +1,6 @@
 import { historyValue, historyValues } from '../../../cluster/client/manual-history.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { Session, SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
@@ -8,13 +8,12 @@ import { siblingsIn, valueIn } from '../../../cluster/client/node-connection.ts'
 import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
-import { viewAnswerPlace } from '../shared/answer-place.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { showVersions } from './get-versions.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';
-import { regionOption, withUser } from '../shared/key-value.ts';
+import { regionOption, withUser, viewAnswerPlace } from '../shared/key-value.ts';
 import { checkWord } from './values.ts';
 import { completesRead, nodeWords } from '../shared/completes.ts';
 import { completing, required, text } from '../params.ts';
@@ -124,7 +123,7 @@ async function warnOfOldData(
   cluster: ClusterConnection,
   fresh: Snapshot | null,
 ): Promise<readonly string[]> {
-  const { writer, regional } = modeRules(cluster.spec);
+  const { writer, regional } = cluster.kind.rules;
   if (regional === undefined) return [(fresh && writer?.ahead(read, fresh)) ?? []].flat();
   const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
   if (outage !== null) return [outage];
@@ -138,7 +137,7 @@ function oneValue(
   { session, cluster, warning }: WarnedReader,
 ): DocumentResult {
   const value = valueIn(read);
-  const hasPosition = read.at.index > 0 && modeRules(cluster.spec).regional === undefined;
+  const hasPosition = read.at.index > 0 && cluster.kind.rules.regional === undefined;
   const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
   const where = [
     hasPosition ? `${read.node} at ${positionView(read.at).text}${shard}` : `${read.node} answered`,
@@ -171,13 +170,13 @@ function allValues(
   }: WarnedReader & { readonly siblings: readonly string[]; readonly replicas: readonly NodeId[] | null },
 ): DocumentResult {
   const { node, copies } = read;
-  const of = replicas?.length ?? modeRules(cluster.spec).replicas;
+  const of = replicas?.length ?? keyRulesOf(cluster).replicas;
   const from =
     replicas?.length === copies
       ? nodeList(replicas)
       : `${copies} of ${count(of, 'replica')}${describeHolders(holderFields(read, cluster.spec))}`;
   const source =
-    from === node || modeRules(cluster.spec).regional !== undefined
+    from === node || cluster.kind.rules.regional !== undefined
       ? `${node} answered`
       : `${node} read from ${from}`;
   // Other replicas may have a value, and one of these may have a value that was deleted on another.

@@ -1,5 +1,5 @@
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
-import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
@@ -10,7 +10,6 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { inputLimits, describeSize } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
-import { viewAnswerPlace } from '../shared/answer-place.ts';
 import { changesSchema, onlyReads, splitStatements } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
@@ -24,6 +23,7 @@ import {
   withUser,
   writtenText,
   type User,
+  viewAnswerPlace,
 } from '../shared/key-value.ts';
 import { completing, flag, lasting, optional, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
@@ -171,7 +171,7 @@ async function query(
   const answer = summarizeSql(resultAs('sql', read));
   const { node, role, lost, waited, moved } = read;
   const at = viewAnswerPlace(cluster, read.at);
-  const ahead = (snapshot && modeRules(cluster.spec).writer?.ahead(read, snapshot)) ?? [];
+  const ahead = (snapshot && cluster.kind.rules.writer?.ahead(read, snapshot)) ?? [];
   const clauses = [
     `${count(answer.count, 'row')} from ${node}${at === null ? '' : ` at ${at.text}`}`,
     ahead,
@@ -221,7 +221,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   const answer = summarizeSql(resultAs('sql', done));
   const { node, copies, lost } = done;
   const position = viewAnswerPlace(cluster, done.at);
-  const of = modeRules(cluster.spec).replicas;
+  const of = keyRulesOf(cluster).replicas;
   const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
   const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
   const place = `${nameWrite(cluster, done)}, on ${copies} of ${count(of, 'node')}${changed}`;

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../../../modes/open-cluster.ts';
-import { modeRules, readPlaces } from '../../../cluster/client/mode-rules.ts';
+import { keyRulesOf, readPlaces } from '../../../cluster/client/mode-rules.ts';
 import {
   firstState,
   showCounts,
@@ -109,7 +109,7 @@ async function tell(
     kind: 'document',
     json,
     text: () =>
-      modeRules(cluster.spec).hasContexts ? contextsText(state) : sessionText(held, state, cluster.spec.mode),
+      keyRulesOf(cluster).hasContexts ? contextsText(state) : sessionText(held, state, cluster.spec.mode),
   };
 }
 

@@ -9,6 +9,7 @@ import { labRoots } from '../../../cluster/control/lab-cluster.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { labNames, labsHere, ownLabs } from './lab-names.ts';
 import { selectorForms, selectorFormsIn, writerSelector } from '../../../cluster/client/selectors.ts';
+import { findMode } from '../../../replication/modes.ts';
 
 /** A word that completion offers, and its meaning. */
 export interface Candidate {
@@ -92,8 +93,8 @@ export const completesRead: Completes = {
   kind: 'words',
   separators: '',
   words: (known) => {
-    const mode = known.cluster()?.spec.mode;
-    const policies = mode === undefined ? policyWords : policyWordsIn(mode);
+    const mode = findMode(known.cluster()?.spec.mode ?? '');
+    const policies = mode === null ? policyWords : policyWordsIn(mode);
     return [...policies.map((word) => ({ word })), ...nodesAndSelectors(known)];
   },
 };

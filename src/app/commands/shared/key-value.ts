@@ -1,20 +1,18 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { openCluster } from '../../../modes/open-cluster.ts';
-import { isOnRealEngine } from '../../../cluster/client/servers/drivers.ts';
 import {
   historyValues,
   ManualHistory,
   type RecordedEnd,
   type RecordedOp,
 } from '../../../cluster/client/manual-history.ts';
-import { modeRules } from '../../../cluster/client/mode-rules.ts';
+import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { openSession } from '../../../cluster/client/session.ts';
 import { keptGuarantees } from '../../../cluster/client/session/guarantees.ts';
 import type { Lost, Session, SessionWrite } from '../../../cluster/client/session/contract.ts';
 import type { HeldIdentity, IdentityRecord } from '../../../cluster/client/session/identity.ts';
-import { samePosition, zeroPosition } from '../../../replication/position.ts';
-import type { PositionView } from '../../../replication/position-view.ts';
-import { viewAnswerPlace } from './answer-place.ts';
+import { samePosition, zeroPosition, type Position } from '../../../replication/position.ts';
+import { type PositionView, positionView } from '../../../replication/position-view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { explained } from '../../../cluster/client/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
@@ -82,7 +80,7 @@ export async function withUser<T>(
       dir,
       nodes: spec.nodes,
       life: cluster.life(),
-      rules: modeRules(spec),
+      rules: keyRulesOf(cluster),
       as,
       process: takeProcess(held),
     });
@@ -201,8 +199,8 @@ export async function writeKeys(
 ): Promise<Written> {
   return withUser(context, input, async ({ session, history, cluster }) => {
     refuseReplicaOptions({ w: input.w }, cluster);
-    const rules = modeRules(cluster.spec);
-    const { replicas: of } = rules;
+    const { rules, face } = cluster.kind;
+    const { replicas: of } = keyRulesOf(cluster);
     const hasWriter = (rules.writer ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
@@ -223,7 +221,7 @@ export async function writeKeys(
     const position = viewAnswerPlace(cluster, answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
-    const seq = session.as === null || isOnRealEngine(cluster.spec) ? null : answered.seq;
+    const seq = session.as === null || !face.accepted.parts.includes('seq') ? null : answered.seq;
     const where = cluster.spec.shards === 1 ? '' : `, shard ${shard}`;
     const why =
       typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
@@ -244,7 +242,10 @@ export async function writeKeys(
       },
       // Without a leader, the deletion of a key that no replica knows writes nothing.
       place:
-        op.kind === 'del' && !isOnRealEngine(cluster.spec) && samePosition(answered.at, zeroPosition)
+        op.kind === 'del' &&
+        !rules.hasCommonLog &&
+        position !== null &&
+        samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
           : `${nameWrite(cluster, answered)}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
@@ -253,7 +254,12 @@ export async function writeKeys(
   });
 }
 
-/** The position of a write. Real engines without a common log give none, so the node stands for it. */
+/** Null where answers have no position. */
+export function viewAnswerPlace({ kind }: ClusterConnection, at: Position): PositionView | null {
+  return kind.rules.lacksPositions ? null : positionView(at);
+}
+
+/** The position of a write; without one, the node stands for it. */
 export function nameWrite(
   cluster: ClusterConnection,
   { at, node }: Pick<SessionWrite, 'at' | 'node'>,

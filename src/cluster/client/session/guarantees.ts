@@ -1,6 +1,5 @@
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
-import { clientRules } from '../client-rules.ts';
 
 /** The guarantees that a session can have (Terry et al., 1994). */
 export const guarantees = {
@@ -36,10 +35,10 @@ export function parseGuarantees(text: string): readonly Guarantee[] {
  */
 export function keptGuarantees(
   asked: readonly Guarantee[],
-  { name: cluster, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
+  { name: cluster, spec, kind }: Pick<ClusterConnection, 'name' | 'spec' | 'kind'>,
   asMuchAsPossible = false,
 ): readonly Guarantee[] {
-  const { whyNotKept } = clientRules(spec);
+  const { whyNotKept } = kind.rules;
   const kept = asked.filter((one) => whyNotKept(one, spec.options) === null);
   const broken = asked.find((one) => !kept.includes(one));
   if (broken === undefined || asMuchAsPossible) return kept;

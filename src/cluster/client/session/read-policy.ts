@@ -6,9 +6,10 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { byDistance, byPreference } from '../cluster-view.ts';
-import { hasOneWriter, clientRules, type ClientRules } from '../client-rules.ts';
+import type { ClientRules } from '../client-rules.ts';
 import { observedRoles, selectNode } from '../selectors.ts';
-import type { TokenCluster } from './token.ts';
+import type { ModeFace } from '../../../replication/mode.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
 
 /** The rule by which a session chooses the node for a read. */
 export type ReadPolicy =
@@ -21,8 +22,8 @@ export type ReadPolicy =
 /** The policies in the form that people type. */
 export const policyWords = ['leader', 'follower', 'any', 'nearest', 'sticky', 'leader-for:1m'] as const;
 
-export function policyWordsIn(mode: string): readonly string[] {
-  return policyWords.filter((word) => hasOneWriter(mode) || !needsLeader(parseReadPolicy(word)));
+export function policyWordsIn({ roles }: ModeFace): readonly string[] {
+  return policyWords.filter((word) => 'leader' in roles || !needsLeader(parseReadPolicy(word)));
 }
 
 export function parseReadPolicy(text: string): ReadPolicy {
@@ -67,9 +68,9 @@ function needsLeader({ kind }: ReadPolicy): boolean {
 }
 
 /** Throws `unsupported` for a policy that needs a leader, if the cluster has none. */
-export function refusePolicy(policy: ReadPolicy, { name: cluster, spec }: TokenCluster): void {
-  if (!needsLeader(policy) || hasOneWriter(spec.mode)) return;
-  const detail = `\`--read ${policy.kind}\` needs ${clientRules(spec).regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
+export function refusePolicy(policy: ReadPolicy, { name: cluster, spec, kind }: ClusterConnection): void {
+  if (!needsLeader(policy) || kind.rules.writer !== null) return;
+  const detail = `\`--read ${policy.kind}\` needs ${kind.rules.regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
   throw new ReplabError('unsupported', {
     cluster,
     detail,
@@ -86,6 +87,8 @@ export interface Reader {
   readonly sinceWriteMs: number | null;
   readonly place: ClientPlace;
   readonly near?: readonly NodeId[] | undefined;
+  /** If several nodes take writes, a reader stays with the one that gets its writes. */
+  readonly prefersWritable?: boolean;
   readonly chance: Chance;
 }
 
@@ -130,9 +133,8 @@ function order(nodes: ReadOrder['nodes']): ReadOrder {
   return { nodes, home: null, turned: false };
 }
 
-/** With several writers, a reader stays with the one that gets its writes. */
-function sortNearest({ place, near = [] }: Reader, snapshot: Snapshot): readonly NodeId[] {
-  const writers = hasOneWriter(snapshot.mode) ? [] : snapshot.health.shards[0]!.writers;
+function sortNearest({ place, near = [], prefersWritable }: Reader, snapshot: Snapshot): readonly NodeId[] {
+  const writers = prefersWritable ? snapshot.health.shards[0]!.writers : [];
   return idsOf(answering(snapshot), snapshot)
     .toSorted(byPreference(writers))
     .toSorted(byDistance(snapshot, place))

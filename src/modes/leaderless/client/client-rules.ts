@@ -1,9 +1,14 @@
 import { differentVersions } from '../../../replication/leaderless/observer.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
-import { leavesValues } from '../../../cluster/client/node-connection.ts';
+import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { diffVersions } from './diff-versions.ts';
-import { whyNotKept } from './guarantees.ts';
-import { isOverruled } from './overruled.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import type { Guarantee } from '../../../cluster/client/session/guarantees.ts';
+import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
+import { versionRules } from '../../../replication/leaderless/version-rules.ts';
+import type { ClusterSpec } from '../../../model/spec.ts';
+import type { WriteOp } from '../../../replication/request.ts';
+import type { Answered } from '../../../cluster/client/key-value.ts';
 
 export const leaderlessClient: ClientRules = {
   hasCommonLog: false,
@@ -17,3 +22,24 @@ export const leaderlessClient: ClientRules = {
   isOverruled,
   leavesValues,
 };
+
+/**
+ * The reason why a cluster without a leader cannot give this guarantee to a session, as a clause; null: it can. A
+ * session knows for each key what it has read and written, so it sees whether an answer contains all of that.
+ */
+function whyNotKept(guarantee: Guarantee, options: ModeOptions): string | null {
+  const { versions } = leaderlessSettings(options, []);
+  const { loses } = versionRules[versions];
+  if (loses !== null) return `${loses} (\`versions=${versions}\`)`;
+  if (guarantee === 'read-your-writes' || guarantee === 'monotonic-reads') return null;
+  return 'replicas may receive writes of different keys in any order';
+}
+
+/**
+ * True if the last write wins in this cluster, and the key has a newer value than this acknowledged write. This happens
+ * if the clock of the node that made the write is behind.
+ */
+function isOverruled({ options }: Pick<ClusterSpec, 'options'>, op: WriteOp, answered: Answered): boolean {
+  if (options['versions'] !== 'lww') return false;
+  return op.kind === 'put' ? siblingsIn(answered)?.includes(op.value) === false : leavesValues(op, answered);
+}

@@ -4,7 +4,11 @@ import { diffLogs } from './diff-logs.ts';
 import { canElect, errorsDuringElection } from './elections.ts';
 import { findWriter } from './find-leader.ts';
 import { listLost, lossesSince } from './losses.ts';
-import { writerAhead } from './writer-ahead.ts';
+import { ofShard } from '../../../model/shard-view.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { comparePositions, parsePosition } from '../../../replication/position.ts';
+import type { Answered } from '../../../cluster/client/key-value.ts';
+import { withLeaders } from './snapshot.ts';
 
 export const singleLeaderClient: ClientRules = {
   hasCommonLog: true,
@@ -28,3 +32,13 @@ export const singleLeaderClient: ClientRules = {
   whyNotKept: () => null,
   isOverruled: () => false,
 };
+
+/** A warning if the leader's log is newer than the answer to a read; else null. */
+function writerAhead({ shard, at }: Answered, whole: Snapshot): string | null {
+  const { leaders, nodes } = withLeaders(ofShard(whole, shard), 'leader');
+  const leader = leaders.find(({ newest }) => newest)?.id;
+  const last = nodes.find(({ id }) => id === leader)?.received ?? null;
+  return last !== null && comparePositions(parsePosition(last.text)!, at) > 0
+    ? `the leader ${leader} is at ${last.text}, so this value may be old`
+    : null;
+}

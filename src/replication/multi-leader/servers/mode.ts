@@ -24,7 +24,7 @@ export function defineMeshEngineMode(facts: MeshEngineFacts): ModeFace<MeshStatu
     summary: facts.summary,
     options: [meshTopologyOption, ...facts.options],
     presets: [],
-    accepted: { ...multiLeader.accepted, operations: facts.operations, parts: ['client', 'seq', 'local'] },
+    accepted: { ...multiLeader.accepted, operations: facts.operations, parts: ['local'] },
     keepsOrder: true,
     hasShards: false,
     roles: { leaders: 'every node that answers', minority: minority!, majority: majority! },
