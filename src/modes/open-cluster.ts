@@ -3,7 +3,7 @@ import {
   type ClusterConnection,
   type OpenOptions,
 } from '../cluster/client/cluster-connection.ts';
-import { explained } from '../cluster/client/explain.ts';
+import { explained } from './explain.ts';
 import { loadClientKind } from './modes.ts';
 
 /** Connects to a cluster, and resolves its mode and engine. `connectCluster` lists the errors. */

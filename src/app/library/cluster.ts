@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
 import { openCluster } from '../../modes/open-cluster.ts';
-import type { ConditionName } from '../../cluster/client/conditions.ts';
+import type { ConditionName } from '../../modes/conditions.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { HitView, Snapshot } from '../../model/snapshot.ts';

@@ -11,7 +11,7 @@ import type { EngineAndMode, ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
-import type { ConditionName } from './conditions.ts';
+import type { ConditionName } from '../../modes/conditions.ts';
 import type { ClusterDiff } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import { leaderlessClient } from '../../modes/leaderless/client/client-rules.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { expandSelectors, selectNodes } from '../../../src/cluster/client/selectors.ts';
-import { conditions } from '../../../src/cluster/client/conditions.ts';
+import { conditions } from '../../../src/modes/conditions.ts';
 import { eachShard, ofShard, shardCount } from '../../../src/model/shard-view.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text.ts';

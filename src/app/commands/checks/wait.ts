@@ -1,5 +1,5 @@
 import { withCluster } from '../../../modes/open-cluster.ts';
-import { conditions, conditionIn, type ConditionName } from '../../../cluster/client/conditions.ts';
+import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';

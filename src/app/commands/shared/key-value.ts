@@ -14,7 +14,7 @@ import type { HeldIdentity, IdentityRecord } from '../../../cluster/client/sessi
 import { samePosition, zeroPosition, type Position } from '../../../replication/position.ts';
 import { type PositionView, positionView } from '../../../replication/position-view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { explained } from '../../../cluster/client/explain.ts';
+import { explained } from '../../../modes/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
 import { ReplabError, toReplabError } from '../../../cluster/control/errors/errors.ts';

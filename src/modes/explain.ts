@@ -1,19 +1,19 @@
-import { clientPlace, type ClientPlace } from '../../model/place.ts';
-import { ofShard } from '../../model/shard-view.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
-import type { ErrorCode } from '../control/errors/error-table.ts';
-import { ReplabError } from '../control/errors/errors.ts';
-import type { Facts } from '../control/message.ts';
-import { errorsWithoutWriter } from '../control/errors/single-leader-errors.ts';
-import type { ClusterConnection } from './cluster-connection.ts';
-import { isDown } from './cluster-view.ts';
-import { clientRules } from './client-rules.ts';
+import { clientPlace, type ClientPlace } from '../model/place.ts';
+import { ofShard } from '../model/shard-view.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import type { ErrorCode } from '../cluster/control/errors/error-table.ts';
+import { ReplabError } from '../cluster/control/errors/errors.ts';
+import type { Facts } from '../cluster/control/message.ts';
+import { errorsWithoutWriter } from '../cluster/control/errors/single-leader-errors.ts';
+import type { ClusterConnection } from '../cluster/client/cluster-connection.ts';
+import { isDown } from '../cluster/client/cluster-view.ts';
+import { clientRules } from '../cluster/client/client-rules.ts';
 import {
   findElectionTrouble,
   findVoterTrouble,
   offerFailover,
-} from '../../modes/single-leader/client/election-trouble.ts';
-import { diskTrouble, findingTrouble, troubleOf, type Trouble } from './trouble.ts';
+} from './single-leader/client/election-trouble.ts';
+import { diskTrouble, findingTrouble, troubleOf, type Trouble } from '../cluster/client/trouble.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
 const ofWriter: readonly ErrorCode[] = [...errorsWithoutWriter, 'selector-empty', 'still-joining'];

@@ -1,9 +1,9 @@
-import { connectivityOf } from '../../faults/connectivity.ts';
-import { builtInEngine } from '../../model/spec.ts';
-import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import type { NodeId } from '../../replication/node-id.ts';
-import type { EngineAndMode } from '../servers/kind.ts';
-import { isDown } from './cluster-view.ts';
+import { connectivityOf } from '../faults/connectivity.ts';
+import { builtInEngine } from '../model/spec.ts';
+import type { NodeView, Snapshot } from '../model/snapshot.ts';
+import type { NodeId } from '../replication/node-id.ts';
+import type { EngineAndMode } from '../cluster/servers/kind.ts';
+import { isDown } from '../cluster/client/cluster-view.ts';
 import {
   chosen,
   describeOutdated,
@@ -12,10 +12,10 @@ import {
   type Condition,
   type ConditionRow,
   type Missing,
-} from './condition.ts';
-import { leaderlessConditions } from '../../modes/leaderless/client/conditions.ts';
-import { clientRules } from './client-rules.ts';
-import { leaderConditions } from '../../modes/single-leader/client/conditions.ts';
+} from '../cluster/client/condition.ts';
+import { leaderlessConditions } from './leaderless/client/conditions.ts';
+import { clientRules } from '../cluster/client/client-rules.ts';
+import { leaderConditions } from './single-leader/client/conditions.ts';
 
 /** The conditions that `wait` knows. */
 export const conditions = {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { conditions } from '../../../src/cluster/client/conditions.ts';
-import { waitFor } from '../../../src/cluster/client/wait-for.ts';
-import { growingPause } from '../../../src/cluster/control/growing-pause.ts';
-import type { NodeObservation } from '../../../src/cluster/supervisor/snapshot.ts';
-import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
-import { at, node, sample, silent, type ClusterSample } from './sample.ts';
+import { conditions } from '../../src/modes/conditions.ts';
+import { waitFor } from '../../src/cluster/client/wait-for.ts';
+import { growingPause } from '../../src/cluster/control/growing-pause.ts';
+import type { NodeObservation } from '../../src/cluster/supervisor/snapshot.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
+import { at, node, sample, silent, type ClusterSample } from '../cluster/client/sample.ts';
 
 const nodeAt = (id: string, index: number): NodeObservation =>
   node(id, { replicas: [at(index, { role: id === 'n1' ? 'leader' : 'follower' })] });
