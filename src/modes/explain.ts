@@ -7,7 +7,6 @@ import type { Facts } from '../cluster/control/message.ts';
 import { errorsWithoutWriter } from '../cluster/control/errors/single-leader-errors.ts';
 import type { ClusterConnection } from '../cluster/client/cluster-connection.ts';
 import { isDown } from '../cluster/client/cluster-view.ts';
-import { clientRules } from '../cluster/client/client-rules.ts';
 import {
   findElectionTrouble,
   findVoterTrouble,
@@ -52,7 +51,7 @@ const late: readonly ErrorCode[] = ['no-answer', 'not-sent', 'timeout'];
  */
 export async function explained(
   thrown: unknown,
-  cluster: Pick<ClusterConnection, 'freshSnapshot' | 'recentSnapshot'>,
+  cluster: Pick<ClusterConnection, 'kind' | 'freshSnapshot' | 'recentSnapshot'>,
   from: ClientPlace = clientPlace,
 ): Promise<unknown> {
   if (!(thrown instanceof ReplabError)) return thrown;
@@ -62,7 +61,7 @@ export async function explained(
   try {
     const whole = await (late.includes(code) ? cluster.recentSnapshot() : cluster.freshSnapshot());
     const shard = typeof facts['shard'] === 'number' ? facts['shard'] : 0;
-    const found = clientRules(whole).regional?.explain(whole, thrown) ?? find(ofShard(whole, shard), from);
+    const found = cluster.kind.rules.regional?.explain(whole, thrown) ?? find(ofShard(whole, shard), from);
     return new ReplabError(code, { ...facts, ...found }, { cause: thrown });
   } catch {
     // The supervisor is gone or silent, but the caller still gets the original error.

@@ -2,8 +2,7 @@ import { dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { openCluster } from '../../modes/open-cluster.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
-import { compileExpectation, type Beside } from '../../cluster/client/expectation/expectation.ts';
-import { valueOf } from '../../cluster/client/expectation/value-of.ts';
+import { compileExpectation, type Beside, valueOf } from '../../cluster/client/expectation/expectation.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { readSaved } from '../../cluster/control/saved-results.ts';
@@ -25,6 +24,8 @@ import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../report/lab-page.ts';
 import { readTypedLine } from './typed-line.ts';
 import { eventOf, isThin, outputOf } from './step-output.ts';
+import type { ModeFields } from '../../replication/observer.ts';
+import { findKind } from '../../engines/engines.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
 export type Invoke = (words: readonly string[], where: Elsewhere, signal?: AbortSignal) => Promise<Invoked>;
@@ -146,7 +147,7 @@ export class LabRun {
     const right: number[] = [];
     for (const [i, { expression, line }] of answers.entries()) {
       const { truth } = await this.#evaluate(line, () =>
-        compileExpectation(expression, beside, snapshot?.mode ?? null, snapshot?.engine).judge(snapshot),
+        compileExpectation(expression, beside, snapshot?.mode ?? null, fieldsOf(snapshot)).judge(snapshot),
       );
       if (truth === true) right.push(i);
     }
@@ -178,7 +179,7 @@ export class LabRun {
     const snapshot = await this.snapshot();
     const beside = this.#results();
     const filled = await fill(markdown, (expression) =>
-      this.#evaluate(line, () => valueOf(expression, snapshot, beside)),
+      this.#evaluate(line, () => valueOf(expression, snapshot, beside, fieldsOf(snapshot))),
     );
     this.#transcript.texts.set(line, filled);
     return filled;
@@ -187,7 +188,9 @@ export class LabRun {
   /** The value of an expression in the present state of the run. */
   async valueOf(expression: string, line: number): Promise<unknown> {
     const snapshot = await this.snapshot();
-    return await this.#evaluate(line, () => valueOf(expression, snapshot, this.#results()));
+    return await this.#evaluate(line, () =>
+      valueOf(expression, snapshot, this.#results(), fieldsOf(snapshot)),
+    );
   }
 
   /** The faults that held back no message with data, each as an inconclusive step. */
@@ -296,4 +299,9 @@ export class LabRun {
       throw mistake(this.lab.file, line, `${error.message}.`);
     }
   }
+}
+
+/** A lab may start clusters of several kinds, so each snapshot decides anew. */
+function fieldsOf(snapshot: Snapshot | null): ModeFields | undefined {
+  return snapshot === null ? undefined : findKind(snapshot)?.face.fields;
 }

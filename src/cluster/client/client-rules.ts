@@ -11,7 +11,6 @@ import type { EngineAndMode, ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
-import type { ConditionName } from '../../modes/conditions.ts';
 import type { ClusterDiff } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import { leaderlessClient } from '../../modes/leaderless/client/client-rules.ts';
@@ -51,7 +50,7 @@ export interface ClientRules {
   /** For modes in which nodes discard writes that other nodes lack. */
   readonly losses: LossRules | null;
   /** The condition that is true once nodes that were down or cut off take part again. */
-  readonly back: ConditionName;
+  readonly back: 'caught-up' | 'suspects';
   /** The commands of an operator that `chaos` mixes with its faults. */
   readonly chaosCommands: readonly string[];
   /** Compares the data of the nodes in one shard. The snapshot shows only this shard. */

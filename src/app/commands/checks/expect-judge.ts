@@ -8,6 +8,7 @@ import {
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import type { ModeFields } from '../../../replication/observer.ts';
 
 /**
  * The result of an expectation. This file is separate from the command, so that the command can be declared without
@@ -45,10 +46,10 @@ export function compile(
   expression: string,
   beside: Beside,
   mode: string | null,
-  engine?: string,
+  fields?: ModeFields,
 ): Expectation {
   try {
-    return compileExpectation(expression, beside, mode, engine);
+    return compileExpectation(expression, beside, mode, fields);
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
     throw new ReplabError('usage', {

@@ -50,7 +50,7 @@ export const expectCommand = defineCommand({
       throw error;
     });
     try {
-      const expectation = compile(expression, beside, cluster?.spec.mode ?? null, cluster?.spec.engine);
+      const expectation = compile(expression, beside, cluster?.spec.mode ?? null, cluster?.kind.face.fields);
       context.progress('waiting for the expression to become true');
       const judged = await judge(expectation, cluster, options.within);
       return {

@@ -1,12 +1,11 @@
 import { snapshotShape } from '../../../model/snapshot-shape.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { ExpressionError, parse } from './ast.ts';
+import { ExpressionError, parse, evaluate } from './ast.ts';
 import { checkPaths } from './check-paths.ts';
 import { type ExpectationVerdict, judgeExpression } from './judge.ts';
 import { type ValueShape, scalar, unknownShape } from '../../../lib/shape.ts';
 import { outcomeNames } from '../../control/errors/exit-codes.ts';
-import { findRealMode } from '../../../engines/engines.ts';
-import { builtInEngine } from '../../../model/spec.ts';
+import type { ModeFields } from '../../../replication/observer.ts';
 
 /** A checked expression. */
 export interface Expectation {
@@ -27,19 +26,19 @@ export function compileExpectation(
   text: string,
   beside: Beside = {},
   mode: string | null = null,
-  engine: string = builtInEngine,
+  fields?: ModeFields,
 ): Expectation {
   const tree = parse(text);
-  const shape = checkPaths(tree, rootShape(beside, mode, engine));
+  const shape = checkPaths(tree, rootShape(beside, mode, fields));
   if (shape.kind !== 'scalar' || (shape.type !== 'boolean' && shape.type !== 'any')) {
     throw new ExpressionError('the result is a value, not true or false: compare it with something');
   }
   return { text, judge: (snapshot) => judgeExpression(tree, text, { ...snapshot, ...beside }) };
 }
 
-/** `mode`: the mode of the snapshot; null if there is no snapshot. */
-export function rootShape(beside: Beside, mode: string | null, engine: string = builtInEngine): ValueShape {
-  const own = mode === null ? {} : snapshotShape(mode, findRealMode({ engine, mode })?.face.fields).fields;
+/** `mode`: the mode of the snapshot; null if there is no snapshot. `fields`: those of the mode on its engine. */
+function rootShape(beside: Beside, mode: string | null, fields?: ModeFields): ValueShape {
+  const own = mode === null ? {} : snapshotShape(mode, fields).fields;
   const others = Object.entries(beside).map(([name, value]) => [name, shapeOfValue(value)] as const);
   return { kind: 'object', fields: { ...own, ...Object.fromEntries(others) } };
 }
@@ -93,4 +92,18 @@ function together(a: ValueShape | null, b: ValueShape): ValueShape {
 
 function isNull(shape: ValueShape): boolean {
   return shape.kind === 'scalar' && shape.type === 'null';
+}
+
+/** The value of an expression, which is checked like an expectation. Throws ExpressionError. */
+export async function valueOf(
+  text: string,
+  snapshot: Snapshot | null,
+  beside: Beside,
+  fields?: ModeFields,
+): Promise<unknown> {
+  const tree = parse(text);
+  checkPaths(tree, rootShape(beside, snapshot?.mode ?? null, fields));
+  const evaluated = await evaluate(tree, { ...snapshot, ...beside });
+  if (evaluated.ok) return evaluated.value;
+  throw new ExpressionError(evaluated.reason);
 }
