@@ -23,7 +23,7 @@ import type { EventLog } from './event-log.ts';
 import type { ManagedNode } from './node.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RecordFile } from './record-file.ts';
-import { SerialQueue } from './serial-queue.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 export interface FaultControl {
   inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']>;

@@ -5,7 +5,7 @@ import { diskName, type NodeId } from '../../replication/node-id.ts';
 import type { EventLog } from './event-log.ts';
 import type { NodeDisk } from './node-disk.ts';
 import { unchanged, whyNotBooted, type Acted, type NodeDependencies } from './node-dependencies.ts';
-import type { SerialQueue } from './serial-queue.ts';
+import type { SerialQueue } from '../../lib/serial-queue.ts';
 
 /** A node has this long to finish its turn and close its store. */
 const haltMs = 5000;

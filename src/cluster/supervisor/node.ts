@@ -18,7 +18,7 @@ import {
   type KillOptions,
   type NodeDependencies,
 } from './node-dependencies.ts';
-import { SerialQueue } from './serial-queue.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 /** A node with its disk and at most one process at a time. Its actions run one after the other. */
 export class ManagedNode {

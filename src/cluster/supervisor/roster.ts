@@ -8,7 +8,7 @@ import type { Proxy } from '../proxy/host.ts';
 import type { OpenLink } from '../proxy/message.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
-import { SerialQueue } from './serial-queue.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;

@@ -14,7 +14,7 @@ import {
 } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, Led, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import type { Round } from '../../../cluster/supervisor/sampler.ts';
-import { SerialQueue } from '../../../cluster/supervisor/serial-queue.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { logsOf } from '../../single-leader/operator/logs.ts';
 import { promoteNode } from '../../single-leader/operator/promote.ts';
 import { findRunning } from '../../single-leader/operator/running-node.ts';

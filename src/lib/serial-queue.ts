@@ -1,4 +1,4 @@
-import { ReplabError } from '../control/errors/errors.ts';
+import { ReplabError } from '../cluster/control/errors/errors.ts';
 
 /** Runs actions one after the other. Once the cluster goes down, it refuses all actions that have not begun. */
 export class SerialQueue {
