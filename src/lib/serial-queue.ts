@@ -1,16 +1,14 @@
-import { ReplabError } from '../cluster/control/errors/errors.ts';
-
-/** Runs actions one after the other. Once the cluster goes down, it refuses all actions that have not begun. */
+/** Runs actions one after the other. An action that fails does not stop those behind it. */
 export class SerialQueue {
-  readonly #cluster: string;
+  readonly #refusal: () => Error;
   #newest: Promise<unknown> = Promise.resolve();
   #closed = false;
 
-  constructor(cluster: string) {
-    this.#cluster = cluster;
+  /** `refusal` makes the error for the actions that have not begun when the queue closes. */
+  constructor(refusal: () => Error = () => new Error('the queue is closed')) {
+    this.#refusal = refusal;
   }
 
-  /** Runs `act` after all earlier actions. Rejects with `stopping` after `close`. */
   run<T>(act: () => Promise<T>): Promise<T> {
     const done = this.#newest.then(() => {
       this.refuseIfClosed();
@@ -20,14 +18,19 @@ export class SerialQueue {
     return done;
   }
 
-  /** Throws `stopping` after `close`. An action calls it between its steps, to end early. */
-  refuseIfClosed(): void {
-    if (this.#closed) throw new ReplabError('stopping', { cluster: this.#cluster });
+  /** Resolves when the actions that are in the queue now have ended. */
+  async drain(): Promise<void> {
+    await this.#newest;
   }
 
-  /** Refuses new actions, and settles when the current one has ended. Later calls do the same. */
-  async close(): Promise<void> {
+  /** An action calls this between its steps, to end early. */
+  refuseIfClosed(): void {
+    if (this.#closed) throw this.#refusal();
+  }
+
+  /** Refuses new actions, and resolves when the current one has ended. Later calls do the same. */
+  close(): Promise<void> {
     this.#closed = true;
-    await this.#newest;
+    return this.drain();
   }
 }

@@ -65,3 +65,8 @@ export function count(number: number, noun: string): string {
 export function someOf(ids: readonly string[]): string {
   return ids.length <= 4 ? ids.join(' ') : `${ids.slice(0, 3).join(' ')} and ${ids.length - 3} more`;
 }
+
+/** The message of an error, or any other thrown value as text. */
+export function messageOf(thrown: unknown): string {
+  return thrown instanceof Error ? thrown.message : String(thrown);
+}

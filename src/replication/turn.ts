@@ -3,6 +3,7 @@ import { refuseUnaccepted, type Accepted } from './accepted.ts';
 import type { Effect, Input, Replica, ReplicaStatus } from './protocol.ts';
 import type { RequestId } from './request.ts';
 import type { HostStore } from './store.ts';
+import { messageOf } from '../lib/text.ts';
 
 export interface TurnHostOptions<S extends ReplicaStatus = ReplicaStatus> {
   readonly store: HostStore;
@@ -96,7 +97,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       if (phase === 'step') this.#store.rollback();
-      return this.#recover(requests, phase, describe(error), clock);
+      return this.#recover(requests, phase, messageOf(error), clock);
     }
     for (const id of requests) this.#open.add(id);
     this.#trackOpen(effects);
@@ -147,7 +148,7 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     } catch (error) {
       if (error instanceof InvariantError) throw error;
       this.#store.rollback();
-      this.#failure = describe(error);
+      this.#failure = messageOf(error);
       return cleared;
     }
   }
@@ -169,8 +170,4 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
 
 function isRequest(input: Input): input is Extract<Input, { type: 'request' | 'operator' }> {
   return input.type === 'request' || input.type === 'operator';
-}
-
-function describe(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -6,6 +6,7 @@ import { filledText, playChapter } from './play.ts';
 import { errorStep } from './other-steps.ts';
 import { worst, type LabVerdict } from './verdict.ts';
 import type { LabEnding } from './transcript.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 export interface CourseSettings extends RunSettings {
   readonly signal: AbortSignal;
@@ -33,7 +34,7 @@ export class Course {
   readonly chapters: readonly Chapter[];
   readonly #settings: CourseSettings;
   readonly #leaving = new AbortController();
-  #playing: Promise<unknown> = Promise.resolve();
+  readonly #plays = new SerialQueue();
   #run: LabRun | null = null;
   /** The chapter that the cluster is ready for. */
   #next = 0;
@@ -50,9 +51,7 @@ export class Course {
 
   /** Runs a chapter. If the cluster is not ready for it, runs all chapters before it first, on a new cluster. */
   play(index: number, onStep: (step: LabStep) => void): Promise<ChapterResult> {
-    const played = this.#playing.then(() => this.#play(index, onStep));
-    this.#playing = played.catch(() => {});
-    return played;
+    return this.#plays.run(() => this.#play(index, onStep));
   }
 
   async #play(index: number, onStep: (step: LabStep) => void): Promise<ChapterResult> {
@@ -88,7 +87,7 @@ export class Course {
   ): Promise<{ readonly dir: string | null; readonly left: string | null }> {
     const isPlaying = this.#isPlaying;
     this.#leaving.abort(new ReplabError('interrupted'));
-    await this.#playing;
+    await this.#plays.drain();
     const run = this.#run;
     this.#run = null;
     const isWorthKeeping = !isPlaying && !['passed', 'interrupted'].includes(this.verdict);

@@ -23,6 +23,7 @@ import type { Client, ClientOptions, Done, PutOptions, SqlDone, SqlOptions, Writ
 import { lowerAscii, respellWords } from '../../lib/spelling.ts';
 import { respellAs } from '../commands/spellings.ts';
 import { levelWords } from '../../replication/levels.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 function checkEdit(typed: ValueEdit): ValueEdit {
   const verb = lowerAscii(typeof typed?.verb === 'string' ? typed.verb : '');
@@ -35,17 +36,12 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
   const session = openClientSession(connection, options);
   // The operations of a session run one after another, because each one depends on the data that earlier ones have
   // seen.
-  let latest: Promise<unknown> = Promise.resolve();
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-    const mine = latest.then(work, work);
-    latest = mine.catch(() => {});
-    return mine;
-  };
+  const turns = new SerialQueue();
   const write = (op: WriteOp, { at, w }: PutOptions = {}): Promise<SessionWrite> => {
     refuseReplicaOptions({ w }, connection);
     const parts = w === undefined ? {} : { level: respellAs(String(w), levelWords) };
     noteUnrecordedWrite(connection);
-    return inTurn(() => session.write(op, { at: respellPlace(at), withinMs, parts }));
+    return turns.run(() => session.write(op, { at: respellPlace(at), withinMs, parts }));
   };
   return {
     async get(key, { read: elsewhere, r, replicas } = {}) {
@@ -56,7 +52,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
         ...(r === undefined ? {} : { level: respellAs(String(r), levelWords) }),
         ...(replicas === undefined ? {} : { replicas: replicas.map(lowerAscii) }),
       };
-      const answered = await inTurn(() => session.read(op, { withinMs, parts, ...policy }));
+      const answered = await turns.run(() => session.read(op, { withinMs, parts, ...policy }));
       const values = siblingsIn(answered) ?? [valueIn(answered)].filter((value) => value !== null);
       return { ...readDoneOf(answered), value: valueIn(answered), values };
     },
@@ -88,7 +84,8 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
       const { swapped, value: held } = resultAs('cas', answered);
       return { ...writeDoneOf(answered), swapped, value: held };
     },
-    sql: (statements, how = {}) => inTurn(() => runSql({ session, connection, withinMs }, statements, how)),
+    sql: (statements, how = {}) =>
+      turns.run(() => runSql({ session, connection, withinMs }, statements, how)),
     token: () => session.token(),
     learn: (token) => session.learn(token),
     get counts() {

@@ -1,3 +1,4 @@
+import { SerialQueue } from '../../lib/serial-queue.ts';
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
@@ -51,15 +52,13 @@ const shareParents = shareRuns(readParents);
  * the next one. None gets a result from before its call.
  */
 function shareRuns<T>(read: () => Promise<T>): () => Promise<T> {
-  let last: Promise<unknown> = Promise.resolve();
+  const runs = new SerialQueue();
   let next: Promise<T> | null = null;
   return () => {
-    if (next !== null) return next;
-    next = last.then(() => {
+    next ??= runs.run(() => {
       next = null;
       return read();
     });
-    last = next.catch(() => {});
     return next;
   };
 }

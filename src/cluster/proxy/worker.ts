@@ -2,6 +2,7 @@ import { parentPort } from 'node:worker_threads';
 import { assert } from '../../lib/assert.ts';
 import { createLinks } from './links.ts';
 import type { FromProxy, ProxyMethod, ProxyMethods, ToProxy } from './message.ts';
+import { messageOf } from '../../lib/text.ts';
 
 /**
  * The entry of the proxy's worker thread, which has all the links. An uncaught error ends the thread, and `host.ts`
@@ -54,7 +55,7 @@ async function handle<M extends ProxyMethod>(
   try {
     send({ type: 'result', id, result: await handlers[method](params) });
   } catch (error) {
-    send({ type: 'error', id, message: error instanceof Error ? error.message : String(error) });
+    send({ type: 'error', id, message: messageOf(error) });
   }
 }
 

@@ -3,6 +3,8 @@ import type { ReplicaStatus } from '../../replication/protocol.ts';
 import type { Endpoint } from './server-engine.ts';
 import { quoteServerError } from './server-error.ts';
 import type { ServerControl } from './server.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
+import { messageOf } from '../../lib/text.ts';
 
 /** A digest may take this share of the time of a server. A slower one is computed less often. */
 const digestShare = 0.05;
@@ -24,7 +26,7 @@ export class ServerProber {
   #digest: (Digest & { readonly state: string }) | null = null;
   #hashing: Promise<void> | null = null;
   #digestDueMs = 0;
-  #configured: Promise<boolean> = Promise.resolve(true);
+  readonly #configuring = new SerialQueue();
   #failure: string | null = null;
 
   constructor(
@@ -65,17 +67,16 @@ export class ServerProber {
   configure(): Promise<boolean> {
     const before = this.#failure;
     this.#failure = null;
-    this.#configured = this.#configured.then(async () => {
+    return this.#configuring.run(async () => {
       try {
         await this.control.configure();
         return true;
       } catch (error) {
-        this.#failure = error instanceof Error ? error.message : String(error);
+        this.#failure = messageOf(error);
         if (this.#failure !== before) this.#onFailure(this.#failure);
         return false;
       }
     });
-    return this.#configured;
   }
 
   async #readStatus(): Promise<ReplicaStatus | null> {

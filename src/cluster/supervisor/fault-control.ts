@@ -67,7 +67,7 @@ class Control implements FaultControl {
 
   constructor(world: FaultDependencies) {
     this.#world = world;
-    this.#turns = new SerialQueue(world.cluster);
+    this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
     this.#endings = createExpiryTimers(world.nowMs, () => {
       // If the record cannot be written, the fault stays in force, as with `heal`.
       void this.#turns

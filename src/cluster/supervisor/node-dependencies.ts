@@ -9,6 +9,7 @@ import type { Proxy } from '../proxy/host.ts';
 import type { EventLog } from './event-log.ts';
 import type { DiskDependencies } from './node-disk.ts';
 import type { Reaper } from './reaper-link.ts';
+import { messageOf } from '../../lib/text.ts';
 
 /** The parts of the cluster that a node needs. */
 export interface NodeDependencies extends DiskDependencies {
@@ -56,6 +57,6 @@ export function whyNotBooted(error: unknown, facts: Facts): ReplabError {
   const store = error instanceof BootError ? error.store : null;
   const failure = saysNoFreePort(String(error)) ? 'no-free-port' : 'node-failed';
   const code = store === null ? failure : codeOfStoreError(store);
-  const detail = error instanceof Error ? error.message : String(error);
+  const detail = messageOf(error);
   return new ReplabError(code, { ...facts, detail }, { cause: error });
 }

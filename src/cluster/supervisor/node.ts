@@ -36,7 +36,7 @@ export class ManagedNode {
     this.id = id;
     this.storage = new NodeDisk(id, world);
     this.#world = world;
-    this.#turns = new SerialQueue(world.cluster);
+    this.#turns = new SerialQueue(() => new ReplabError('stopping', { cluster: world.cluster }));
     this.#life = new NodeLife(this.storage, world, this.#turns);
     this.#pauseEnds = createExpiryTimers(
       () => performance.now(),

@@ -9,6 +9,7 @@ import type { OpenLink } from '../proxy/message.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
+import { ReplabError } from '../control/errors/errors.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;
@@ -41,7 +42,7 @@ export class Roster {
     this.spec = { ...spec };
     this.nodes = nodes.map(({ id }) => world.createNode(id));
     this.ports = { ...world.ports };
-    this.changes = new SerialQueue(spec.name);
+    this.changes = new SerialQueue(() => new ReplabError('stopping', { cluster: spec.name }));
   }
 
   /** These are the ports of links, so the node does not know that a proxy listens there. */

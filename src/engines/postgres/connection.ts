@@ -3,6 +3,7 @@ import pg from 'pg';
 import { maxResult } from '../../replication/limits.ts';
 import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { createPgClient } from './client.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 /** The result of one statement. All values are in the text form of PostgreSQL. */
 export interface PgResult {
@@ -38,7 +39,7 @@ export class PgConnection {
   readonly #client: pg.Client;
   readonly #closed = new AbortController();
   #notices: PgNotice[] = [];
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #requests = new SerialQueue();
 
   private constructor(endpoint: Endpoint) {
     this.#endpoint = endpoint;
@@ -87,7 +88,7 @@ export class PgConnection {
 
   /** Sends statements in one message, after all earlier requests. It rejects only if the connection breaks. */
   send(sql: string, isLimited = false): Promise<PgAnswer> {
-    const answer = this.#last.then(async () => {
+    return this.#requests.run(async () => {
       const notices: PgNotice[] = [];
       this.#notices = notices;
       const request = new TextRequest(sql, isLimited);
@@ -97,8 +98,6 @@ export class PgConnection {
       this.close();
       throw error;
     });
-    this.#last = answer.catch(() => {});
-    return answer;
   }
 
   /** The rows of the last statement. It rejects on any error. */

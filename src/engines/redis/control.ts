@@ -11,6 +11,7 @@ import { readRedisMs } from './mode.ts';
 import { isRedisMaster, listRedisAncestors, readRedisPlace } from './place.ts';
 import { ResyncWatcher } from './resyncs.ts';
 import { SentinelControl } from './sentinel.ts';
+import { SerialQueue } from '../../lib/serial-queue.ts';
 
 const hourMs = 3_600_000;
 
@@ -40,6 +41,7 @@ export class RedisControl implements LeaderControl {
   readonly #sentinel: SentinelControl | null;
   #own: { readonly dir: string; readonly resyncs: ResyncWatcher } | null = null;
   #saved: { readonly source: NodeId | null; readonly done: Promise<void> } | null = null;
+  readonly #saves = new SerialQueue();
   #heard = { state: '', atMs: 0 };
   #backlog: Promise<void> | null = null;
   #isHeld = false;
@@ -185,9 +187,7 @@ export class RedisControl implements LeaderControl {
     const dir = this.#own?.dir;
     if (dir === undefined) return Promise.resolve();
     if (this.#saved?.source !== source) {
-      const done = Promise.resolve(this.#saved?.done).then(() =>
-        saveSource(dir, source).catch(console.error),
-      );
+      const done = this.#saves.run(() => saveSource(dir, source).catch(console.error));
       this.#saved = { source, done };
     }
     return this.#saved.done;

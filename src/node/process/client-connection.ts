@@ -14,6 +14,7 @@ import { isHttp, findCommandError } from './resp-words.ts';
 import { routeOf } from './shard-route.ts';
 import { ReplyOrder, type Slot } from './reply-order.ts';
 import { error, type Reply } from './resp-value.ts';
+import { messageOf } from '../../lib/text.ts';
 
 /** A connection is not read while it is at one of these limits. */
 const limits = { open: 1024, openBytes: 16 * 1024 * 1024, unreadBytes: 16 * 1024 * 1024 };
@@ -214,7 +215,7 @@ export class ClientConnection implements Requester, Guest, Holder {
       answer = row.run(args, this.#context);
     } catch (failure) {
       // Some commands read the store here. A request to the replica fails later, in its turn.
-      answer = error(`REFUSED turn-failed ${failure instanceof Error ? failure.message : String(failure)}`);
+      answer = error(`REFUSED turn-failed ${messageOf(failure)}`);
     }
     if (answer.kind === 'ask') this.#ask(answer, slot, bytes);
     else this.#fill(slot, answer);

@@ -15,6 +15,7 @@ import { Machine } from './machine.ts';
 import { toolLoaders } from './mode-tools.ts';
 import { RunningNode } from './node.ts';
 import { StoreWatch } from './store-watch.ts';
+import { messageOf } from '../../lib/text.ts';
 
 /** The largest number of trace messages that the supervisor has not read. Later ones are dropped. */
 const maxPendingTraces = 1000;
@@ -52,7 +53,7 @@ function sendTraces(events: readonly TraceEvent[]): boolean {
 
 /** Ends the process. The supervisor gets the message of the error, and the log file its stack. */
 function exitWithError(failure: unknown): void {
-  const message = failure instanceof Error ? failure.message : String(failure);
+  const message = messageOf(failure);
   process.stderr.write(`${failure instanceof Error ? (failure.stack ?? message) : message}\n`);
   process.exitCode = internalErrorCode;
   const store = failure instanceof StoreError ? failure.code : null;

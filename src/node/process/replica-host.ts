@@ -19,6 +19,7 @@ import type { Transport } from './transport.ts';
 import { TurnLoop } from './turn-loop.ts';
 import { Fifo } from './fifo.ts';
 import type { Source, TakenInput } from './source.ts';
+import { messageOf } from '../../lib/text.ts';
 
 type Announced = Pick<NodeInit, 'members' | 'configuration'>;
 
@@ -121,7 +122,7 @@ export class ReplicaHost {
         return status;
       }
     } catch (failure) {
-      return this.#stoppedStatus(failure instanceof Error ? failure.message : String(failure));
+      return this.#stoppedStatus(messageOf(failure));
     }
     return this.#stoppedStatus(this.#host.failure ?? 'no reason known');
   }

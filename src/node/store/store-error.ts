@@ -1,4 +1,5 @@
 import { unreachable } from '../../lib/assert.ts';
+import { messageOf } from '../../lib/text.ts';
 
 /**
  * Why a store cannot be opened.
@@ -29,7 +30,7 @@ export class StoreError extends Error {
 
 /** Turns an error of SQLite or of the file system into a `StoreError` about `file`. Returns other errors unchanged. */
 export function toStoreError(error: unknown, file: string): unknown {
-  const why = error instanceof Error ? error.message : String(error);
+  const why = messageOf(error);
   const kind = kindOf(error);
   if (kind === null) return error;
   switch (kind) {

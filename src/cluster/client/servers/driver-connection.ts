@@ -14,6 +14,7 @@ import { quoteServerError } from '../../servers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';
 import type { LogPlace } from '../../../replication/log-place.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
 
 const pauseMs = 10;
 /** A server ends a statement this long after its client gave up, so that the client reports its own timeout. */
@@ -31,7 +32,7 @@ class DriverConnection implements NodeConnection {
   readonly #ended = new AbortController();
   #driver: Driver | null = null;
   /** A driver does one thing at a time, so operations wait for their turn. */
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #turns = new SerialQueue();
 
   constructor(cluster: ClusterConnection, target: ClientTarget) {
     this.#cluster = cluster;
@@ -46,9 +47,7 @@ class DriverConnection implements NodeConnection {
       return answerWith({ type: 'refused', code: 'unsupported', detail });
     }
     if (attached !== undefined) guardAttached(attached, spec, op);
-    const turn = this.#last.then(() => this.#askNow(op, parts, end));
-    this.#last = turn.catch(() => {});
-    return await turn;
+    return await this.#turns.run(() => this.#askNow(op, parts, end));
   }
 
   close(): void {

@@ -5,6 +5,7 @@ import type { Outcome } from '../../../replication/request.ts';
 import { errorTable, refusedCodes, unknownCodes, type ErrorCode } from './error-table.ts';
 import { outcomeOf, type ExitCode } from './exit-codes.ts';
 import type { Facts } from '../message.ts';
+import { messageOf } from '../../../lib/text.ts';
 
 /** An error for users: a row of the table, and the facts for its texts. */
 export class ReplabError extends Error {
@@ -95,7 +96,7 @@ export function exitCodeOf(error: ReplabError): ExitCode {
 /** Turns any thrown value into an error of the table. Unexpected errors are bugs, and become `internal`. */
 export function toReplabError(error: unknown): ReplabError {
   if (error instanceof ReplabError) return error;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   if (error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd')
     return new ReplabError('usage', { message: 'The current folder no longer exists.' }, { cause: error });
   if (saysNoFreePort(message)) return new ReplabError('no-free-port', {}, { cause: error });

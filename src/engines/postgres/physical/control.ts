@@ -15,6 +15,7 @@ import { PhysicalProbe } from './probe.ts';
 import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './settings.ts';
 import { askPgSource } from './source.ts';
 import { reserveTimelines } from './timelines.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
 
 const clients = `pg_stat_activity where backend_type = 'client backend' and usename <> '${pgNodeRole}'`;
 /** The time that running transactions get to end before a switchover closes their connections. */
@@ -30,7 +31,7 @@ export class PhysicalControl implements LeaderControl {
   #started: ServerNode | null = null;
   #source: NodeId | null = null;
   #hold: 'read-only' | 'closed' | null = null;
-  #configuring: Promise<unknown> = Promise.resolve();
+  readonly #reloads = new SerialQueue();
   #keys = 0;
   #needsCopy = false;
   #pause: { readonly applied: number; readonly reason: string | null } | null = null;
@@ -70,15 +71,13 @@ export class PhysicalControl implements LeaderControl {
 
   async configure(): Promise<void> {
     if (this.#view.isAttached) return;
-    const done = this.#configuring.then(() => {
+    await this.#reloads.run(() => {
       const settings = {
         ...listPhysicalSettings(this.#node, this.#source),
         ...(this.#hold !== null && { default_transaction_read_only: 'on' }),
       };
       return reloadPgConfig(this.#lines.steps, writePgConfig(this.#node, settings, this.#hold !== 'closed'));
     });
-    this.#configuring = done.catch(() => {});
-    await done;
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as wait } from 'node:timers/promises';
 import { count } from '../../../lib/text.ts';
 import type { RepairRound } from '../../../replication/leaderless/status.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
@@ -9,6 +8,7 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import { orderReplica, readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ChangeCall, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { probeLiving } from './probe-living.ts';
+import { beginPauses } from '../../../cluster/control/growing-pause.ts';
 
 interface PullOrder {
   readonly node: NodeId;
@@ -80,7 +80,7 @@ async function pull(
   const id = randomUUID();
   const isOrdered = await orderReplica(dependencies, node, { kind: 'repair', id, from, collect });
   const peers = nodeList(from.filter((peer) => peer !== node));
-  for (let pauseMs = 2; ; pauseMs = Math.min(100, pauseMs * 1.5)) {
+  for (const pause = beginPauses(2); ; await pause()) {
     call.refuseIfEnded();
     const round = (await probeLiving(dependencies)).find((one) => one.id === node)?.status?.round;
     const runs = dependencies.nodes.some((one) => one.id === node && one.state === 'running');
@@ -90,6 +90,5 @@ async function pull(
     call.item({
       progress: `${node} compares its keys with ${peers}: ${count(round?.counts.keysCopied ?? 0, 'key')} copied`,
     });
-    await wait(pauseMs);
   }
 }

@@ -28,7 +28,7 @@ export function createRegionOperator(dependencies: OperatorDependencies): Cluste
   const regions = new RegionMap(readConfiguration(dependencies).layout);
   /** The only node of a region leads it by itself. */
   const groups = regions.names.map((name) => regions.nodesIn(name)).filter((nodes) => nodes.length > 1);
-  const promotions = new SerialQueue(spec.name);
+  const promotions = new SerialQueue();
   const refuseChange = (): Promise<never> =>
     Promise.reject(
       unsupported(

@@ -19,12 +19,13 @@ import { findRunning, shardField } from './running-node.ts';
 import type { ManagedNode } from '../../../cluster/supervisor/node.ts';
 import { promoteNode, type PromoteOptions } from './promote.ts';
 import { skipEntry } from './skip.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
 
 const operateMs = 10_000;
 
 /** Promotes nodes, and changes settings through the log of each shard's leader. */
 export function createLeadership(dependencies: OperatorDependencies): ClusterOperator {
-  const running = new Map<number, Promise<unknown>>();
+  const queues = new Map<number, SerialQueue>();
   /**
    * Promotions of one shard run one after the other, so that each begins with the leader that the previous one has
    * made. A forced promotion does not wait.
@@ -34,15 +35,8 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
     options: PromoteOptions = {},
   ): Promise<Methods['promote']['result']> => {
     const { shard = 0, force } = what;
-    const before = force ? undefined : running.get(shard);
-    const promoted = Promise.resolve(before).then(() =>
-      promoteNode(dependencies, { ...what, shard }, options),
-    );
-    running.set(
-      shard,
-      promoted.catch(() => {}),
-    );
-    return await promoted;
+    if (force || !queues.has(shard)) queues.set(shard, new SerialQueue());
+    return await queues.get(shard)!.run(() => promoteNode(dependencies, { ...what, shard }, options));
   };
   const { spec } = dependencies;
   recordElectedEpochs(dependencies);

@@ -21,6 +21,7 @@ import {
   type ServersLook,
 } from './look.ts';
 import { readWriters, recordWriter } from './writers.ts';
+import { messageOf } from '../../../lib/text.ts';
 
 export type LeaderChange = Methods['promote']['params'] & {
   /** For an automatic failover: the followers that take part. */
@@ -202,7 +203,7 @@ async function promoteServer(
   const taken = before.lineage.map(({ branch }) => branch);
   // An old leader that stays out holds its writes back.
   const step = status.leads ? control.steps!.holdWrites(false) : control.steps!.promote(taken);
-  const failure = await finishStep(step).then(() => null, describeFailure);
+  const failure = await finishStep(step).then(() => null, messageOf);
   const look = await lookUntil(
     world,
     failure === null ? stepMs : 0,
@@ -236,7 +237,7 @@ async function awaitElection(
     () => null,
     (error: unknown) => {
       if (error instanceof ReplabError) throw error;
-      return describeFailure(error);
+      return messageOf(error);
     },
   );
   const look = await lookUntil(world, failure === null ? stepMs : 0, isChanged);
@@ -268,8 +269,4 @@ export async function finishStep<T>(step: Promise<T>): Promise<T> {
   );
   if (done === null) throw new Error('the server did not answer in time');
   return done.value;
-}
-
-export function describeFailure(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -7,7 +7,6 @@ import type { ClusterOperator, OperatorDependencies } from '../../../cluster/sup
 import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
 import {
   changeServerLeader,
-  describeFailure,
   type ChangedLeader,
   type ChangeWorld,
   type LeaderChange,
@@ -18,6 +17,8 @@ import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
 import { planServerStart, readWriters, recordWriter, refuseLeaderDisk } from './writers.ts';
+import { SerialQueue } from '../../../lib/serial-queue.ts';
+import { messageOf } from '../../../lib/text.ts';
 
 /** After a promotion, the command waits this long for the other nodes to follow. */
 const followMs = 15_000;
@@ -78,7 +79,7 @@ class LeaderKeeper {
   readonly #world: ChangeWorld;
   readonly #reconciler: Reconciler;
   readonly #detector: LeaderLossDetector;
-  #changes: Promise<unknown> = Promise.resolve();
+  readonly #changes = new SerialQueue();
   #waiting = 0;
   /** The last leader that was seen. */
   #seen: {
@@ -106,21 +107,19 @@ class LeaderKeeper {
 
   change(change: LeaderChange, onPromoted?: (changed: ChangedLeader) => void): Promise<ChangedLeader> {
     this.#waiting += 1;
-    const done = this.#changes.then(async () => {
-      // An order that still runs could point the new leader at the old one.
-      await within(this.#reconciler.settle(), followMs);
-      const changed = await changeServerLeader(this.#world, change);
-      onPromoted?.(changed);
-      await this.#awaitFollowers(changed.node);
-      return changed;
-    });
-    this.#changes = done
-      .catch(() => {})
-      .finally(() => {
+    return this.#changes.run(async () => {
+      try {
+        // An order that still runs could point the new leader at the old one.
+        await within(this.#reconciler.settle(), followMs);
+        const changed = await changeServerLeader(this.#world, change);
+        onPromoted?.(changed);
+        await this.#awaitFollowers(changed.node);
+        return changed;
+      } finally {
         this.#waiting -= 1;
         this.#detector.forget();
-      });
-    return done;
+      }
+    });
   }
 
   /** Waits only for nodes that can follow: not for those that are cut off, stay out, or lead without fencing. */
@@ -212,7 +211,7 @@ class LeaderKeeper {
       events.append(node, 'failover-reconfigured', { epoch, followers, ms: lap() });
     } catch (error) {
       if (this.#world.record.now.phase === 'ready')
-        events.append(null, 'promote-failed', { why: describeFailure(error) });
+        events.append(null, 'promote-failed', { why: messageOf(error) });
     }
   }
 }

@@ -1,9 +1,10 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
 import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
-import { describeFailure, finishStep, type ChangeWorld } from './change-leader.ts';
+import { finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
 import { readWriters, recordFollower } from './writers.ts';
+import { messageOf } from '../../../lib/text.ts';
 
 /** A server has this long to connect to its source. Then it gets the order again. */
 const repeatMs = 5000;
@@ -72,7 +73,7 @@ export class Reconciler {
     const done = act()
       .catch((error: unknown) => {
         if (nodes.some((node) => node.id === id && node.state === 'running'))
-          events.append(id, 'follow-failed', { reason: describeFailure(error) });
+          events.append(id, 'follow-failed', { reason: messageOf(error) });
       })
       .finally(() => this.#running.delete(id));
     this.#running.set(id, done);

@@ -16,6 +16,7 @@ import { readMembership } from '../../../../replication/single-leader/membership
 import type { LogHistory } from '../../../../replication/survival.ts';
 import { askDiscarded, type EntryCopy } from '../../shared/discarded.ts';
 import type { SurvivingLog } from './later-writes.ts';
+import { messageOf } from '../../../../lib/text.ts';
 
 /** The lost entries on the disks of one shard. */
 export interface DiskFindings extends SurvivingLog {
@@ -38,9 +39,7 @@ export async function readDisks(
   const unknown: string[] = [];
   const noteUnread = ({ id, disk }: SingleLeaderNode, error: unknown): [] => {
     unread.push(disk);
-    unknown.push(
-      `the disk of ${id} cannot be read: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    unknown.push(`the disk of ${id} cannot be read: ${messageOf(error)}`);
     return [];
   };
   const disks = nodes.flatMap((node) => {

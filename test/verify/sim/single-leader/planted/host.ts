@@ -41,8 +41,8 @@ export const host: readonly Planted[] = [
     edits: [
       [
         turn,
-        'return this.#recover(requests, phase, describe(error), clock);',
-        'return [...effects, ...this.#recover(requests, phase, describe(error), clock)];',
+        'return this.#recover(requests, phase, messageOf(error), clock);',
+        'return [...effects, ...this.#recover(requests, phase, messageOf(error), clock)];',
       ],
     ],
     caughtBy: ['a read is made at a position of the log'],
