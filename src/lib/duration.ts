@@ -57,3 +57,6 @@ function twoUnits(small: number, largeUnit: string, smallUnit: string): string {
   const rest = small % 60;
   return `${Math.floor(small / 60)}${largeUnit}${rest === 0 ? '' : ` ${rest}${smallUnit}`}`;
 }
+
+/** The longest time for a fault or a pause that ends by itself: a year. */
+export const longestForMs = 365 * 24 * 3_600_000;

@@ -1,6 +1,5 @@
 import { answerBounds } from '../../src/app/lab/exercises/answer-lines.ts';
-import { longestForMs } from '../../src/cluster/control/params.ts';
-import { exactDuration, waitable } from '../../src/lib/duration.ts';
+import { exactDuration, waitable, longestForMs } from '../../src/lib/duration.ts';
 import { commandLimits, formatLimit, inputLimits } from '../../src/lib/input-limits.ts';
 import { maxNodes } from '../../src/model/spec.ts';
 import { maxHoldMs, maxSqlMemoryBytes, maxVersionBytes } from '../../src/replication/limits.ts';

@@ -1,5 +1,4 @@
-import { longestForMs } from '../../cluster/control/params.ts';
-import { exactDuration, formatDuration, parseDuration, waitable } from '../../lib/duration.ts';
+import { exactDuration, formatDuration, parseDuration, waitable, longestForMs } from '../../lib/duration.ts';
 import type { Arg, Option } from './command.ts';
 import { fixed, type Completes } from './shared/completes.ts';
 

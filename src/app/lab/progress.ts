@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import * as v from 'valibot';
 import { makePrivateDir } from '../../cluster/control/state-dir.ts';
 import { isNewerFormat } from '../../lib/format-version.ts';
 import { labelOfLab, type Lab } from './lab.ts';
@@ -38,8 +39,7 @@ function readOwnProgress(root: string): All | null {
 }
 
 function isEntry(entry: readonly [string, unknown]): entry is [string, LabProgress] {
-  const { chapter, answers } = (entry[1] ?? {}) as Partial<LabProgress>;
-  return typeof chapter === 'number' && Array.isArray(answers);
+  return v.is(v.object({ chapter: v.number(), answers: v.array(v.unknown()) }), entry[1]);
 }
 
 /** Ignores write errors, because nothing else depends on the file. */

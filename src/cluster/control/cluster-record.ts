@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import * as v from 'valibot';
 import { isNewerFormat } from '../../lib/format-version.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
@@ -10,6 +11,14 @@ import type { ProcessIdentity } from './process-identity.ts';
 import type { Configuration } from '../../replication/layout.ts';
 import type { RecordingFacts } from './recording-facts.ts';
 import type { Attachment } from './attachment.ts';
+import {
+  findWrongField,
+  jsonCount,
+  jsonInteger,
+  jsonObject,
+  jsonRecord,
+  type FieldSchemas,
+} from './json-schemas.ts';
 
 export const recordSchema = 'replab.cluster/1';
 
@@ -175,33 +184,27 @@ function looksLikeRecord(text: string): boolean {
 }
 
 function parseRecord(value: unknown): ReadRecord {
-  const record = value as Partial<ClusterRecord> | null;
-  if (typeof record !== 'object' || record === null)
+  if (!v.is(v.object({ schema: v.string() }), value) || !value.schema.startsWith('replab.cluster/'))
     return { type: 'foreign', reason: 'Its cluster.json is not a record of replab' };
-  const { schema } = record as { schema?: unknown };
-  if (typeof schema !== 'string' || !schema.startsWith('replab.cluster/')) {
-    return { type: 'foreign', reason: 'Its cluster.json is not a record of replab' };
-  }
+  const { schema } = value;
+  const record = value as Partial<ClusterRecord>;
   const newer = schema === recordSchema ? findNewerFormat(record.formats) : schema;
   if (newer !== undefined)
     return { type: 'newer', schema: newer, version: record.recording?.version ?? null };
   // The release f0f1354 has another name for this field. It may have gone on after a migration that failed.
   if (
     'highestBallot' in record &&
-    isCount(record.highestBallot) &&
+    v.is(jsonCount, record.highestBallot) &&
     record.highestBallot > (record.highestEpoch ?? -1)
   )
     return parseRecord({ ...record, highestEpoch: record.highestBallot });
-  const missing = Object.entries(fieldChecks).find(
-    ([field, fits]) => !fits(record[field as keyof ClusterRecord]),
-  );
-  if (missing !== undefined)
-    return { type: 'corrupt', reason: `cluster.json lacks a proper \`${missing[0]}\`` };
+  const wrong = findWrongField(recordFields, record);
+  if (wrong !== null) return { type: 'corrupt', reason: `cluster.json lacks a proper \`${wrong}\`` };
   return { type: 'record', record: addMissingFields(record as ClusterRecord) };
 }
 
 function findNewerFormat(formats: unknown): string | undefined {
-  const found = Array.isArray(formats) ? formats.filter(isText) : [];
+  const found = Array.isArray(formats) ? formats.filter((one) => typeof one === 'string') : [];
   return found.find((one) => lineFormats.some((known) => isNewerFormat(one, known)));
 }
 
@@ -213,93 +216,55 @@ function addMissingFields(record: ClusterRecord): ClusterRecord {
   return { ...record, life, ...(life === unnamedLife && { unnamedLife }), spec: { ...record.spec, shards } };
 }
 
+const texts = v.array(v.string());
+const secret = v.pipe(v.string(), v.minLength(16));
+const instant = v.pipe(v.number(), v.finite());
+const latency = v.pipe(v.number(), v.minValue(0));
+/** Refuses pid 0 and negative pids, which mean process groups to kill(2), and pid 1. */
+const identity = v.object({ pid: v.pipe(jsonInteger, v.minValue(2)), startTime: v.string() });
+
+const storedSpec = v.object({
+  name: v.string(),
+  mode: v.string(),
+  engine: v.string(),
+  durability: v.string(),
+  nodes: texts,
+  shards: v.optional(jsonCount),
+  options: jsonObject,
+  regions: v.optional(v.object({ of: jsonRecord(v.string()), latencyMs: jsonRecord(jsonRecord(latency)) })),
+});
+
 export function isSpec(value: unknown): boolean {
-  return (
-    isObject(value) &&
-    isText(value.name) &&
-    isText(value.mode) &&
-    isText(value.engine) &&
-    isText(value.durability) &&
-    isList(value.nodes, isText) &&
-    (value.shards === undefined || isCount(value.shards)) &&
-    isObject(value.options) &&
-    (value.regions === undefined || areRegions(value.regions))
-  );
+  return v.is(storedSpec, value);
 }
 
 /**
  * Checks each field as deeply as needed, so that code which uses a valid record never throws or signals a wrong
  * process.
  */
-const fieldChecks: { readonly [K in keyof ClusterRecord]-?: (value: unknown) => boolean } = {
-  schema: isText,
-  formats: (value) => value === undefined || isList(value, isText),
-  spec: isSpec,
-  token: (value) => isText(value) && value.length >= 16,
-  mark: (value) => value === undefined || (isText(value) && value.length >= 16),
-  life: (value) => value === undefined || isText(value),
-  unnamedLife: (value) => value === undefined || isText(value),
-  phase: (value) => isText(value) && ['starting', 'ready', 'stopping', 'kept'].includes(value),
-  supervisor: isIdentity,
-  socket: isText,
-  faults: (value) => isList(value, (fault) => isObject(fault) && isText(fault.id) && isObject(fault.params)),
-  nextFault: isCount,
-  highestEpoch: isCount,
-  nodes: (value) =>
-    isList(
-      value,
-      (node) =>
-        isObject(node) &&
-        isText(node.id) &&
-        isCount(node.disk) &&
-        (node.process === null || isIdentity(node.process)),
-    ),
-  hubs: (value) => value === undefined || isObject(value),
-  removed: (value) => value === undefined || isList(value, isText),
-  configuration: (value) =>
-    value === undefined || (isObject(value) && isObject(value.options) && isObject(value.layout)),
-  servedLife: (value) => value === undefined || isText(value),
-  writers: (value) =>
-    value === undefined || (isObject(value) && isText(value.node) && isList(value.former, isCount)),
-  reaper: (value) => value === undefined || isIdentity(value),
-  serverProgram: (value) => value === undefined || typeof value === 'string',
-  attached: (value) => value === undefined || (isObject(value) && isObject(value.servers)),
-  recording: (value) =>
-    value === undefined ||
-    (isObject(value) && isText(value.version) && [value.originMs, value.zeroMs].every(Number.isFinite)),
-  loads: (value) => value === undefined || isList(value, isIdentity),
+const recordFields: FieldSchemas<ClusterRecord> = {
+  schema: v.string(),
+  formats: v.optional(texts),
+  spec: storedSpec,
+  token: secret,
+  mark: v.optional(secret),
+  life: v.optional(v.string()),
+  unnamedLife: v.optional(v.string()),
+  phase: v.picklist(['starting', 'ready', 'stopping', 'kept']),
+  supervisor: identity,
+  socket: v.string(),
+  faults: v.array(v.object({ id: v.string(), params: jsonObject })),
+  nextFault: jsonCount,
+  highestEpoch: jsonCount,
+  nodes: v.array(v.object({ id: v.string(), disk: jsonCount, process: v.nullable(identity) })),
+  hubs: v.optional(jsonObject),
+  removed: v.optional(texts),
+  configuration: v.optional(v.object({ options: jsonObject, layout: jsonObject })),
+  servedLife: v.optional(v.string()),
+  writers: v.optional(v.object({ node: v.string(), former: v.array(jsonCount) })),
+  reaper: v.optional(identity),
+  serverProgram: v.optional(v.string()),
+  attached: v.optional(v.object({ servers: jsonObject })),
+  recording: v.optional(v.object({ version: v.string(), originMs: instant, zeroMs: instant })),
+  loads: v.optional(v.array(identity)),
 };
-
-function areRegions(value: unknown): boolean {
-  if (!isObject(value) || !isObject(value.of) || !isObject(value.latencyMs)) return false;
-  const rows = Object.values(value.latencyMs);
-  return (
-    Object.values(value.of).every(isText) &&
-    rows.every((row) => isObject(row) && isList(Object.values(row), isTime))
-  );
-}
-
-function isTime(value: unknown): boolean {
-  return typeof value === 'number' && value >= 0;
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === 'string';
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-function isList(value: unknown, fits: (item: unknown) => boolean): boolean {
-  return Array.isArray(value) && value.every(fits);
-}
-
-/** Refuses pid 0 and negative pids, which mean process groups to kill(2), and pid 1. */
-function isIdentity(value: unknown): boolean {
-  return isObject(value) && isCount(value.pid) && value.pid > 1 && isText(value.startTime);
-}

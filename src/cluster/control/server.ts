@@ -2,10 +2,12 @@ import { timingSafeEqual } from 'node:crypto';
 import { chmodSync, renameSync, rmSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
+import * as v from 'valibot';
 import { ReplabError, toReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, Method, Methods } from './message.ts';
 import { isParamsOf } from './params.ts';
+import { jsonInteger } from './json-schemas.ts';
 
 /** The second argument of a handler. */
 export interface MethodCall<M extends Method> {
@@ -164,22 +166,17 @@ class Connection {
   }
 }
 
-interface LooseRequest {
-  readonly id: number;
-  readonly token: string;
-  readonly method: string;
-  readonly params: object;
-}
+/** A request whose method may be unknown, and whose parameters are not checked yet. */
+const looseRequest = v.object({
+  id: jsonInteger,
+  token: v.string(),
+  method: v.string(),
+  params: v.object({}),
+});
+type LooseRequest = v.InferOutput<typeof looseRequest>;
 
 function asRequest(value: unknown): LooseRequest | null {
-  const { id, token, method, params } = (value ?? {}) as Partial<Record<keyof LooseRequest, unknown>>;
-  const isRequest =
-    Number.isSafeInteger(id) &&
-    typeof token === 'string' &&
-    typeof method === 'string' &&
-    typeof params === 'object' &&
-    params !== null;
-  return isRequest ? (value as LooseRequest) : null;
+  return v.is(looseRequest, value) ? value : null;
 }
 
 function sameToken(given: string, expected: string): boolean {

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { SnapshotLine } from '../control/recording-facts.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
@@ -37,8 +38,16 @@ export function readRecordedSnapshots(files: readonly JournalFile[], gaps: strin
   return snapshots;
 }
 
+const list = v.array(v.unknown());
+const snapshotOutline = v.object({
+  schema: v.literal('replab.snapshot/1'),
+  tMs: v.number(),
+  nodes: list,
+  links: list,
+  faults: list,
+  health: v.object({}),
+});
+
 function isSnapshot(value: unknown): value is Snapshot {
-  const { schema, tMs, nodes, links, faults, health } = (value ?? {}) as Partial<Snapshot>;
-  const hasLists = [nodes, links, faults].every((list) => Array.isArray(list));
-  return schema === 'replab.snapshot/1' && typeof tMs === 'number' && hasLists && health instanceof Object;
+  return v.is(snapshotOutline, value);
 }

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { openCluster } from '../../../modes/open-cluster.ts';
 import type { Beside } from '../../../cluster/client/expectation/expectation.ts';
@@ -8,6 +9,7 @@ import { inputLimits } from '../../../lib/input-limits.ts';
 import type { Context } from '../command.ts';
 import { nameInput, readText, warnOfRepeatedField } from '../shared/input.ts';
 import { opening } from '../shared/opening.ts';
+import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 
 /** The inputs of an expectation: a cluster, its saved results, and the document `last`. */
 export interface Inputs {
@@ -49,7 +51,7 @@ async function readDocument(context: Context, from: string): Promise<object> {
   } catch {
     throw usage(`${source} is not one JSON document; --from reads the output of a command with --json.`);
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
+  if (!v.is(jsonObject, value))
     throw usage(
       `${source} does not contain a JSON object; --from reads the output of a command with --json.`,
     );

@@ -1,5 +1,6 @@
 import { marked, type Tokens } from 'marked';
 import { parse, YAMLParseError } from 'yaml';
+import * as v from 'valibot';
 import { readCommandLines } from '../command-lines.ts';
 import { checkYamlDepth } from '../lab-syntax.ts';
 import { hintsOf, type CommandLine, type LabPart, type Section } from '../lab.ts';
@@ -8,6 +9,7 @@ import { putOnEngine } from '../on-engine.ts';
 import { answerBounds, limitableCommands, limitableOptions } from './answer-lines.ts';
 import { defaultTaskLimits, describeTaskLimits, type LabTask, type TaskLimits } from './task.ts';
 import { findSpelled } from '../../../lib/spelling.ts';
+import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 
 /** The start of a heading such as `Task: …` or `Task 2: …`. */
 export const taskHeading = /^task(?: \d+)?:\s*/i;
@@ -136,8 +138,7 @@ function readLimits(file: string, { line, text }: Fence): TaskLimits {
 function parseLimits(text: string, wrong: (expected: string) => Error): Readonly<Record<string, unknown>> {
   try {
     const value: unknown = parse(text, { prettyErrors: false });
-    if (typeof value === 'object' && value !== null && !Array.isArray(value))
-      return value as Record<string, unknown>;
+    if (v.is(jsonObject, value)) return value;
   } catch (error) {
     // An alias without an anchor, or too many aliases, give a ReferenceError.
     if (!(error instanceof YAMLParseError || error instanceof ReferenceError)) throw error;

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { isNewerFormat } from '../../../lib/format-version.ts';
 import { joinContexts, namedVersions } from '../../../replication/context.ts';
 import {
@@ -11,6 +12,7 @@ import { furthest, isShardName, withSeen, type ShardPositions } from '../../../r
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Guarantee } from './guarantees.ts';
+import { jsonRecord } from '../../control/json-schemas.ts';
 
 /**
  * The positions that a session has written and read, in the form that people pass on (`token export`, `--token`). The
@@ -175,6 +177,9 @@ export function tokenOf(
   };
 }
 
+/** `seenIn` checks the content of the shards, because its messages quote the wrong position. */
+const tokenOutline = v.object({ cluster: v.string(), mode: v.string(), shards: jsonRecord(v.object({})) });
+
 /** Parses a token from any source. Throws `bad-token`, which says what is wrong with the text. */
 export function parseToken(text: string, source: string): SessionToken {
   let value: unknown;
@@ -189,9 +194,8 @@ export function parseToken(text: string, source: string): SessionToken {
   if (isNewerFormat(schema, 'replab.token/1'))
     throw badToken(source, `A newer replab has made it: its schema is ${schema}`);
   if (schema !== 'replab.token/1') throw badToken(source, 'Its schema is not replab.token/1');
-  if (typeof cluster !== 'string' || typeof mode !== 'string' || !isRecord(shards))
-    throw badToken(source, 'It names no cluster, no mode or no shards');
-  if (life !== undefined && typeof life !== 'string')
+  if (!v.is(tokenOutline, value)) throw badToken(source, 'It names no cluster, no mode or no shards');
+  if (!v.is(v.optional(v.string()), life))
     throw badToken(source, 'It does not say of which data its positions are');
   const more = contexts === undefined ? {} : { contexts };
   const token = { schema, cluster, mode, life, shards, ...more } as SessionToken;
@@ -252,11 +256,6 @@ function positionsIn(texts: unknown, source: string): readonly Position[] {
     if (position === null) throw badToken(source, `${JSON.stringify(text)} is no position such as 1@n1/7`);
     return position;
   });
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, object>> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
-  return Object.values(value).every((one) => typeof one === 'object' && one !== null);
 }
 
 export function badToken(source: string, detail: string): ReplabError {

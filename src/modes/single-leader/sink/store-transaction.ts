@@ -1,7 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import * as v from 'valibot';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import type { DocumentKey, DocumentSwap, SinkStore, StoredText } from './store.ts';
+import { jsonObject } from '../../../cluster/control/json-schemas.ts';
 
 export type SinkDocument = Readonly<Record<string, unknown>>;
 
@@ -62,7 +64,7 @@ export function nameOf({ collection, id }: DocumentKey): string {
 }
 
 export function isDocument(value: unknown): value is SinkDocument {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return v.is(jsonObject, value);
 }
 
 export function parseDocument({ collection, id, text }: StoredText): SinkDocument {
