@@ -28,6 +28,8 @@ const entryPoints: Readonly<Record<string, string>> = {
   sim: 'src/verify/sim/worker.ts',
   check: 'src/app/commands/shared/check-worker.ts',
   reaper: 'src/app/processes/reaper.ts',
+  // The precompiled scripts load it by this name.
+  execa: 'execa',
 };
 
 /** These start with each cluster or load, or while a node waits, and use most of their code. */

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { execa } from 'execa';
 import { bytecodePath, readBytecode, withChecksum } from './bytecode.ts';
 
@@ -17,6 +17,13 @@ export interface Precompiled {
 }
 
 type Options = BuildOptions & { readonly outdir: string; readonly metafile: true; readonly write: false };
+
+/** A process reads its whole script and bytecode at each start, and few need execa. So it stays a file of its own. */
+const separateExeca: Plugin = {
+  name: 'separate-execa',
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /^execa$/ }, () => ({ path: './execa.js', external: true })),
+};
 
 /** Returns the files for dist/ by name, and the paths of the bundled modules. */
 export async function buildPrecompiled(
@@ -32,6 +39,7 @@ export async function buildPrecompiled(
     define: { ...options.define, 'import.meta.url': 'entryUrl' },
     // A script has no loader for `import()`. With this, esbuild writes `require` instead.
     supported: { 'dynamic-import': false },
+    plugins: [separateExeca],
   });
   const { text } = outputFiles[0]!;
   // V8 checks only the length of a script against its bytecode, so the name has to tell versions apart.

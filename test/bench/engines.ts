@@ -44,7 +44,7 @@ async function timePlainCluster(engine: string, server: string): Promise<number>
   // The user of the servers may not be able to read the repository.
   const script = join(dir, 'start.sh');
   copyFileSync(new URL('fixtures/plain-cluster.sh', import.meta.url), script);
-  const user = chooseServerUser({ refusesRoot: true });
+  const user = await chooseServerUser({ refusesRoot: true });
   await user.adopt(dir);
   const ports = (await reservePorts(6)).map(String);
   const [program, ...args] = [...user.prefix, 'sh', script, engine, server, dir, ...ports];

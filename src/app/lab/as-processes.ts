@@ -1,11 +1,9 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { text } from 'node:stream/consumers';
 import { dirname, join } from 'node:path';
 import type { Elsewhere, Invoked } from '../commands/command.ts';
 import { exitCodes, outcomeOf, type ExitCode } from '../../cluster/control/errors/exit-codes.ts';
 import type { Invoke } from './lab-run.ts';
+import { loadExeca } from '../../cluster/control/load-execa.ts';
 
 /**
  * Runs each command of a lab in a process of its own, as users do. A command that works only because of state in this
@@ -14,17 +12,21 @@ import type { Invoke } from './lab-run.ts';
 export function asProcesses(self: readonly string[]): Invoke {
   return async (words, where): Promise<Invoked> => {
     const [file, ...before] = self as [string, ...string[]];
-    const child = spawn(file, [...before, '--json', ...withLast(words, where)], {
-      env: { ...process.env, XDG_STATE_HOME: dirname(where.root), REPLAB_CLUSTER: undefined, NO_COLOR: '1' },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    const [out, err, [code]] = await Promise.all([
-      text(child.stdout),
-      text(child.stderr),
-      once(child, 'close') as Promise<[number | null]>,
-    ]);
-    const exit = (code ?? exitCodes.internal) as ExitCode;
-    return { exit, out, err, document: documentOf(words, out, exit) };
+    const execa = await loadExeca();
+    const { stdout, stderr, exitCode, code, cause } = await execa(
+      file,
+      [...before, '--json', ...withLast(words, where)],
+      {
+        cwd: '.',
+        env: { XDG_STATE_HOME: dirname(where.root), REPLAB_CLUSTER: undefined, NO_COLOR: '1' },
+        stdin: 'ignore',
+        reject: false,
+      },
+    );
+    // An error of the system: the process has not started.
+    if (code !== undefined) throw cause;
+    const exit = (exitCode ?? exitCodes.internal) as ExitCode;
+    return { exit, out: stdout, err: stderr, document: documentOf(words, stdout, exit) };
   };
 }
 

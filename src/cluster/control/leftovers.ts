@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import { markOf, readRecord, writeRecord, type ClusterRecord } from './cluster-record.ts';
@@ -8,6 +6,7 @@ import { entryFile } from './entries.ts';
 import { ReplabError } from './errors/errors.ts';
 import { isAlive, killIdentity, listMarked, waitGone, type ProcessIdentity } from './process-identity.ts';
 import { clusterDir, noSuchCluster, removeClusterDir } from './state-dir.ts';
+import { loadExeca } from './load-execa.ts';
 
 export interface EndedProcesses {
   /** The number of processes that were found and have ended. */
@@ -98,9 +97,14 @@ export async function keepCluster(root: string, name: string): Promise<EndedProc
 async function sweepAgain(dir: string, { reaper, phase }: ClusterRecord): Promise<void> {
   if (reaper === undefined || phase === 'kept') return;
   const args = [entryFile('reaper'), dir, 'now'];
-  const child = spawn(process.execPath, args, { stdio: 'ignore', timeout: sweepMs, killSignal: 'SIGKILL' });
+  const execa = await loadExeca();
   // The data must be removable even if no process can start.
-  await once(child, 'exit').catch(() => {});
+  await execa(process.execPath, args, {
+    stdio: 'ignore',
+    timeout: sweepMs,
+    killSignal: 'SIGKILL',
+    reject: false,
+  });
 }
 
 async function withLock<T>(root: string, name: string, act: (dir: string) => Promise<T>): Promise<T> {

@@ -99,6 +99,7 @@ export function descendantsOf(root: ProcessIdentity): readonly ProcessIdentity[]
 /** The pid of every process, with the pid of its parent. */
 function listParents(): readonly (readonly [pid: number, parent: number])[] {
   if (process.platform !== 'linux') {
+    // Synchronous, so not execa: callers list and kill a tree in one step, also in handlers that cannot wait.
     const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n');
     return lines.map((line) => line.trim().split(/\s+/).map(Number) as [number, number]);
   }
@@ -133,6 +134,7 @@ function observeLinux(pid: number): Observed | 'unknown' | null {
 
 function observeByPs(pid: number): Observed | 'unknown' | null {
   try {
+    // Synchronous, so not execa: in a turn of the event loop, Node.js could reap a child and free its pid.
     const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], {
       encoding: 'utf8',
       // The time is part of the identity, so neither the user's language nor the time zone may change its text.

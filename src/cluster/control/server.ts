@@ -109,10 +109,9 @@ class Connection {
     for (const controller of this.#open.values()) controller.abort();
   }
 
-  #receive(value: unknown): void {
+  #receive(request: unknown): void {
     if (this.#closing) return;
-    const request = asRequest(value);
-    if (request === null)
+    if (!v.is(looseRequest, request))
       return this.#reject(null, new ReplabError('bad-message', { detail: 'It is not a request' }));
     if (!sameToken(request.token, this.#options.token))
       return this.#reject(request.id, new ReplabError('wrong-token'));
@@ -173,11 +172,6 @@ const looseRequest = v.object({
   method: v.string(),
   params: v.object({}),
 });
-type LooseRequest = v.InferOutput<typeof looseRequest>;
-
-function asRequest(value: unknown): LooseRequest | null {
-  return v.is(looseRequest, value) ? value : null;
-}
 
 function sameToken(given: string, expected: string): boolean {
   const [a, b] = [Buffer.from(given), Buffer.from(expected)];

@@ -1,7 +1,7 @@
 import { SerialQueue } from '../../lib/serial-queue.ts';
-import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
+import { loadExeca } from '../control/load-execa.ts';
 
 /** One end of a TCP connection. */
 export interface PortPair {
@@ -174,11 +174,10 @@ function ifGone<T>(value: T): (error: NodeJS.ErrnoException) => T {
   };
 }
 
-function readOutput(program: string, args: readonly string[]): Promise<string> {
-  return new Promise((resolve, reject) => {
-    // lsof exits with 1 if it could not read some process, and still lists the others.
-    execFile(program, args, { maxBuffer: 64 * 1024 * 1024 }, (error, output) =>
-      error === null || output !== '' ? resolve(output) : reject(error),
-    );
-  });
+async function readOutput(program: string, args: readonly string[]): Promise<string> {
+  const execa = await loadExeca();
+  const result = await execa(program, args, { reject: false });
+  // lsof exits with 1 if it could not read some process, and still lists the others.
+  if (result instanceof Error && !result.stdout) throw result;
+  return result.stdout;
 }

@@ -1,6 +1,6 @@
-import { execFile } from 'node:child_process';
 import { delimiter, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../control/is-program.ts';
+import { loadExeca } from '../control/load-execa.ts';
 
 /** Packages install servers in these directories, but not every user has them on the path. */
 const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
@@ -39,10 +39,16 @@ export function buildProgramEnv(): Readonly<Record<string, string>> {
 }
 
 /** The first version number in the output of `PROGRAM --version`; null if the program does not run. */
-export function readProgramVersion(path: string, options: readonly string[] = []): Promise<string | null> {
-  return new Promise((resolve) => {
-    execFile(path, [...options, '--version'], { env: buildProgramEnv(), timeout: 20_000 }, (error, output) =>
-      resolve(error === null ? (/\d+(?:\.\d+)+/.exec(output.replace(path, ''))?.[0] ?? null) : null),
-    );
+export async function readProgramVersion(
+  path: string,
+  options: readonly string[] = [],
+): Promise<string | null> {
+  const execa = await loadExeca();
+  const { failed, stdout } = await execa(path, [...options, '--version'], {
+    env: buildProgramEnv(),
+    extendEnv: false,
+    timeout: 20_000,
+    reject: false,
   });
+  return failed ? null : (/\d+(?:\.\d+)+/.exec(stdout.replace(path, ''))?.[0] ?? null);
 }

@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { basename } from 'node:path';
 import {
   descendantsOf,
@@ -10,6 +8,7 @@ import {
 } from '../control/process-identity.ts';
 import type { RunOptions } from './server.ts';
 import { buildProgramEnv } from './find-program.ts';
+import { loadExeca } from '../control/load-execa.ts';
 
 export function buildServerEnv(mark: string): Readonly<Record<string, string>> {
   return { ...buildProgramEnv(), [markVariable]: mark };
@@ -33,20 +32,17 @@ export async function runProgram(
   command: readonly string[],
   { prefix, signal, env, input = '' }: Surroundings,
 ): Promise<string> {
+  const execa = await loadExeca();
   signal.throwIfAborted();
   const [program, ...args] = [...prefix, ...command];
-  const child = spawn(program!, args, { cwd: '/', env: { ...env } });
+  const child = execa(program!, args, { env: { ...env }, extendEnv: false, input, reject: false });
   const identity = child.pid === undefined ? null : identify(child.pid);
   const kill = (): void => void (identity !== null && killTree(identity));
   signal.addEventListener('abort', kill);
-  let [output, messages] = ['', ''];
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (messages += text));
-  // A program that fails does not read its input.
-  child.stdin.on('error', () => {}).end(input);
-  await once(child, 'close').finally(() => signal.removeEventListener('abort', kill));
-  const code = child.exitCode;
-  if (code === 0) return output;
-  const last = (messages.trim() || output.trim()).split('\n').slice(-3).join(' ');
-  throw new Error(`${basename(command[0]!)} failed: ${last || `exit code ${code}`}`);
+  const { stdout, stderr, exitCode = null, cause } = await child;
+  signal.removeEventListener('abort', kill);
+  if (child.pid === undefined) throw cause;
+  if (exitCode === 0) return stdout;
+  const last = (stderr.trim() || stdout.trim()).split('\n').slice(-3).join(' ');
+  throw new Error(`${basename(command[0]!)} failed: ${last || `exit code ${exitCode}`}`);
 }

@@ -39,7 +39,7 @@ export async function loadEngine(
   const engine = createServerRunner({
     recipe,
     installation,
-    user: chooseServerUser(recipe),
+    user: await chooseServerUser(recipe),
     buildEndpoint: (port) => buildEndpoint(real, record.now, `127.0.0.1:${port}`),
     readSetting(node) {
       const { roster } = cluster();

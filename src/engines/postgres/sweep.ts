@@ -1,11 +1,8 @@
-import { execFile } from 'node:child_process';
 import { readdir, readFile, readlink, realpath, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { promisify } from 'node:util';
 import { locatePgFiles } from './data-dir.ts';
-
-const runTool = promisify(execFile);
+import { loadExeca } from '../../cluster/control/load-execa.ts';
 
 /**
  * Removes what a killed server leaves: its backends, its System V segment, and its lock file. The lock file would
@@ -46,8 +43,9 @@ async function killBackends(data: string): Promise<void> {
 /** The id may belong to another program after a reboot, so the key must match too. */
 async function removeSegment(key: number, id: string): Promise<void> {
   const hexKey = `0x${(key >>> 0).toString(16).padStart(8, '0')}`;
-  const { stdout } = await runTool('ipcs', ['-m']);
+  const execa = await loadExeca();
+  const { stdout } = await execa('ipcs', ['-m']);
   const segments = stdout.split('\n').map((line) => line.split(/\s+/).slice(0, 3));
   if (segments.some((words) => words.includes(hexKey) && words.includes(id)))
-    await runTool('ipcrm', ['-m', id]);
+    await execa('ipcrm', ['-m', id]);
 }

@@ -45,7 +45,7 @@ test.skipIf(!hasOpenssl || !(await isEngineInstalled('postgres')))(
     const [dir, server, [port]] = [tempDir(), await findServer('postgres'), await reservePorts(1)];
     const [{ cert, key }, user, data] = [
       createCertificate(dir),
-      chooseServerUser({ refusesRoot: true }),
+      await chooseServerUser({ refusesRoot: true }),
       join(dir, 'data'),
     ];
     await user.adopt(dir);

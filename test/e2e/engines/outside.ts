@@ -51,7 +51,7 @@ export async function findServer(engine: string): Promise<string> {
 
 export async function startOutsidePostgres(): Promise<Outside> {
   const [dir, bin, ports] = [tempDir(), dirname(await findServer('postgres')), await reservePorts(2)];
-  const user = chooseServerUser({ refusesRoot: true });
+  const user = await chooseServerUser({ refusesRoot: true });
   const tool = (name: string, ...args: string[]) => [...user.prefix, join(bin, name), ...args];
   const run = async ([program, ...args]: readonly string[]) =>
     (await execa(program!, args, { cwd: '/', env: { PGPASSWORD: outsidePassword } })).stdout;

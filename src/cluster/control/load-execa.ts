@@ -1,0 +1,16 @@
+import type { ExecaMethod } from 'execa';
+
+const defaults = {
+  // execa refuses to work in a directory that has been deleted.
+  cwd: '/',
+  // Its handlers of signals would compete with those of the supervisor and of the commands.
+  cleanup: false,
+  stripFinalNewline: false,
+  maxBuffer: Number.POSITIVE_INFINITY,
+} as const;
+
+/** Loads execa, for a program whose result the caller waits for. Most commands run none, and should not pay for it. */
+export async function loadExeca(): Promise<ExecaMethod<typeof defaults>> {
+  const { execa } = await import('execa');
+  return execa(defaults);
+}
