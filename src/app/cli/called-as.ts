@@ -63,17 +63,3 @@ export function withCommand(text: string, called: string): string {
 export function typedAs(line: string, called: string): string {
   return line.replaceAll(/(?<=^|\| |\$\(|`)replab /g, () => (called === '' ? '' : `${called} `));
 }
-
-/** Does the same for a page of Markdown, whose blocks of code have command lines too. */
-export function pageTypedAs(markdown: string, called: string): string {
-  let isCode = false;
-  let isFile = false;
-  const lines = markdown.split('\n').map((line) => {
-    // Four backquotes enclose a Markdown file, which stays as it is.
-    if (line.startsWith('````')) isFile = !isFile;
-    if (isFile || line.startsWith('````')) return line;
-    if (line.startsWith('```')) isCode = !isCode;
-    return isCode ? typedAs(line, called) : withCommand(line, called);
-  });
-  return lines.join('\n');
-}

@@ -18,7 +18,6 @@ import { saveResult } from '../../cluster/control/saved-results.ts';
 import { stateRoot } from '../../cluster/control/state-dir.ts';
 import { createChance, type Chance } from '../../lib/chance.ts';
 import { textWidth } from '../../lib/fold.ts';
-import { pageTypedAs } from './called-as.ts';
 import { documentOf, errorDocumentOf, itemsDocument, type ResultDocument } from './document.ts';
 import type { HelpLayout } from './help.ts';
 import type { Globals, Host } from './host.ts';
@@ -104,7 +103,7 @@ class Line {
   }
 
   async topic({ text }: Topic): Promise<number> {
-    const { readable } = await import('./readable.ts');
+    const { pageTypedAs, readable } = await import('./readable.ts');
     const page = pageTypedAs(text, this.called());
     this.host.out(`${readable(page, textWidth(this.host.columns?.()), this.host.colour)}\n`);
     return exitCodes.ok;

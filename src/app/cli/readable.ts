@@ -1,7 +1,9 @@
+import { Lexer } from 'marked';
 import { proseLines } from '../tui/lab/prose.ts';
 import { paintLine } from '../tui/line.ts';
 import { painterOf } from '../tui/painter.ts';
 import { trustColours } from './guard.ts';
+import { typedAs, withCommand } from './called-as.ts';
 
 /** Formats Markdown as plain text, folded to `width`. Lines of code are not folded. */
 export function readable(markdown: string, width: number, colour: boolean): string {
@@ -9,4 +11,14 @@ export function readable(markdown: string, width: number, colour: boolean): stri
   return proseLines(markdown, width, false)
     .map((line) => trustColours(paintLine(line, Number.POSITIVE_INFINITY, '', painter)))
     .join('\n');
+}
+
+/** Begins the command lines of a page, in its text and in its blocks of code, with `called`. */
+export function pageTypedAs(markdown: string, called: string): string {
+  const blocks = Lexer.lex(markdown).map(({ type, raw }) => {
+    if (type !== 'code') return withCommand(raw, called);
+    // Four backquotes enclose a Markdown file, which stays as it is.
+    return raw.startsWith('````') ? raw : raw.replaceAll(/.+/g, (line) => typedAs(line, called));
+  });
+  return blocks.join('');
 }

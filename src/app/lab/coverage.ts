@@ -26,10 +26,13 @@ export function readNotes(dir: string): readonly Line[] {
   return marked
     .lexer(readFileSync(file, 'utf8'))
     .flatMap((token) => itemsOf(token))
-    .map(({ text }) => {
-      const match = /^\*\*(\d+(?:\.\d+)*)\*\*\s+(.+?)(?:\n\s*-|$)/s.exec(text);
-      if (match === null) throw mistake(file, 1, `Expected \`- **1.2.3** …\`, not ${JSON.stringify(text)}.`);
-      return { ref: match[1]!, text: match[2]!.replaceAll(/\s+/g, ' ').trim() };
+    .map(({ text, tokens }) => {
+      const [head, ...rest] = (tokens[0] as Tokens.Text | undefined)?.tokens ?? [];
+      const ref = head?.type === 'strong' ? (head as Tokens.Strong).text : '';
+      const topic = rest.map(({ raw }) => raw).join('');
+      if (!/^\d+(?:\.\d+)*$/.test(ref) || topic === '')
+        throw mistake(file, 1, `Expected \`- **1.2.3** …\`, not ${JSON.stringify(text)}.`);
+      return { ref, text: topic.replaceAll(/\s+/g, ' ').trim() };
     })
     .toSorted((a, b) => compareRefs(a.ref, b.ref));
 }

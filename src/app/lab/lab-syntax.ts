@@ -1,4 +1,4 @@
-/** Keeps the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
+/** Reads the Markdown and YAML of a lab within the limit of nesting, because their parsers recurse. */
 import { Lexer, type Token, type TokensList } from 'marked';
 import { Lexer as YamlLexer, Parser as YamlParser } from 'yaml';
 import { describeDepth, inputLimits } from '../../lib/input-limits.ts';
@@ -41,4 +41,12 @@ export function checkYamlDepth(file: string, line: number, yaml: string): void {
     if (parser.stack.filter((open) => 'items' in open).length > inputLimits.lab.depth)
       throw mistake(file, at, `The YAML ${tooDeep}`);
   }
+}
+
+/** Removes the title of the lab from the start of a text, for a screen or a page that shows it elsewhere. */
+export function withoutLabTitle(markdown: string): string {
+  const [first] = Lexer.lex(markdown);
+  return first?.type === 'heading' && first.depth === 1
+    ? markdown.slice(first.raw.length).trimStart()
+    : markdown;
 }

@@ -7,6 +7,7 @@ import { chaptersOf, engineOfLab, type Block, type CommandLine, type Lab, type L
 import type { LabStep } from './lab-run.ts';
 import { blankOut, valueText } from './placeholders.ts';
 import type { LabVerdict } from './verdict.ts';
+import { withoutLabTitle } from './lab-syntax.ts';
 
 /** The facts about a run that are known only at its end. */
 export interface LabEnding {
@@ -85,8 +86,7 @@ export class LabTranscript {
     if (part.kind === 'text') {
       const markdown =
         this.texts.get(part.line) ?? (part.condition === undefined ? blankOut(part.markdown) : '');
-      // The page has the title of the lab already.
-      const withoutTitle = markdown.replace(/^# .*\n*/, '');
+      const withoutTitle = withoutLabTitle(markdown);
       return withoutTitle === '' ? [] : [{ kind: 'text', markdown: withoutTitle }];
     }
     const { text, answers } = part.question;

@@ -1,7 +1,8 @@
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { calledAs, calledElsewhere, pageTypedAs, withCommand } from '../../../src/app/cli/called-as.ts';
+import { calledAs, calledElsewhere, withCommand } from '../../../src/app/cli/called-as.ts';
+import { pageTypedAs } from '../../../src/app/cli/readable.ts';
 import { tempDir } from '../../support/until.ts';
 
 /** Makes a package in `dir`, and a link to its program if `link` is given. Returns the path of the program. */

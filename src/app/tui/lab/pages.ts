@@ -11,6 +11,7 @@ import { paragraph } from './prose.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { count } from '../../../lib/text.ts';
 import type { Glyphs } from '../glyphs.ts';
+import { withoutLabTitle } from '../../lab/lab-syntax.ts';
 
 /** The text before the question, the question with its answers, and the hints. */
 export function predictPage(model: LabModel): readonly Line[] {
@@ -66,16 +67,11 @@ function sectionText(model: LabModel, { heading, parts }: Section): readonly Lin
   const lines: Line[] = heading === null ? [] : [[], title(heading)];
   for (const part of parts) {
     if (lines.length > 0) lines.push([]);
-    if (part.kind === 'text') lines.push(...prose(model, withoutTitle(part.markdown)));
+    if (part.kind === 'text') lines.push(...prose(model, withoutLabTitle(part.markdown)));
     if (part.kind === 'block')
       lines.push(...part.block.commands.flatMap((command) => plannedLines(model, command)));
   }
   return lines;
-}
-
-/** Removes the title of the lab, because the screen always shows it. */
-function withoutTitle(markdown: string): string {
-  return /^# [^\n]*$/.test(markdown) ? '' : markdown;
 }
 
 /** The answer that the run proved right, the output that proves it, and the state of the cluster now. */

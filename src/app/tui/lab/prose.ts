@@ -1,8 +1,13 @@
-import { fillLines } from '../../../lib/fold.ts';
-import { safe, lineText, widthOf, type Line, type Span } from '../line.ts';
-import { proseTable } from './prose-table.ts';
-import { wordsWithin } from './prose-words.ts';
+import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
+import { splitByCells } from '../../../lib/cells.ts';
+import { fillLines, textWords } from '../../../lib/fold.ts';
+import { fit, safe, lineText, widthOf, type Line, type Span } from '../line.ts';
 import { wrapWhole } from './wrap-whole.ts';
+
+/** The blanks between two columns of a table. */
+const gap = 2;
+/** No column, and no piece of a long word, is narrower than this, because it would not be readable. */
+const leastWidth = 6;
 
 /** A word as pieces with different styles, without blanks between them. */
 type Word = readonly Span[];
@@ -11,12 +16,9 @@ type Word = readonly Span[];
  * Formats Markdown for a screen: paragraphs, headings, lists, tables, code and bold text. Other syntax stays as it is.
  */
 export function proseLines(markdown: string, width: number, ascii: boolean): readonly Line[] {
-  const lines: Line[] = [];
-  for (const block of blocksOf(markdown)) {
-    if (lines.length > 0) lines.push([]);
-    lines.push(...blockLines(block, width, ascii));
-  }
-  return lines;
+  return (Lexer.lex(markdown) as MarkedToken[])
+    .filter(({ type }) => type !== 'space')
+    .flatMap((block, i) => [...(i === 0 ? [] : [[]]), ...blockLines(block, width, ascii)]);
 }
 
 /** Folds a paragraph. The first line begins with `first` and the others with `rest`, which has the same width. */
@@ -35,71 +37,123 @@ export function paragraph(
   ]);
 }
 
-function blocksOf(markdown: string): readonly string[] {
-  const blocks: string[] = [];
-  let code: string[] | null = null;
-  let fence = '';
-  let open: string[] = [];
-  const close = (): void => {
-    if (open.length > 0) blocks.push(open.join('\n'));
-    open = [];
-  };
-  for (const line of markdown.split('\n')) {
-    if (code === null && line.startsWith('```')) {
-      close();
-      [fence] = /^`+/.exec(line)!;
-      code = [];
-    } else if (code !== null && line.startsWith(fence)) {
-      blocks.push([fence, ...code].join('\n'));
-      code = null;
-    } else if (code !== null) code.push(line);
-    else if (line.trim() === '') close();
-    else open.push(line);
-  }
-  close();
-  return blocks;
+function blockLines(block: MarkedToken, width: number, ascii: boolean): readonly Line[] {
+  if (block.type === 'heading') return [[['bold', safe(block.text, ascii)]]];
+  if (block.type === 'code') return codeLines(block, width, ascii);
+  if (block.type === 'list') return listLines(block, width, ascii);
+  const rows = readRows(block);
+  return rows.length > 0 ? tableLines(rows, width, ascii) : paragraph(block.raw, width, ascii);
 }
 
-function blockLines(block: string, width: number, ascii: boolean): readonly Line[] {
+function codeLines({ raw, text }: Tokens.Code, width: number, ascii: boolean): readonly Line[] {
+  const lines = text.split('\n').map((line) => safe(line, ascii));
   // A longer fence holds a Markdown file. A reader can copy it only if its lines are not indented or folded.
-  if (block.startsWith('````'))
-    return block
-      .split('\n')
-      .slice(1)
-      .map((line): Line => [['dim', safe(line, ascii)]]);
-  if (block.startsWith('```\n')) {
-    return block
-      .split('\n')
-      .slice(1)
-      .flatMap((line) => wrapWhole(safe(line, ascii), width - 2))
-      .map((line): Line => [['dim', `  ${line}`]]);
-  }
-  const heading = /^#+ (.*)$/.exec(block);
-  if (heading !== null) return [[['bold', safe(heading[1]!, ascii)]]];
-  if (/^([-*]|\d+\.) /.test(block)) {
-    return block.split(/\n(?=(?:[-*]|\d+\.) )/).flatMap((item) => {
-      const [marker = ''] = /^\S+ /.exec(item) ?? [];
-      const first = marker.replace('*', '-');
-      return paragraph(item.slice(marker.length), width, ascii, first, ' '.repeat(first.length));
-    });
-  }
-  if (block.startsWith('|')) return proseTable(block, width, ascii);
-  return paragraph(block, width, ascii);
+  if (raw.startsWith('````')) return lines.map((line) => [['dim', line]]);
+  return lines.flatMap((line) => wrapWhole(line, width - 2)).map((line) => [['dim', `  ${line}`]]);
+}
+
+function listLines({ items, ordered }: Tokens.List, width: number, ascii: boolean): readonly Line[] {
+  return items.flatMap(({ raw }) => {
+    // The author's own number, which marked does not keep.
+    const marker = raw.trim().split(/\s/, 1)[0]!;
+    const first = ordered ? `${marker} ` : '- ';
+    const parts = raw.trimStart().slice(marker.length).split('\n\n');
+    return parts.flatMap((part, i) =>
+      i === 0
+        ? paragraph(part, width, ascii, first, ' '.repeat(first.length))
+        : [[], ...proseLines(part, width, ascii)],
+    );
+  });
 }
 
 /** Splits a text into words, with the style of each piece. */
 function paintedWords(text: string, width: number, ascii: boolean): readonly Word[] {
   const words: Span[][] = [[]];
-  const plainText = text
-    .replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1')
-    .replaceAll(/\s+/g, ' ')
-    .replaceAll(/(^|[\s(])\*([^\s*][^*]*)\*(?=$|[\s).,:;!?])/g, '$1$2')
-    .trim();
-  for (const [i, part] of plainText.split('**').entries()) {
-    for (const [j, piece] of wordsWithin(safe(part, ascii), width).entries()) {
+  for (const [i, run] of splitAtBold(Lexer.lexInline(text.replaceAll(/\s+/g, ' ').trim())).entries()) {
+    for (const [j, piece] of wordsWithin(safe(run, ascii), width).entries()) {
       if (j > 0) words.push([]);
       if (piece !== '') words.at(-1)!.push(i % 2 === 1 ? ['bold', piece] : piece);
     }
   }
   return words.filter((word) => word.length > 0);
+}
+
+/** Plain and bold text in turns, without the marks of links and emphasis. `__proto__` and `2*3*4` keep theirs. */
+function splitAtBold(tokens: readonly Token[], runs: string[] = ['']): readonly string[] {
+  for (const token of tokens as readonly MarkedToken[]) {
+    const [mark] = token.raw;
+    if (token.type === 'strong' && mark === '*') runs.push(splitAtBold(token.tokens).join(''), '');
+    else if (token.type === 'em' && mark === '*' && !/[^\s(]$/.test(runs.at(-1)!))
+      splitAtBold(token.tokens, runs);
+    else if (token.type === 'link' && mark === '[') splitAtBold(token.tokens, runs);
+    else runs[runs.length - 1] += token.raw;
+  }
+  return runs;
+}
+
+/**
+ * The words of a text for lines of this width. A command in backquotes stays whole if a line has room for it. A longer
+ * word, such as a path, is cut in pieces.
+ */
+function wordsWithin(text: string, width: number): readonly string[] {
+  return textWords(text)
+    .flatMap((word) => (widthOf(word) <= width ? [word] : word.split(' ')))
+    .flatMap((word) => {
+      if (widthOf(word) <= width || width < leastWidth) return [word];
+      return splitByCells(word, width);
+    });
+}
+
+type TableRow = readonly Tokens.TableCell[];
+
+/** Empty if the block is no table. */
+function readRows(block: MarkedToken): readonly TableRow[] {
+  if (block.type === 'table') return [block.header, ...block.rows];
+  if (!block.raw.startsWith('|')) return [];
+  // A lab may leave out the rule below the first row. marked needs one, so it gets a head that is wide enough.
+  const head = `${'|-'.repeat(Math.max(...block.raw.split('\n').map((line) => line.split('|').length)))}|\n`;
+  const { rows } = Lexer.lex(head + head + block.raw)[0] as Tokens.Table;
+  return rows.map((row) => row.slice(0, row.findLastIndex(({ text }) => text !== '') + 1));
+}
+
+/** An entry that is wider than its column gets several lines. */
+function tableLines(table: readonly TableRow[], width: number, ascii: boolean): readonly Line[] {
+  const withoutBold = (token: Token): string =>
+    token.type === 'strong' && token.raw.startsWith('*') ? (token as Tokens.Strong).text : token.raw;
+  const rows = table.map((row) => row.map(({ tokens }) => safe(tokens.map(withoutBold).join(''), ascii)));
+  const count = Math.max(...rows.map((row) => row.length));
+  const wanted = Array.from({ length: count }, (_, i) =>
+    Math.max(...rows.map((row) => widthOf(row[i] ?? ''))),
+  );
+  const widths = sharedOut(wanted, width - gap * (count - 1));
+  const lines = rows.map((row) => rowLines(row, widths));
+  return lines.flatMap((own, i) =>
+    i === 0 ? own.map((line): Line => [['bold', line]]) : own.map((line) => [line]),
+  );
+}
+
+/** Formats a row. Its longest entry determines the number of lines. */
+function rowLines(row: readonly string[], widths: readonly number[]): readonly string[] {
+  const cells = widths.map((width, i) => inLines(row[i] ?? '', width));
+  return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, line) =>
+    cells
+      .map((cell, i) => fit(cell[line] ?? '', widths[i]!, ''))
+      .join(' '.repeat(gap))
+      .trimEnd(),
+  );
+}
+
+/** Makes the widest columns narrower until all fit, but none narrower than `leastWidth`. */
+function sharedOut(wanted: readonly number[], room: number): readonly number[] {
+  const widths = [...wanted];
+  for (let over = widths.reduce((sum, one) => sum + one, 0) - room; over > 0; over -= 1) {
+    const widest = Math.max(...widths);
+    if (widest <= leastWidth) break;
+    widths[widths.lastIndexOf(widest)] = widest - 1;
+  }
+  return widths;
+}
+
+function inLines(text: string, width: number): readonly string[] {
+  return fillLines(wordsWithin(text, width), width, widthOf).map((words) => words.join(' '));
 }
