@@ -45,7 +45,7 @@ export function checkYamlDepth(file: string, line: number, yaml: string): void {
 
 /** Removes the title of the lab from the start of a text, for a screen or a page that shows it elsewhere. */
 export function withoutLabTitle(markdown: string): string {
-  const [first] = Lexer.lex(markdown);
+  const [first] = Lexer.lex(markdown.split('\n', 1)[0]!);
   return first?.type === 'heading' && first.depth === 1
     ? markdown.slice(first.raw.length).trimStart()
     : markdown;

@@ -194,6 +194,11 @@ test('prose: paragraphs are filled, lists hang, links are their text, control ch
   ]);
 });
 
+test('prose: names, products and code keep the signs that Markdown takes for emphasis', () => {
+  const text = '__proto__ 2*3*4 `a**b` <x> &amp;';
+  expect(proseLines(text, 40, false).map(lineText)).toEqual([text]);
+});
+
 test('prose: a table has columns; a cell without room goes on below, and nothing is cut off', () => {
   const table = '| way | costs |\n| --- | --- |\n| token | a wait, once in a while |\n| leader | all |';
   expect(proseLines(table, 40, false).map(lineText)).toEqual([

@@ -16,7 +16,7 @@ type Word = readonly Span[];
  * Formats Markdown for a screen: paragraphs, headings, lists, tables, code and bold text. Other syntax stays as it is.
  */
 export function proseLines(markdown: string, width: number, ascii: boolean): readonly Line[] {
-  return (Lexer.lex(markdown) as MarkedToken[])
+  return lexOrKeep(Lexer.lex, markdown)
     .filter(({ type }) => type !== 'space')
     .flatMap((block, i) => [...(i === 0 ? [] : [[]]), ...blockLines(block, width, ascii)]);
 }
@@ -35,6 +35,16 @@ export function paragraph(
     i === 0 ? first : rest,
     ...words.flatMap((word, j) => (j === 0 ? word : [' ', ...word])),
   ]);
+}
+
+/** marked recurses. The reader of labs limits the nesting of their text, but not that of comments and of a run's values. */
+function lexOrKeep(lex: (text: string) => Token[], text: string): readonly MarkedToken[] {
+  try {
+    return lex(text) as MarkedToken[];
+  } catch (error) {
+    if (error instanceof RangeError) return [{ type: 'text', raw: text, text }];
+    throw error;
+  }
 }
 
 function blockLines(block: MarkedToken, width: number, ascii: boolean): readonly Line[] {
@@ -61,7 +71,7 @@ function listLines({ items, ordered }: Tokens.List, width: number, ascii: boolea
     return parts.flatMap((part, i) =>
       i === 0
         ? paragraph(part, width, ascii, first, ' '.repeat(first.length))
-        : [[], ...proseLines(part, width, ascii)],
+        : [[], ...proseLines(part.trimStart(), width, ascii)],
     );
   });
 }
@@ -69,7 +79,9 @@ function listLines({ items, ordered }: Tokens.List, width: number, ascii: boolea
 /** Splits a text into words, with the style of each piece. */
 function paintedWords(text: string, width: number, ascii: boolean): readonly Word[] {
   const words: Span[][] = [[]];
-  for (const [i, run] of splitAtBold(Lexer.lexInline(text.replaceAll(/\s+/g, ' ').trim())).entries()) {
+  for (const [i, run] of splitAtBold(
+    lexOrKeep(Lexer.lexInline, text.replaceAll(/\s+/g, ' ').trim()),
+  ).entries()) {
     for (const [j, piece] of wordsWithin(safe(run, ascii), width).entries()) {
       if (j > 0) words.push([]);
       if (piece !== '') words.at(-1)!.push(i % 2 === 1 ? ['bold', piece] : piece);
