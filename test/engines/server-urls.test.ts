@@ -2,7 +2,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseServerUrls } from '../../src/cluster/servers/attached/server-urls.ts';
+import { parseServerUrls } from '../../src/engines/server-urls.ts';
 import { decodeEtcdText, encodeEtcdCursor } from '../../src/engines/etcd/keys.ts';
 import { hideLogin } from '../../src/cluster/servers/attached/attachment.ts';
 import { hidePassword } from '../../src/lib/url-password.ts';

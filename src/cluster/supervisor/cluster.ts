@@ -26,7 +26,7 @@ import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
 import type { Installation } from '../servers/server-engine.ts';
-import { loadEngine } from './real-servers.ts';
+import { loadEngine } from './server-hosting.ts';
 
 /** The parts of a running cluster. */
 export interface RunningCluster {

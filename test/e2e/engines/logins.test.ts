@@ -5,7 +5,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 import { expect, test, vi } from 'vitest';
-import { parseServerUrls } from '../../../src/cluster/servers/attached/server-urls.ts';
+import { parseServerUrls } from '../../../src/engines/server-urls.ts';
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
 import { chooseServerUser } from '../../../src/cluster/servers/server-user.ts';

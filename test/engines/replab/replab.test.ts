@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { isAlive, listMarked } from '../../../src/cluster/control/process-identity.ts';
 import type { NodeProcess } from '../../../src/cluster/servers/node-runner.ts';
 import { entryFile } from '../../../src/cluster/control/entries.ts';
-import { replabRunner } from '../../../src/engines/replab/runner.ts';
+import { replabRunner } from '../../../src/engines/replab/hosting.ts';
 import { parentDeathCommand } from '../../../src/cluster/servers/parent-death.ts';
 import { normalConditions } from '../../../src/faults/conditions.ts';
 import type { NodeInit } from '../../../src/node/process/ipc.ts';

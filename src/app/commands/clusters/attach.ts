@@ -3,7 +3,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { formatServerAddress, ownKeyPrefix } from '../../../cluster/servers/attached/attachment.ts';
 import { contactServers } from '../../../cluster/servers/attached/first-contact.ts';
-import { parseServerUrls } from '../../../cluster/servers/attached/server-urls.ts';
+import { parseServerUrls } from '../../../engines/server-urls.ts';
 import { launchCluster } from '../../../cluster/supervisor/launch.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';

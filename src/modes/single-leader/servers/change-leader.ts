@@ -10,7 +10,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import { findRunning } from '../operator/running-node.ts';
 import {
   epochOfServer,

@@ -2,7 +2,7 @@ import { parseDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { listHeirs } from '../../../replication/single-leader/servers/servers.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import type { LiveServer, ServersLook } from './look.ts';
 import { readWriters } from './writers.ts';
 import { majorityOf } from '../../../replication/quorum.ts';

@@ -13,7 +13,7 @@ import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
 import { readWriters } from './writers.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
-import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 
 /** A Sentinel asks the master for its replicas every ten seconds. */
 const discoveryMs = 25_000;

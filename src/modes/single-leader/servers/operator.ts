@@ -4,7 +4,7 @@ import { within } from '../../../cluster/servers/server-prober.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import {
   changeServerLeader,
   type ChangedLeader,

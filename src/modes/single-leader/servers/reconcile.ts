@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
-import { linksPass } from '../../../cluster/supervisor/real-servers.ts';
+import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
 import { readWriters, recordFollower } from './writers.ts';

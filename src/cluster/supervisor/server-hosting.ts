@@ -10,7 +10,7 @@ import type { Installation } from '../servers/server-engine.ts';
 import { requireFit } from '../servers/require-engine.ts';
 import { createServerRunner } from '../servers/server-runner.ts';
 import { chooseServerUser } from '../servers/server-user.ts';
-import { replabRunner } from '../../engines/replab/runner.ts';
+import { replabRunner } from '../../engines/replab/hosting.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { RecordFile } from './record-file.ts';
 import { loadAttachedEngine } from './attached.ts';

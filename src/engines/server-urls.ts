@@ -1,7 +1,7 @@
-import { maxNodes } from '../../../model/spec.ts';
-import { usageError } from '../../control/errors/errors.ts';
-import { readServerUrl, type EngineServers } from '../urls/read-url.ts';
-import { formatServerAddress } from './attachment.ts';
+import { maxNodes } from '../model/spec.ts';
+import { usageError } from '../cluster/control/errors/errors.ts';
+import { readServerUrl, type EngineServers } from '../cluster/servers/urls/read-url.ts';
+import { formatServerAddress } from '../cluster/servers/attached/attachment.ts';
 
 /** Reads URLs that commas or white space separate. Each host of a URL is a server. */
 export async function parseServerUrls(text: string, env: NodeJS.ProcessEnv): Promise<EngineServers> {
