@@ -1,11 +1,14 @@
 import type { EngineAccess } from '../cluster/client/engine-access.ts';
 import type { Engine } from '../cluster/servers/kind.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
+import type { EngineHosting } from '../cluster/supervisor/supervisor-kind.ts';
+import { engineMisfits } from '../faults/on-engines.ts';
 
 /** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
 export interface EngineRow extends Engine {
   /** The contract through which a mode steers the nodes: commands to replicas, or the `ServerControl` of a server. */
   readonly steering: 'replicas' | 'servers';
+  loadHosting(): Promise<EngineHosting>;
   loadAccess(): Promise<EngineAccess>;
 }
 
@@ -13,7 +16,12 @@ export interface EngineRow extends Engine {
 export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngine {
   return {
     ...engine,
+    database: engine,
+    sendsFrames: false,
+    faultMisfits: engineMisfits,
     steering: 'servers',
+    loadHosting: async () =>
+      (await import('../cluster/supervisor/server-hosting.ts')).createServerHosting(engine),
     loadAccess: async () => (await import('../cluster/client/servers/access.ts')).createServerAccess(),
   };
 }

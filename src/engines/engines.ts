@@ -9,6 +9,7 @@ import { redisEngine } from './redis/redis.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from './engine-row.ts';
 import { replabEngine } from './replab/replab.ts';
+import { usageError } from '../cluster/control/errors/errors.ts';
 
 /** One row for each engine. README.md says what a new one needs. */
 export const engines: readonly EngineRow[] = [
@@ -29,7 +30,15 @@ export function findEngine(name: string): EngineRow | null {
 export function findKind(names: EngineAndMode): (ClusterKind & { readonly engine: EngineRow }) | null {
   const engine = findEngine(names.engine);
   if (engine === null || !Object.hasOwn(engine.modes, names.mode)) return null;
-  return { engine, face: engine.modes[names.mode as ModeName]!.face };
+  return { ...engine.modes[names.mode as ModeName]!, engine };
+}
+
+/** Throws `usage` where `findKind` finds none. */
+export function requireKind(names: EngineAndMode): ClusterKind & { readonly engine: EngineRow } {
+  const kind = findKind(names);
+  if (kind !== null) return kind;
+  const missing = findEngine(names.engine) === null ? 'engine' : 'mode';
+  throw usageError('up', `There is no ${missing} ${JSON.stringify(names[missing])}.`);
 }
 
 export const realEngines: readonly ServerEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];

@@ -26,6 +26,8 @@ export const engineMisfits = {
   },
 } as const satisfies Record<string, EngineMisfit>;
 
+export type FaultMisfits = Partial<typeof engineMisfits>;
+
 function needsMessages(reason: string): EngineMisfit {
   return {
     why: `${reason}, and the links of a real engine carry only bytes`,

@@ -1,13 +1,15 @@
 import type { ClientKind, ClientRules } from '../cluster/client/client-rules.ts';
-import { ReplabError } from '../cluster/control/errors/errors.ts';
 import type { EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from '../engines/engine-row.ts';
-import { findKind } from '../engines/engines.ts';
+import { requireKind } from '../engines/engines.ts';
 import type { ModeName } from '../replication/modes.ts';
+import type { SupervisorKind } from '../cluster/supervisor/supervisor-kind.ts';
+import { assert } from '../lib/assert.ts';
 
 /** A process loads one side of one row. */
 interface ModeRow {
   loadRules(): Promise<ClientRules>;
+  loadOperator(): Promise<SupervisorKind['createOperator']>;
 }
 
 /** A mode has one row for each contract through which it can steer nodes. */
@@ -15,22 +17,27 @@ const modes: Readonly<Record<ModeName, Partial<Record<EngineRow['steering'], Mod
   'single-leader': {
     replicas: {
       loadRules: async () => (await import('./single-leader/client/client-rules.ts')).singleLeaderClient,
+      loadOperator: async () => (await import('./single-leader/operator/leadership.ts')).createLeadership,
     },
     servers: {
       loadRules: async () => (await import('./single-leader/servers/client-rules.ts')).leaderServerClient,
+      loadOperator: async () => (await import('./single-leader/servers/operator.ts')).createServerOperator,
     },
   },
   'multi-leader': {
     replicas: {
       loadRules: async () => (await import('./multi-leader/client/client-rules.ts')).multiLeaderClient,
+      loadOperator: async () => (await import('./multi-leader/operator/operator.ts')).createRegionOperator,
     },
     servers: {
       loadRules: async () => (await import('./multi-leader/servers/client-rules.ts')).meshClient,
+      loadOperator: async () => (await import('./multi-leader/servers/operator.ts')).createMeshOperator,
     },
   },
   leaderless: {
     replicas: {
       loadRules: async () => (await import('./leaderless/client/client-rules.ts')).leaderlessClient,
+      loadOperator: async () => (await import('./leaderless/operator/operator.ts')).createLeaderlessOperator,
     },
   },
 };
@@ -41,9 +48,15 @@ export async function loadClientKind(names: EngineAndMode): Promise<ClientKind> 
   return { ...kind, rules, access };
 }
 
-function findRows(names: EngineAndMode) {
-  const kind = findKind(names);
-  const row = kind === null ? undefined : modes[names.mode as ModeName][kind.engine.steering];
-  if (kind !== null && row !== undefined) return { kind, row };
-  throw new ReplabError('internal', { message: `${names.engine} has no mode ${JSON.stringify(names.mode)}` });
+export async function loadSupervisorKind(names: EngineAndMode): Promise<SupervisorKind> {
+  const { kind, row } = findRows(names);
+  const [createOperator, hosting] = await Promise.all([row.loadOperator(), kind.engine.loadHosting()]);
+  return { ...kind, createOperator, hosting };
+}
+
+function findRows(names: EngineAndMode): { kind: ReturnType<typeof requireKind>; row: ModeRow } {
+  const kind = requireKind(names);
+  const row = modes[names.mode as ModeName][kind.engine.steering];
+  assert(row !== undefined, 'an engine has only modes that can steer its nodes', { mode: names.mode });
+  return { kind, row };
 }

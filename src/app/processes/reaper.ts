@@ -26,6 +26,14 @@ lines.on('close', () => {
     dir === undefined ? one : [one, ...descendantsOf(one)],
   );
   for (const identity of doomed) killIdentity(identity, 'SIGKILL');
-  if (dir !== undefined && (watched.size > 0 || process.argv[3] === 'now'))
-    void import('../../cluster/supervisor/sweep-servers.ts').then(({ sweepServers }) => sweepServers(dir));
+  if (dir !== undefined && (watched.size > 0 || process.argv[3] === 'now')) void sweep(dir);
 });
+
+/** Most reapers never sweep, so they do not load this code. */
+async function sweep(dir: string): Promise<void> {
+  const read = (await import('../../cluster/control/cluster-record.ts')).readRecord(dir);
+  if (read.type !== 'record') return;
+  const { engine } = (await import('../../engines/engines.ts')).requireKind(read.record.spec);
+  const { sweepServers } = await import('../../cluster/supervisor/sweep-servers.ts');
+  await sweepServers(dir, read.record, await engine.loadHosting());
+}

@@ -9,6 +9,7 @@ import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { startProxy } from '../../cluster/proxy/host.ts';
 import type { FromSupervisor, ToSupervisor } from '../../cluster/supervisor/launch-message.ts';
 import { startSupervisor, type Supervisor } from '../../cluster/supervisor/supervisor.ts';
+import { loadSupervisorKind } from '../../modes/modes.ts';
 
 const [, , dir] = process.argv;
 
@@ -48,6 +49,7 @@ async function run(message: ToSupervisor, launcherGone: Promise<unknown>): Promi
       installation,
       isRecorded,
       proxy,
+      loadKind: loadSupervisorKind,
       onProgress: (line) => void tell({ type: 'progress', line }),
       isAbandoned: () => !process.connected || terminated.signal.aborted,
     });

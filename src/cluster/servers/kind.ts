@@ -1,14 +1,14 @@
 import type { ModeFace } from '../../replication/mode.ts';
 import type { ModeName } from '../../replication/modes.ts';
+import type { ModeOptions } from '../../replication/protocol.ts';
+import type { FaultMisfits } from '../../faults/on-engines.ts';
 
 /**
  * One mode on one engine. A process resolves it once, and hands it down. A client and a supervisor each add the code
  * that only they need: see `ClientKind` and `SupervisorKind`.
  */
-export interface ClusterKind {
+export interface ClusterKind extends EngineMode {
   readonly engine: Engine;
-  /** The mode as this engine has it: with the options, operations and fields of the engine. */
-  readonly face: ModeFace;
 }
 
 /** The names of a kind. A specification and a snapshot both have these fields. */
@@ -27,5 +27,46 @@ export interface Engine {
   readonly title: string;
   /** A sentence that `up` prints about every cluster of this engine. */
   readonly warning?: string;
-  readonly modes: Readonly<Partial<Record<ModeName, { readonly face: ModeFace }>>>;
+  readonly modes: Readonly<Partial<Record<ModeName, EngineMode>>>;
+  /** The product that the machine must have, and that errors name. Null: replab brings the program itself. */
+  readonly database: Database | null;
+  /**
+   * Nodes exchange replab's frames, so the proxy can tell messages apart: it records them, and gives them lanes.
+   * Otherwise a link carries a stream of bytes.
+   */
+  readonly sendsFrames: boolean;
+  /** The faults that cannot act on these nodes. */
+  readonly faultMisfits: FaultMisfits;
+  /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
+  readonly speaksResp?: true;
+  /** Its servers do not say which other servers they miss. */
+  readonly hidesSuspects?: true;
+}
+
+export interface EngineMode {
+  /** The mode as this engine has it: with the options, operations and fields of the engine. */
+  readonly face: ModeFace;
+  /** Why this installation cannot run the mode with these options, in a sentence; null if it can. */
+  findMisfit?(installation: Installation, options: ModeOptions): string | null;
+  /** Why the options cannot give `--durability full`, in a sentence; null if they can. */
+  whyNotDurable?(options: ModeOptions): string | null;
+}
+
+export interface Database extends Pick<Engine, 'title'> {
+  /** The names of its packages, for the advice to install it. */
+  readonly packages: { readonly debian: string; readonly brew: string };
+  /**
+   * Null if the engine is not installed. It never talks to a server that runs on the machine. The search for an npm
+   * package begins at `from`, or else in the working directory.
+   */
+  find(env: Readonly<Record<string, string | undefined>>, from?: string): Promise<Installation | null>;
+}
+
+export interface Installation {
+  /** Such as `15.20`. */
+  readonly version: string;
+  /** The path of the server program. */
+  readonly server: string;
+  /** The paths of the other programs that were found, by name. */
+  readonly programs: Readonly<Record<string, string>>;
 }

@@ -16,6 +16,10 @@ export interface NodeRunner {
   /** A node has this long from the start of its process until it serves. */
   readonly bootMs: number;
   readonly disk: EngineDisk;
+  /** The services of each node that need a hub. */
+  readonly services?: readonly string[] | undefined;
+  /** Called when the cluster serves, after `up` and after `reset`. */
+  onServing?(): void;
   /**
    * Starts the process of a node. Where the system can do it, the process dies with its parent. Throws `node-failed`.
    */

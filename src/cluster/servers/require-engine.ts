@@ -1,12 +1,11 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { findRealMode } from '../../engines/engines.ts';
 import { readEnginePath } from './find-program.ts';
-import type { Installation, ServerEngine } from './server-engine.ts';
+import type { Installation, Database, EngineMode } from './kind.ts';
 
 /** Throws `not-installed` if the machine lacks the engine. `last`: the server of a kept cluster, which may be in another project. */
 export async function requireInstallation(
-  engine: ServerEngine,
+  engine: Database,
   env: NodeJS.ProcessEnv,
   last?: string,
 ): Promise<Installation> {
@@ -17,8 +16,8 @@ export async function requireInstallation(
 }
 
 /** Throws `unsupported` if the installed version cannot run this cluster. */
-export function requireFit(installation: Installation, spec: ClusterSpec): void {
-  const misfit = findRealMode(spec)!.findMisfit?.(installation, spec.options) ?? null;
+export function requireFit(mode: EngineMode, installation: Installation, spec: ClusterSpec): void {
+  const misfit = mode.findMisfit?.(installation, spec.options) ?? null;
   if (misfit === null) return;
   const advice = `replab has found ${installation.server}. To use another installation, set REPLAB_ENGINE_PATH to the folder of its programs.`;
   throw new ReplabError('unsupported', { detail: misfit.replace(/\.$/, ''), advice });

@@ -11,6 +11,7 @@ const bootMs = 3_600_000;
 export function createServerRunner(world: ServerWorld): NodeRunner {
   return {
     bootMs,
+    services: world.recipe.services,
     start: (options) => new ServerProcess(options, world),
     disk: {
       copy: copyFiles,

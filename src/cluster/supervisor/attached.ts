@@ -7,12 +7,16 @@ import { AttachedServer } from '../servers/attached/attached-server.ts';
 import { viewAttachedServer } from '../servers/attached/attachment.ts';
 import { requireWritePermission } from '../servers/attached/guard.ts';
 import { nothingSynced, type NodeRunner } from '../servers/node-runner.ts';
-import { findRealMode } from '../../engines/engines.ts';
 import type { Attachment } from '../control/attachment.ts';
+import type { ServerRecipe } from '../servers/server.ts';
+import type { ModeFace } from '../../replication/mode.ts';
 
 /** The nodes of a cluster that runs elsewhere. The engine need not be installed here. */
-export async function loadAttachedEngine(spec: ClusterSpec, attached: Attachment): Promise<NodeRunner> {
-  const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
+export function createAttachedRunner(
+  recipe: ServerRecipe,
+  spec: ClusterSpec,
+  attached: Attachment,
+): NodeRunner {
   const refuse = (): never => refuseAttached(spec.name, 'reach the disks of its servers');
   return {
     bootMs: 30_000,
@@ -30,8 +34,8 @@ export async function loadAttachedEngine(spec: ClusterSpec, attached: Attachment
  * replab does not know the settings of the servers, and the defaults of `up` would be false claims. An option stays if
  * it has only one value, or if replab's clients apply it.
  */
-export function keepKnownOptions(spec: ClusterSpec): ClusterSpec {
-  const known = findRealMode(spec)!.face.options.filter(
+export function keepKnownOptions(face: ModeFace, spec: ClusterSpec): ClusterSpec {
+  const known = face.options.filter(
     ({ name, placeholder, fallback }) => placeholder === fallback || name === 'read-level',
   );
   return { ...spec, options: Object.fromEntries(known.map(({ name, fallback }) => [name, fallback])) };

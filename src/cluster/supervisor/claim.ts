@@ -28,7 +28,6 @@ import {
   removeClusterDir,
 } from '../control/state-dir.ts';
 import { assert } from '../../lib/assert.ts';
-import { findModeOf } from '../../engines/engines.ts';
 import { renewKeptOptions } from '../../replication/check-options.ts';
 import { diskOf } from '../../replication/node-id.ts';
 import { removeNodeHome, removeOtherDisks } from './node-disk.ts';
@@ -39,17 +38,25 @@ import { completeSpec } from './spec.ts';
 import type { Attachment } from '../control/attachment.ts';
 import { migrateCluster, type MigrationWatch } from './migrate-cluster.ts';
 import { keepKnownOptions } from './attached.ts';
+import type { SupervisorKind } from './supervisor-kind.ts';
 
 /** The directory of a cluster, which this process has locked. */
 export interface Claim {
   readonly lock: DirLock;
   readonly record: RecordFile;
+  readonly kind: SupervisorKind;
   /** The cluster had data before this start. */
   readonly kept: boolean;
   /** This start has brought the data to a newer schema. */
   readonly migrated: boolean;
   /** The number of processes that a dead supervisor had left, and that the claim has ended. */
   readonly reaped: number;
+}
+
+export interface ClaimOptions extends MigrationWatch {
+  readonly attached?: Attachment | undefined;
+  /** Kept data decide the kind, so it is known only under the lock. */
+  loadKind(spec: ClusterSpec): Promise<SupervisorKind>;
 }
 
 /**
@@ -61,7 +68,7 @@ export async function claimCluster(
   dir: string,
   name: string,
   spec: ClusterSpec | null,
-  { attached, ...watch }: MigrationWatch & { readonly attached?: Attachment | undefined } = {},
+  { attached, loadKind, ...watch }: ClaimOptions,
 ): Promise<Claim> {
   refuseForeignDirectory(dir);
   const lock = await lockMade(dir);
@@ -77,18 +84,20 @@ export async function claimCluster(
     // Kept data have no processes. Any with their mark belong to a copy, which an earlier release runs.
     const reaped =
       existing === null || existing.phase === 'kept' ? 0 : (await endProcesses(name, existing)).ended;
+    const kind = await loadKind(existing?.spec ?? spec!);
     // The reaper may have died with the supervisor.
-    if (existing?.reaper !== undefined) await sweepServers(dir);
-    const next = existing === null ? freshRecord(dir, spec!, attached) : takenOver(dir, existing, spec);
+    if (existing?.reaper !== undefined) await sweepServers(dir, existing, kind.hosting);
+    const next =
+      existing === null ? freshRecord(dir, kind, spec!, attached) : takenOver(dir, kind, existing, spec);
     // This comes before the first write, so that data which it refuses stay as they are.
-    const migrated = existing !== null && (await migrateCluster(dir, existing, next, watch));
+    const migrated = existing !== null && (await migrateCluster(dir, existing, next, kind.hosting, watch));
     const record = openRecordFile(dir, next, lock);
     for (const node of record.now.nodes) {
       makePrivateDir(paths.nodeData(dir, node.id, node.disk));
       await removeOtherDisks(dir, node.id, node.disk);
     }
     for (const node of record.now.removed ?? []) await removeNodeHome(dir, node);
-    return { lock, record, kept: existing !== null, migrated, reaped };
+    return { lock, record, kind, kept: existing !== null, migrated, reaped };
   } catch (error) {
     // The directory has no data of a cluster, so this claim has created it.
     if (lock.isOurs() && readRecord(dir).type === 'missing' && isBare(dir)) await removeClusterDir(dir, null);
@@ -114,12 +123,19 @@ function existingRecord(read: ReadRecord, name: string, dir: string): ClusterRec
   return recordOrThrow(read, name, dirname(dir));
 }
 
-function freshRecord(dir: string, spec: ClusterSpec, attached: Attachment | undefined): ClusterRecord {
-  const complete = completeSpec(spec);
+function freshRecord(
+  dir: string,
+  kind: SupervisorKind,
+  spec: ClusterSpec,
+  attached: Attachment | undefined,
+): ClusterRecord {
+  const complete = completeSpec(spec, kind);
   return {
     schema: recordSchema,
     formats: lineFormats,
-    ...(attached === undefined ? { spec: complete } : { spec: keepKnownOptions(complete), attached }),
+    ...(attached === undefined
+      ? { spec: complete }
+      : { spec: keepKnownOptions(kind.face, complete), attached }),
     token: newToken(),
     life: newLife(),
     phase: 'starting',
@@ -136,15 +152,18 @@ function freshRecord(dir: string, spec: ClusterSpec, attached: Attachment | unde
 /**
  * The record for a cluster with existing data. It has no faults, because they ended with the proxy that applied them.
  */
-function takenOver(dir: string, record: ClusterRecord, spec: ClusterSpec | null): ClusterRecord {
-  if (spec !== null) refuseIfDifferent(record.spec, completeSpec(spec));
+function takenOver(
+  dir: string,
+  kind: SupervisorKind,
+  record: ClusterRecord,
+  spec: ClusterSpec | null,
+): ClusterRecord {
+  if (spec !== null) refuseIfDifferent(record.spec, completeSpec(spec, kind));
   const kept = record.spec;
   return {
     ...record,
     spec:
-      spec === null
-        ? kept
-        : { ...kept, options: renewKeptOptions(findModeOf(kept)!, kept.options, spec.options) },
+      spec === null ? kept : { ...kept, options: renewKeptOptions(kind.face, kept.options, spec.options) },
     formats: lineFormats,
     mark: newMark(),
     phase: 'starting',

@@ -2,12 +2,10 @@ import { regionOfClient } from '../../model/place.ts';
 import { clientPlaces, latencyMs } from '../../model/regions.ts';
 import type { AddressView } from '../../model/snapshot.ts';
 import { shardsOf } from '../../replication/shard.ts';
-import { findRealEngine } from '../../engines/engines.ts';
-import { builtInEngine } from '../../model/spec.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { judgeRound, type StatusDependencies } from './status.ts';
 
-type Dependencies = Pick<StatusDependencies, 'spec' | 'nodes' | 'sampler' | 'observer' | 'events'>;
+type Dependencies = Pick<StatusDependencies, 'spec' | 'kind' | 'nodes' | 'sampler' | 'observer' | 'events'>;
 
 /** A new connection waits this long for a node that takes writes: several failovers at the default timeout. */
 const waitMs = 10_000;
@@ -30,7 +28,7 @@ export async function openClusterAddresses(
   const ports = await proxy.openEntrances(
     entrances.map(({ from }) => from),
     waitMs,
-    spec.engine === builtInEngine || findRealEngine(spec.engine)!.speaksResp === true,
+    world.kind.engine.speaksResp === true,
   );
   sampler.onRound((round) => {
     const { shards } = judgeRound(world, round);

@@ -4,7 +4,6 @@ import type { AddressView } from '../../model/snapshot.ts';
 import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
-import { findModeOf } from '../../engines/engines.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { Observer } from '../../replication/observer.ts';
@@ -13,7 +12,7 @@ import type { Proxy } from '../proxy/host.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
 import { openClusterAddresses } from './cluster-addresses.ts';
 import { createFaultControl, type FaultControl } from './fault-control.ts';
-import { createOperator, type ClusterOperator } from './operator.ts';
+import type { ClusterOperator } from './operator.ts';
 import { Loads } from './loads.ts';
 import { clientsFor } from './machine-limits.ts';
 import { ManagedNode } from './node.ts';
@@ -25,12 +24,16 @@ import { ClusterRecorder } from './recorder.ts';
 import { replacedDisks } from './replaced-disks.ts';
 import { listLinks, Roster } from './roster.ts';
 import { Sampler } from './sampler.ts';
-import type { Installation } from '../servers/server-engine.ts';
-import { loadEngine } from './server-hosting.ts';
+import type { Installation } from '../servers/kind.ts';
+import type { SupervisorKind } from './supervisor-kind.ts';
+import type { ModeFace } from '../../replication/mode.ts';
+import type { NodeRunner } from '../servers/node-runner.ts';
 
 /** The parts of a running cluster. */
 export interface RunningCluster {
   readonly spec: ClusterSpec;
+  readonly kind: SupervisorKind;
+  readonly runner: NodeRunner;
   readonly dir: string;
   readonly record: RecordFile;
   readonly events: EventLog;
@@ -55,26 +58,27 @@ export interface RunningCluster {
 /** Creates all parts and opens every link, but starts no node. */
 export async function createCluster(
   dir: string,
-  record: RecordFile,
+  { record, kind }: Pick<RunningCluster, 'record' | 'kind'>,
   proxy: Proxy,
   isRecorded = true,
   installation?: Installation,
 ): Promise<RunningCluster> {
-  const { engine, services } = await loadEngine(record, installation, () => cluster);
+  const { engine, face, hosting } = kind;
+  const runner = await hosting.loadRunner(record, installation, () => cluster);
   const upAt = performance.now();
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
-  const recorder = new ClusterRecorder(dir, record, isRecorded);
-  const opened = await proxy.open(listLinks(record.now.spec), mostClients, recorder.placeOf('proxy'));
+  const recorder = new ClusterRecorder(dir, record, isRecorded, engine);
+  const opened = await proxy.open(listLinks(record.now.spec, engine), mostClients, recorder.placeOf('proxy'));
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
-  const reaper = startClusterReaper(dir, record);
+  const reaper = startClusterReaper(dir, record, hosting);
   const hits = new NodeHits();
   const world = {
     cluster: record.now.spec.name,
     dir,
     durability: record.now.spec.durability,
     hits,
-    engine,
+    runner,
     proxy,
     events,
     record,
@@ -87,32 +91,27 @@ export async function createCluster(
       nodeInit({ ...record.now, dir, roster, mostClients, recorder }, node, disk),
   };
   const createNode = (id: NodeId): ManagedNode => new ManagedNode(id, world);
-  const roster: Roster = new Roster({ record, proxy, ports: opened, services, createNode });
+  const roster: Roster = new Roster({ record, proxy, ports: opened, engine, runner, createNode });
   const { spec, nodes, ports } = roster;
   await Promise.all(spec.nodes.map((id) => roster.openHubs(id)));
-  const observer = observeCluster(record, replacedDisks(events.after(0), nodes));
+  const observer = observeCluster(face, record, replacedDisks(events.after(0), nodes));
   events.subscribe((event) => observer.noteEvent?.(event));
-  const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: findModeOf(spec)!, observer });
+  const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
-  const faults = createFaultControl({ ...world, regions: regionNames(spec.regions), nodes, nowMs });
-  const operator = createOperator({ spec, nodes, roster, sampler, record, events, faults, observer });
+  const faults = createFaultControl({ ...world, engine, regions: regionNames(spec.regions), nodes, nowMs });
+  const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
+  const operator = kind.createOperator(parts);
   const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(record.now) });
   const cluster: RunningCluster = {
-    spec,
+    ...parts,
+    runner,
     dir,
-    record,
-    events,
     proxy,
     reaper,
     ports,
     hubs: roster.hubs,
-    nodes,
-    roster,
-    sampler,
-    faults,
-    observer,
     operator,
-    addresses: await openClusterAddresses(proxy, { spec, nodes, sampler, observer, events }),
+    addresses: await openClusterAddresses(proxy, parts),
     loads,
     recorder,
     nowMs,
@@ -120,9 +119,9 @@ export async function createCluster(
   return cluster;
 }
 
-function observeCluster(record: RecordFile, replaced: readonly DiskId[]): Observer {
+function observeCluster(face: ModeFace, record: RecordFile, replaced: readonly DiskId[]): Observer {
   const { shards, options } = record.now.spec;
-  return findModeOf(record.now.spec)!.observe({
+  return face.observe({
     shards,
     options,
     replaced,

@@ -1,5 +1,4 @@
 import type { FaultView, HitView } from '../../model/snapshot.ts';
-import { builtInEngine, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { EndedFault, Methods } from '../control/message.ts';
 import type { ActiveFault, FaultParams } from '../../faults/fault.ts';
@@ -24,6 +23,7 @@ import type { ManagedNode } from './node.ts';
 import type { NodeHits } from './node-hits.ts';
 import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
+import type { Engine } from '../servers/kind.ts';
 
 export interface FaultControl {
   inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']>;
@@ -38,6 +38,7 @@ export interface FaultControl {
 
 export interface FaultDependencies {
   readonly cluster: string;
+  readonly engine: Engine;
   readonly regions: readonly string[];
   readonly nodes: readonly Pick<ManagedNode, 'id' | 'condition'>[];
   /** The hits that nodes have reported for the faults on them. */
@@ -120,7 +121,7 @@ class Control implements FaultControl {
   async #inject({ fault, add, forMs }: Methods['fault']['params']): Promise<Methods['fault']['result']> {
     const { record, events, nowMs, regions } = this.#world;
     const params = checked(fault, this.#ids, regions);
-    refuseEngineMisfit(record.now.spec, params);
+    refuseEngineMisfit(this.#world, params);
     const { faults, nextFault } = record.now;
     const since = Date.now();
     const until = forMs === undefined ? {} : { until: since + forMs };
@@ -256,12 +257,12 @@ function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly
   return parsed;
 }
 
-function refuseEngineMisfit({ name, engine }: ClusterSpec, params: FaultParams): void {
-  const misfit = engine === builtInEngine ? null : findEngineMisfit(params);
-  if (misfit === null) return;
+function refuseEngineMisfit({ cluster, engine }: FaultDependencies, params: FaultParams): void {
+  const misfit = findEngineMisfit(params);
+  if (misfit === null || !(misfit.name in engine.faultMisfits)) return;
   throw new ReplabError('unsupported', {
-    detail: `\`${misfit.name}\` does not work on ${engine}: ${misfit.why}`,
-    advice: `Use the built-in nodes for it, or try \`replab ${misfit.instead} -c ${name}\`.`,
+    detail: `\`${misfit.name}\` does not work on ${engine.name}: ${misfit.why}`,
+    advice: `Use the built-in nodes for it, or try \`replab ${misfit.instead} -c ${cluster}\`.`,
   });
 }
 

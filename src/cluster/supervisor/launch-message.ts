@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { Facts } from '../control/message.ts';
-import type { Installation } from '../servers/server-engine.ts';
+import type { Installation } from '../servers/kind.ts';
 import type { Attachment } from '../control/attachment.ts';
 
 /**

@@ -14,8 +14,7 @@ import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
-import type { Installation } from '../servers/server-engine.ts';
-import { findRealEngine } from '../../engines/engines.ts';
+import type { Installation, Database } from '../servers/kind.ts';
 import { requireInstallation } from '../servers/require-engine.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
@@ -28,6 +27,8 @@ export interface LaunchOptions {
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
+  /** The product that the engine needs on this machine. */
+  readonly database?: Database | null;
   /** The servers of a cluster that runs elsewhere. */
   readonly attached?: Attachment;
   /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
@@ -126,12 +127,11 @@ function nodesOf(read: ReadRecord, { spec }: LaunchOptions): number {
 /** The search depends on the working directory, so the supervisor cannot make it. */
 async function findInstallation(
   read: ReadRecord,
-  { spec, attached }: LaunchOptions,
+  { database = null }: LaunchOptions,
 ): Promise<Installation | undefined> {
   const kept = read.type === 'record' ? read.record : null;
-  const engine = findRealEngine((kept?.spec ?? spec)?.engine ?? '');
-  if (engine === null || (attached ?? kept?.attached) !== undefined) return undefined;
-  return await requireInstallation(engine, process.env, kept?.serverProgram);
+  if (database === null || kept?.attached !== undefined) return undefined;
+  return await requireInstallation(database, process.env, kept?.serverProgram);
 }
 
 function spawnSupervisor(dir: string): ChildProcess {

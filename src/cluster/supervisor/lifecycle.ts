@@ -27,6 +27,7 @@ export async function bringUp(cluster: RunningCluster, kept: boolean, progress: 
   const started = await Promise.allSettled(nodes.map((node) => node.start()));
   for (const one of started) if (one.status === 'rejected') throw one.reason;
   await cluster.operator.setUp(kept);
+  cluster.runner.onServing?.();
   if (record.now.attached === undefined) {
     await catchUp(cluster, kept, progress);
     // A kept node may refuse to follow, for example after a split brain.

@@ -4,7 +4,7 @@ import { writeRecord, type ClusterRecord } from '../control/cluster-record.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
-import { findOlderFiles, migrateFile } from '../../engines/replab/migrate.ts';
+import type { DiskMigration, EngineHosting } from './supervisor-kind.ts';
 import { findNewerObserverFormat } from './observer-file.ts';
 
 export interface MigrationWatch {
@@ -31,16 +31,18 @@ export async function migrateCluster(
   dir: string,
   record: ClusterRecord,
   { supervisor, socket }: Pick<ClusterRecord, 'supervisor' | 'socket'>,
+  { migration }: EngineHosting,
   watch: MigrationWatch,
 ): Promise<boolean> {
   const schema = findNewerObserverFormat(dir);
   if (schema !== null) throw new ReplabError('state-newer', { ...factsOf(record), schema });
-  const files = listOlderFiles(dir, record);
+  if (migration === undefined) return false;
+  const files = listOlderFiles(dir, record, migration);
   if (files.length === 0) return false;
   // A migration can take minutes. Other commands must see that the cluster starts, and `down` must find this process.
   writeRecord(dir, { ...record, phase: 'starting', supervisor, socket });
   try {
-    return await migrateFiles(files, record, watch);
+    return await migrateFiles(migration, files, record, watch);
   } catch (error) {
     writeRecord(dir, { ...record, phase: 'kept' });
     throw error;
@@ -48,6 +50,7 @@ export async function migrateCluster(
 }
 
 async function migrateFiles(
+  { migrateFile }: DiskMigration,
   files: readonly OlderFile[],
   record: ClusterRecord,
   watch: MigrationWatch,
@@ -75,7 +78,11 @@ function factsOf({ spec, recording }: ClusterRecord): {
   return { cluster: spec.name, version: recording?.version ?? null, starting: true };
 }
 
-function listOlderFiles(dir: string, record: ClusterRecord): readonly OlderFile[] {
+function listOlderFiles(
+  dir: string,
+  record: ClusterRecord,
+  { findOlderFiles }: DiskMigration,
+): readonly OlderFile[] {
   return record.nodes.flatMap(({ id: node, disk }) => {
     try {
       const saved = savedDisksOf(dir, node).map((name) => paths.savedDisk(dir, node, name));

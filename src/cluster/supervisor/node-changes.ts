@@ -1,7 +1,7 @@
 import type { FaultParams } from '../../faults/fault.ts';
 import { parseFault } from '../../faults/faults.ts';
 import { regionNames, regionOf } from '../../model/regions.ts';
-import { builtInEngine, maxNodes, type ClusterSpec } from '../../model/spec.ts';
+import { maxNodes } from '../../model/spec.ts';
 import { compareNodes, diskOf, isNodeId, type NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import { ReplabError } from '../control/errors/errors.ts';
@@ -32,7 +32,7 @@ export async function addNode(
       regions: regions.join(', '),
     });
   refuseTooLowLimits(spec.nodes.length + 1);
-  const limit = asked.bandwidth === null ? null : parseCopyLimit(spec, id, asked.bandwidth);
+  const limit = asked.bandwidth === null ? null : parseCopyLimit(cluster, id, asked.bandwidth);
   const source = await members.findSource();
   const region = asked.region ?? regionOf(spec.regions, source);
   refuseIfEnded(cluster, signal);
@@ -129,9 +129,10 @@ function chooseName({ spec, record }: RunningCluster): NodeId {
   return name;
 }
 
-function parseCopyLimit({ nodes: others, engine }: ClusterSpec, node: NodeId, rate: string): FaultParams {
-  // The links of a real engine have no lanes, so the limit also slows its log down.
-  const lane = engine === builtInEngine ? ['--lane', 'bulk'] : [];
+function parseCopyLimit({ spec, kind }: RunningCluster, node: NodeId, rate: string): FaultParams {
+  const others = spec.nodes;
+  // A stream has no lanes, so there the limit also slows the log down.
+  const lane = kind.engine.sendsFrames ? ['--lane', 'bulk'] : [];
   const words = [`${others.join()}:${node}`, '--bandwidth', rate, ...lane];
   const fault = parseFault('link', words, [...others, node]);
   if (typeof fault === 'string') throw new ReplabError('usage', { command: 'node', message: `${fault}.` });

@@ -13,7 +13,7 @@ import { messageOf } from '../../lib/text.ts';
 
 /** The parts of the cluster that a node needs. */
 export interface NodeDependencies extends DiskDependencies {
-  readonly engine: NodeRunner;
+  readonly runner: NodeRunner;
   readonly proxy: Pick<Proxy, 'upstream' | 'identify' | 'discard'>;
   readonly events: EventLog;
   readonly reaper: Reaper;

@@ -23,7 +23,7 @@ export interface DiskDependencies {
   readonly durability: Durability;
   readonly record: RecordFile;
   readonly hits: NodeHits;
-  readonly engine: { readonly disk: EngineDisk };
+  readonly runner: { readonly disk: EngineDisk };
 }
 
 /** A new disk that is complete, but does not belong to a node yet. */
@@ -90,7 +90,7 @@ export class NodeDisk {
     const from = paths.savedDisk(this.#world.dir, this.node, name);
     let bytes = 0;
     const next = await this.#prepare(async ({ id, dir }) => {
-      bytes = await this.#world.engine.disk.copy(from, dir, id);
+      bytes = await this.#world.runner.disk.copy(from, dir, id);
     });
     return { next, bytes };
   }
@@ -101,7 +101,7 @@ export class NodeDisk {
     const synced = this.#synced?.disk === this.id ? this.#synced.upTo : nothingSynced;
     let lost = noCommits;
     const next = await this.#prepare(async ({ id, dir }) => {
-      lost = await this.#world.engine.disk.loseUnsynced({ from: this.dir, synced }, { to: dir, as: id });
+      lost = await this.#world.runner.disk.loseUnsynced({ from: this.dir, synced }, { to: dir, as: id });
     });
     return { lost, next: lost.commits > 0 ? next : null };
   }
@@ -121,7 +121,7 @@ export class NodeDisk {
   async copyAs(name: string): Promise<{ readonly bytes: number; keep(): Promise<void> }> {
     const to = paths.savedDisk(this.#world.dir, this.node, name);
     const half = `${to}${aside}`;
-    const bytes = await this.#filling(half, () => this.#world.engine.disk.copy(this.dir, half, null));
+    const bytes = await this.#filling(half, () => this.#world.runner.disk.copy(this.dir, half, null));
     return {
       bytes,
       async keep() {
@@ -150,7 +150,7 @@ export class NodeDisk {
 
   async #sync(): Promise<void> {
     const disk = this.id;
-    this.#synced = { disk, upTo: await this.#world.engine.disk.sync(this.dir) };
+    this.#synced = { disk, upTo: await this.#world.runner.disk.sync(this.dir) };
   }
 
   /** Throws `no-such-copy` if there is no copy of that name. */

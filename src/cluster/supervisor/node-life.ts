@@ -61,8 +61,8 @@ export class NodeLife {
 
   async start(): Promise<Acted> {
     this.#turns.refuseIfClosed();
-    const { engine, events, mark, reaper } = this.#world;
-    const process = engine.start({
+    const { runner, events, mark, reaper } = this.#world;
+    const process = runner.start({
       node: this.#id,
       logFile: this.#world.logFile(this.#id),
       mark,
@@ -150,7 +150,7 @@ export class NodeLife {
     const late = Promise.withResolvers<never>();
     const timer = setTimeout(
       () => late.reject(new Error('it did not get ready in time')),
-      this.#world.engine.bootMs,
+      this.#world.runner.bootMs,
     );
     try {
       if (process.identity !== null) await this.#world.record.started(this.#id, process.identity);

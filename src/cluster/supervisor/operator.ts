@@ -1,21 +1,16 @@
-import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
-import type { ModeName } from '../../replication/modes.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
 import type { EventLog } from './event-log.ts';
 import type { FaultControl } from './fault-control.ts';
-import { createLeaderlessOperator } from '../../modes/leaderless/operator/operator.ts';
-import { createMeshOperator } from '../../modes/multi-leader/servers/operator.ts';
-import { createRegionOperator } from '../../modes/multi-leader/operator/operator.ts';
 import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import type { Roster } from './roster.ts';
 import type { Round, Sampler } from './sampler.ts';
-import { createLeadership } from '../../modes/single-leader/operator/leadership.ts';
 import type { Observer } from '../../replication/observer.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
-import { createServerOperator } from '../../modes/single-leader/servers/operator.ts';
+import type { ClusterKind } from '../servers/kind.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
@@ -79,6 +74,7 @@ export type SettingTexts = Readonly<Record<string, string>>;
 
 export interface OperatorDependencies {
   readonly spec: ClusterSpec;
+  readonly kind: ClusterKind;
   readonly nodes: readonly ManagedNode[];
   readonly roster: Pick<Roster, 'announce' | 'changes'>;
   readonly sampler: Sampler;
@@ -86,29 +82,4 @@ export interface OperatorDependencies {
   readonly record: RecordFile;
   readonly events: EventLog;
   readonly faults: Pick<FaultControl, 'views'>;
-}
-
-const operators: Readonly<Record<ModeName, (dependencies: OperatorDependencies) => ClusterOperator>> = {
-  'single-leader': createLeadership,
-  'multi-leader': createRegionOperator,
-  leaderless: createLeaderlessOperator,
-};
-
-const serverOperators: Readonly<Partial<typeof operators>> = {
-  'single-leader': createServerOperator,
-  'multi-leader': createMeshOperator,
-};
-
-export function createOperator(dependencies: OperatorDependencies): ClusterOperator {
-  const { spec, record } = dependencies;
-  if (spec.engine === builtInEngine) return operators[spec.mode as ModeName](dependencies);
-  const operator = serverOperators[spec.mode as ModeName]!(dependencies);
-  return {
-    ...operator,
-    async setUp(kept) {
-      const led = await operator.setUp(kept);
-      record.change({ servedLife: record.now.life });
-      return led;
-    },
-  };
 }

@@ -1,14 +1,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { builtInEngine } from '../../model/spec.ts';
 import { identify, type ProcessIdentity } from '../control/process-identity.ts';
 import { entryFile } from '../control/entries.ts';
 import { parentDeathCommand } from '../servers/parent-death.ts';
 import type { RecordFile } from './record-file.ts';
+import type { EngineHosting } from './supervisor-kind.ts';
 
 /** Starts the reaper that the cluster's engine needs. Commands wait for one that sweeps, so the record names it. */
-export function startClusterReaper(dir: string, record: RecordFile): Reaper {
-  if (record.now.spec.engine === builtInEngine) return startReaper();
+export function startClusterReaper(dir: string, record: RecordFile, hosting: EngineHosting): Reaper {
+  if (hosting.sweep === undefined) return startReaper();
   const reaper = startReaper(dir);
   const identity = reaper.pid === null ? null : identify(reaper.pid);
   if (identity !== null) record.tryChange({ reaper: identity });

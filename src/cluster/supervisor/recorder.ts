@@ -1,5 +1,4 @@
 import type { LinkView, Snapshot } from '../../model/snapshot.ts';
-import { builtInEngine } from '../../model/spec.ts';
 import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
@@ -8,6 +7,7 @@ import { LineJournal, type RecordingPlace } from '../../node/process/recording/j
 import type { RecordFile } from './record-file.ts';
 import { buildWithCounters, takeSnapshot, type StatusDependencies } from './status.ts';
 import { gistOf } from './watch.ts';
+import type { Engine } from '../servers/kind.ts';
 
 const mebibyte = 1024 * 1024;
 /** The limits on disk. The nodes share theirs; the proxy has its limit for each of two journals. */
@@ -23,6 +23,7 @@ export class ClusterRecorder {
   /** False after `up --recording off`. */
   readonly isOn: boolean;
   readonly axisMs: () => number;
+  readonly #recordsMessages: boolean;
   readonly #record: RecordFile;
   readonly #place: RecordingPlace;
   readonly #journal: LineJournal;
@@ -37,9 +38,10 @@ export class ClusterRecorder {
   #hasFailed = false;
   #timer: NodeJS.Timeout | null = null;
 
-  constructor(dir: string, record: RecordFile, isOn: boolean) {
+  constructor(dir: string, record: RecordFile, isOn: boolean, engine: Engine) {
     const { zeroMs } = record.now.recording!;
     this.isOn = isOn;
+    this.#recordsMessages = isOn && engine.sendsFrames;
     this.axisMs = createAxisClock(zeroMs);
     this.#isClosed = !isOn;
     this.#record = record;
@@ -56,9 +58,7 @@ export class ClusterRecorder {
   /** Undefined if messages are not recorded. */
   placeOf(writer: 'node' | 'proxy'): RecordingPlace | undefined {
     const share = writer === 'node' ? mostBytes.nodes / this.#record.now.nodes.length : mostBytes.proxy;
-    return this.isOn && this.#record.now.spec.engine === builtInEngine
-      ? { ...this.#place, mostBytes: share }
-      : undefined;
+    return this.#recordsMessages ? { ...this.#place, mostBytes: share } : undefined;
   }
 
   /** Looks for changes after each round and each event. It causes no probes. */

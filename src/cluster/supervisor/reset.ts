@@ -44,6 +44,7 @@ export async function resetCluster(
     forgetUsers(cluster.dir);
     sampler.forget();
     const led = await cluster.operator.setUp(false);
+    cluster.runner.onServing?.();
     await catchUp(cluster, false, progress);
     const tookMs = Math.round(performance.now() - from);
     return {

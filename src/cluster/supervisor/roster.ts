@@ -1,6 +1,6 @@
 import { clientAt, clientPlace, linkName, linksOf, type ClientPlace } from '../../model/place.ts';
 import { clientPlaces, latencyMs, regionNames } from '../../model/regions.ts';
-import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
 import type { MemberAddresses } from '../../node/process/ipc.ts';
 import { diskOf, type NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
@@ -10,12 +10,14 @@ import type { ManagedNode } from './node.ts';
 import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { ReplabError } from '../control/errors/errors.ts';
+import type { Engine } from '../servers/kind.ts';
+import type { NodeRunner } from '../servers/node-runner.ts';
 
 export interface RosterDependencies {
   readonly record: RecordFile;
   readonly proxy: Pick<Proxy, 'open' | 'openHubs' | 'closeLinks'>;
-  /** The services of a real engine that need a hub. */
-  readonly services: readonly string[];
+  readonly engine: Engine;
+  readonly runner: NodeRunner;
   /** The ports of the links that are open. */
   readonly ports: Readonly<Record<string, number>>;
   createNode(id: NodeId): ManagedNode;
@@ -62,7 +64,8 @@ export class Roster {
   }
 
   async openHubs(node: NodeId): Promise<void> {
-    const { proxy, services, record } = this.#world;
+    const { proxy, runner, record } = this.#world;
+    const { services = [] } = runner;
     const first = record.now.hubs?.[node];
     const ports = services.length === 0 ? {} : await proxy.openHubs(node, services, first);
     this.hubs[node] = ports;
@@ -81,10 +84,12 @@ export class Roster {
 
   /** Adds a node without a process. If this throws, nothing has changed. */
   async add(id: NodeId, region: string | null): Promise<ManagedNode> {
-    const { record, proxy } = this.#world;
+    const { record, proxy, engine } = this.#world;
     const spec = withNodes(this.spec, [...this.spec.nodes, id], region);
     try {
-      const ports = await proxy.open(listLinks(spec).filter(({ from, to }) => from === id || to === id));
+      const ports = await proxy.open(
+        listLinks(spec, engine).filter(({ from, to }) => from === id || to === id),
+      );
       await this.openHubs(id);
       record.change({ spec, nodes: [...record.now.nodes, { id, disk: diskOf(id), process: null }] });
       Object.assign(this.ports, ports);
@@ -126,11 +131,11 @@ export class Roster {
 }
 
 /** All links, with the latency between their two ends. Faults come on top of this latency and do not change it. */
-export function listLinks({ nodes, regions, engine }: ClusterSpec): readonly OpenLink[] {
+export function listLinks({ nodes, regions }: ClusterSpec, engine: Engine): readonly OpenLink[] {
   return linksOf(nodes, clientPlaces(regions)).map(({ from, to }) => ({
     from,
     to,
-    ...(engine !== builtInEngine && { isStream: true }),
+    ...(!engine.sendsFrames && { isStream: true }),
     latencyMs: { forward: latencyMs(regions, from, to), back: latencyMs(regions, to, from) },
   }));
 }

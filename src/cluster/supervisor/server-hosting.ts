@@ -4,43 +4,50 @@ import { assert } from '../../lib/assert.ts';
 import { regionNames } from '../../model/regions.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
-import { findRealEngine, findRealMode } from '../../engines/engines.ts';
 import { buildEndpoint } from '../servers/login.ts';
-import type { Installation } from '../servers/server-engine.ts';
+import type { Installation } from '../servers/kind.ts';
 import { requireFit } from '../servers/require-engine.ts';
 import { createServerRunner } from '../servers/server-runner.ts';
 import { chooseServerUser } from '../servers/server-user.ts';
-import { replabRunner } from '../../engines/replab/hosting.ts';
 import type { RunningCluster } from './cluster.ts';
 import type { RecordFile } from './record-file.ts';
-import { loadAttachedEngine } from './attached.ts';
+import { createAttachedRunner } from './attached.ts';
+import type { EngineHosting } from './supervisor-kind.ts';
+import type { ServerEngine } from '../servers/server-engine.ts';
+import type { ModeName } from '../../replication/modes.ts';
 
-export interface ClusterEngine {
-  readonly engine: NodeRunner;
-  /** The services of each node that need a hub. */
-  readonly services: readonly string[];
+/** Hosts the servers of a database, or watches those of an attached cluster. */
+export function createServerHosting(engine: ServerEngine): EngineHosting {
+  return {
+    loadRunner: async (record, installation, cluster) => ({
+      ...(await loadRunner(engine, record, installation, cluster)),
+      onServing: () => record.change({ servedLife: record.now.life }),
+    }),
+    async sweep(spec, dir) {
+      const recipe = await engine.modes[spec.mode as ModeName]!.loadRecipe(spec.options);
+      await recipe.sweep?.(dir);
+    },
+  };
 }
 
-/** `cluster` is called only when nodes start, because it needs the engine itself. */
-export async function loadEngine(
+async function loadRunner(
+  engine: ServerEngine,
   record: RecordFile,
   installation: Installation | undefined,
   cluster: () => RunningCluster,
-): Promise<ClusterEngine> {
-  const { spec } = record.now;
-  const real = findRealEngine(spec.engine);
-  if (real === null) return { engine: replabRunner, services: [] };
-  const { attached } = record.now;
-  if (attached !== undefined) return { engine: await loadAttachedEngine(spec, attached), services: [] };
+): Promise<NodeRunner> {
+  const { spec, attached } = record.now;
+  const mode = engine.modes[spec.mode as ModeName]!;
+  const recipe = await mode.loadRecipe(spec.options);
+  if (attached !== undefined) return createAttachedRunner(recipe, spec, attached);
   assert(installation !== undefined, 'the launcher has found the programs of a real engine');
-  requireFit(installation, spec);
+  requireFit(mode, installation, spec);
   record.tryChange({ serverProgram: installation.server });
-  const recipe = await findRealMode(spec)!.loadRecipe(spec.options);
-  const engine = createServerRunner({
+  return createServerRunner({
     recipe,
     installation,
     user: await chooseServerUser(recipe),
-    buildEndpoint: (port) => buildEndpoint(real, record.now, `127.0.0.1:${port}`),
+    buildEndpoint: (port) => buildEndpoint(engine, record.now, `127.0.0.1:${port}`),
     readSetting(node) {
       const { roster } = cluster();
       const { members, peers, configuration } = roster.addressesFor(node);
@@ -54,7 +61,6 @@ export async function loadEngine(
       isFirstStart: record.now.servedLife !== record.now.life,
     }),
   });
-  return { engine, services: recipe.services ?? [] };
 }
 
 function isRunning({ nodes }: RunningCluster, id: NodeId): boolean {

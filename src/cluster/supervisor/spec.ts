@@ -1,7 +1,6 @@
 import { formatRegions, parseRegions, regionNames } from '../../model/regions.ts';
 import { clusterNamePattern, maxNodes, type ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { engineNames, findModeOf, findRealMode } from '../../engines/engines.ts';
 import {
   checkOptions,
   completeOptions,
@@ -12,17 +11,15 @@ import type { ModeFace } from '../../replication/mode.ts';
 import { isNodeId } from '../../replication/node-id.ts';
 import { maxShards } from '../../replication/shard.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
+import type { EngineMode } from '../servers/kind.ts';
 
 /**
  * Checks a specification, and adds the default values of missing options. Throws `usage` or `bad-setting` if it is not
  * valid.
  */
-export function completeSpec(spec: ClusterSpec): ClusterSpec {
-  const mode = findModeOf(spec);
+export function completeSpec(spec: ClusterSpec, { face: mode, whyNotDurable }: EngineMode): ClusterSpec {
   if (!clusterNamePattern.test(spec.name))
     throw usage(`${JSON.stringify(spec.name)} is not a valid cluster name.`);
-  if (!engineNames.includes(spec.engine)) throw usage(`There is no engine ${JSON.stringify(spec.engine)}.`);
-  if (mode === null) throw usage(`There is no mode ${JSON.stringify(spec.mode)}.`);
   if (spec.durability !== 'normal' && spec.durability !== 'full')
     throw usage('Durability is normal or full.');
   const { nodes, shards } = spec;
@@ -41,7 +38,7 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
   throwMistake(checkOptions(mode, options, nodes), mode);
   const misfit = mode.findOptionsMistake(options, nodes, spec.regions?.of ?? {});
   if (misfit !== null) throw usage(misfit);
-  const notDurable = spec.durability === 'full' ? findRealMode(spec)?.whyNotDurable?.(options) : null;
+  const notDurable = spec.durability === 'full' ? whyNotDurable?.(options) : null;
   if (typeof notDurable === 'string') throw usage(notDurable);
   return { ...spec, options };
 }
@@ -50,8 +47,12 @@ export function completeSpec(spec: ClusterSpec): ClusterSpec {
  * Throws `bad-setting` or `setting-fixed` if a running cluster cannot take these settings. `inForce`: its current
  * settings.
  */
-export function refuseSettings(spec: ClusterSpec, settings: ModeOptions, inForce: ModeOptions): void {
-  const mode = findModeOf(spec)!;
+export function refuseSettings(
+  mode: ModeFace,
+  spec: ClusterSpec,
+  settings: ModeOptions,
+  inForce: ModeOptions,
+): void {
   const current = { ...spec.options, ...inForce };
   const mistake = checkOptions(mode, settings, spec.nodes, current);
   if (mistake?.kind === 'together') {
@@ -102,8 +103,8 @@ function regionsFault({ nodes, regions }: ClusterSpec): string | null {
 }
 
 /** The options that can change while the cluster runs. After the start, their values are in the log. */
-export function liveOptions(spec: ClusterSpec): ModeOptions {
-  const live = findModeOf(spec)?.options.filter((option) => option.live) ?? [];
+export function liveOptions(spec: ClusterSpec, mode: ModeFace): ModeOptions {
+  const live = mode.options.filter((option) => option.live);
   return Object.fromEntries(live.map(({ name, fallback }) => [name, spec.options[name] ?? fallback]));
 }
 

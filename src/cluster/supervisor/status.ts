@@ -3,7 +3,6 @@ import { regionNames, regionOf } from '../../model/regions.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { ProbeReport } from '../servers/node-runner.ts';
-import { findModeOf } from '../../engines/engines.ts';
 import type { ClusterReport, Observer, SeenNode } from '../../replication/observer.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { ProxyCounters } from '../proxy/message.ts';
@@ -12,9 +11,11 @@ import type { FaultControl } from './fault-control.ts';
 import type { ManagedNode } from './node.ts';
 import type { Round, Sampler } from './sampler.ts';
 import { buildSnapshot, type NodeObservation } from './snapshot.ts';
+import type { ClusterKind } from '../servers/kind.ts';
 
 export interface StatusDependencies {
   readonly spec: ClusterSpec;
+  readonly kind: ClusterKind;
   readonly nodes: readonly ManagedNode[];
   readonly sampler: Sampler;
   readonly observer: Observer;
@@ -64,7 +65,7 @@ export function buildWithCounters(
     events: world.events.last,
     nodes,
     report: world.observer.report(seen, performance.now()),
-    fields: findModeOf(spec)!.fields,
+    fields: world.kind.face.fields,
     addresses: world.addresses,
     links: counters.links,
     faults: world.faults.views(counters.hits),

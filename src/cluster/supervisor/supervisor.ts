@@ -6,24 +6,21 @@ import type { Methods } from '../control/message.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
 import type { Proxy } from '../proxy/host.ts';
-import { type Claim, claimCluster } from './claim.ts';
+import { type Claim, claimCluster, type ClaimOptions } from './claim.ts';
 import { type RunningCluster, createCluster } from './cluster.ts';
 import { bringUp, takeDown } from './lifecycle.ts';
 import { type Life, createHandlers } from './methods.ts';
-import type { MigrationWatch } from './migrate-cluster.ts';
 import { dirname } from 'node:path';
 import type { ErrorCode } from '../control/errors/error-table.ts';
-import type { Installation } from '../servers/server-engine.ts';
-import type { Attachment } from '../control/attachment.ts';
+import type { Installation } from '../servers/kind.ts';
 import { limitToAttached } from './attached.ts';
 
-export interface SupervisorOptions extends MigrationWatch {
+export interface SupervisorOptions extends ClaimOptions {
   /** The cluster's directory. */
   readonly dir: string;
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
-  readonly attached?: Attachment | undefined;
   readonly installation?: Installation | undefined;
   readonly isRecorded?: boolean | undefined;
   /** The proxy. It starts while the cluster is claimed. */
@@ -42,7 +39,7 @@ export async function startSupervisor({
 }: SupervisorOptions): Promise<Supervisor> {
   const claim = await claimCluster(dir, name, spec, claiming);
   try {
-    const cluster = await createCluster(dir, claim.record, await proxy, isRecorded, installation);
+    const cluster = await createCluster(dir, claim, await proxy, isRecorded, installation);
     const supervisor = new Supervisor(cluster, claim);
     await supervisor.begin();
     return supervisor;

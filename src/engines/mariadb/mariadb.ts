@@ -1,5 +1,5 @@
 import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
-import type { Installation } from '../../cluster/servers/server-engine.ts';
+import type { Installation } from '../../cluster/servers/kind.ts';
 import { defineMariaMesh } from './mesh-mode.ts';
 import { defineMariaLeader } from './mode.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, symlinkSync } from
 import { dirname, join, relative, resolve } from 'node:path';
 import { isProgram } from '../../cluster/control/is-program.ts';
 import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
-import type { Installation } from '../../cluster/servers/server-engine.ts';
+import type { Installation } from '../../cluster/servers/kind.ts';
 
 const tools = ['initdb', 'pg_basebackup', 'pg_rewind'];
 

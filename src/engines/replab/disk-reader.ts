@@ -3,7 +3,7 @@ import type { ClusterSpec } from '../../model/spec.ts';
 import type { DiscardedEntry } from '../../replication/discarded.ts';
 import type { LogHistory } from '../../replication/survival.ts';
 import { paths } from '../../cluster/control/state-dir.ts';
-import { inspectDiscarded, inspectLog, type InspectedLog } from './inspect.ts';
+import { inspectDiscarded, inspectLog, type InspectedLog } from '../../node/store/inspect-disk.ts';
 
 export interface DiskReader {
   log(other: LogHistory | null): InspectedLog | null;

@@ -8,6 +8,8 @@ import { entryFile } from '../../cluster/control/entries.ts';
 import { parentDeathCommand } from '../../cluster/servers/parent-death.ts';
 import { nodeFlags } from './node-flags.ts';
 import { ReplabProcess } from './process.ts';
+import type { EngineHosting } from '../../cluster/supervisor/supervisor-kind.ts';
+import { findOlderFiles, migrateFile } from '../../node/store/migrations/migrate.ts';
 
 /** The built-in nodes: each is a Node.js process, connected to the supervisor by its IPC channel. */
 export const replabRunner: NodeRunner = {
@@ -39,4 +41,9 @@ export const replabRunner: NodeRunner = {
       closeSync(log);
     }
   },
+};
+
+export const replabHosting: EngineHosting = {
+  loadRunner: () => Promise.resolve(replabRunner),
+  migration: { findOlderFiles, migrateFile },
 };

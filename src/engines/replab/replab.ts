@@ -6,6 +6,11 @@ export const replabEngine: EngineRow = {
   aliases: [],
   title: 'replab',
   modes: Object.fromEntries(replicationModes.map((face) => [face.name, { face }])),
+  database: null,
+  sendsFrames: true,
+  faultMisfits: {},
+  speaksResp: true,
   steering: 'replicas',
+  loadHosting: async () => (await import('./hosting.ts')).replabHosting,
   loadAccess: async () => (await import('./access.ts')).replabAccess,
 };

@@ -6,11 +6,14 @@ import { createCluster } from '../../../src/cluster/supervisor/cluster.ts';
 import { takeDown } from '../../../src/cluster/supervisor/lifecycle.ts';
 import { tempDir, until } from '../../support/until.ts';
 import { specOf } from './specs.ts';
+import { loadSupervisorKind } from '../../../src/modes/modes.ts';
 
 test('an order to shut down ends the process that it meant, and no later one', async () => {
   const dir = clusterDir(tempDir(), 'orders');
-  const { record, lock } = await claimCluster(dir, 'orders', specOf('orders', 1));
-  const cluster = await createCluster(dir, record, await startProxy());
+  const { record, kind, lock } = await claimCluster(dir, 'orders', specOf('orders', 1), {
+    loadKind: loadSupervisorKind,
+  });
+  const cluster = await createCluster(dir, { record, kind }, await startProxy());
   onTestFinished(async () => {
     await takeDown(cluster, false, () => {});
     lock.release();

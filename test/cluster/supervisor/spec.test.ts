@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterSpec } from '../../../src/model/spec.ts';
 import { completeSpec, liveOptions } from '../../../src/cluster/supervisor/spec.ts';
+import { requireKind } from '../../../src/engines/engines.ts';
 
 const spec: ClusterSpec = {
   name: 'c1',
@@ -12,9 +13,12 @@ const spec: ClusterSpec = {
   durability: 'normal',
 };
 
+const complete = (one: ClusterSpec) => completeSpec(one, requireKind(one));
+const liveOf = (one: ClusterSpec) => liveOptions(one, requireKind(one).face);
+
 describe('a cluster’s specification', () => {
   test('is completed with what its mode falls back to', () => {
-    expect(completeSpec(spec).options).toMatchObject({
+    expect(complete(spec).options).toMatchObject({
       sync: '1',
       ack: 'durable',
       'election-timeout': '1500ms',
@@ -22,9 +26,9 @@ describe('a cluster’s specification', () => {
   });
 
   test('live options are those the log takes over', () => {
-    const live = liveOptions(completeSpec(spec));
+    const live = liveOf(complete(spec));
     expect(live).toMatchObject({ sync: '1', ack: 'durable', 'write-timeout': '5s' });
-    expect(liveOptions(completeSpec({ ...spec, mode: 'leaderless', options: {} }))).not.toHaveProperty('n');
+    expect(liveOf(complete({ ...spec, mode: 'leaderless', options: {} }))).not.toHaveProperty('n');
   });
 
   test.for([
@@ -48,6 +52,6 @@ describe('a cluster’s specification', () => {
     ],
     ['an option out of range', { options: { sync: '3' } }, 'bad-setting'],
   ] as const)('%s is refused', ([, over, code]) => {
-    expect(() => completeSpec({ ...spec, ...over })).toThrow(expect.objectContaining({ code }));
+    expect(() => complete({ ...spec, ...over })).toThrow(expect.objectContaining({ code }));
   });
 });

@@ -1,7 +1,8 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames, findRealEngine } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
-import type { Installation, ServerEngine } from '../../../cluster/servers/server-engine.ts';
+import type { ServerEngine } from '../../../cluster/servers/server-engine.ts';
+import type { Installation } from '../../../cluster/servers/kind.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';
 import { engineMisfits } from '../../../faults/on-engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';

@@ -62,6 +62,7 @@ export const attachCommand = defineCommand({
       durability: 'normal',
     };
     const { attached, absent } = await contactServers(servers, {
+      engine,
       spec,
       mayWrite: options.write,
       timeoutMs: context.timeoutMs,

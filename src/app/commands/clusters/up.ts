@@ -10,7 +10,7 @@ import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { findModeOf, findRealEngine } from '../../../engines/engines.ts';
+import { findModeOf, findRealEngine, requireKind } from '../../../engines/engines.ts';
 import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
@@ -138,6 +138,7 @@ export const upCommand = defineCommand({
       root: context.root,
       name,
       spec,
+      database: requireKind(chosen).engine.database,
       bound: options.foreground || context.bound,
       isRecorded: options.recording === 'on',
       signal: context.signal,

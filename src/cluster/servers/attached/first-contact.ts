@@ -3,18 +3,19 @@ import { lookup } from 'node:dns/promises';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError, usageError } from '../../control/errors/errors.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
-import { findRealEngine, findRealMode } from '../../../engines/engines.ts';
 import type { Driver } from '../driver.ts';
-import type { Endpoint } from '../server-engine.ts';
+import type { Endpoint, ServerEngine } from '../server-engine.ts';
 import { describeServerError, logInAt } from '../urls/log-in.ts';
 import type { UrlServer } from '../urls/url-parts.ts';
 import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
 import type { Attachment } from '../../control/attachment.ts';
+import type { ModeName } from '../../../replication/modes.ts';
 
 /** A server may be down for a while. Other failures, such as a wrong password, do not end by themselves. */
 const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|timeout expired/;
 
 interface Contact {
+  readonly engine: ServerEngine;
   readonly spec: ClusterSpec;
   readonly mayWrite: boolean;
   /** The time for the whole command. */
@@ -117,14 +118,13 @@ async function refuseDoubles(servers: readonly Endpoint[]): Promise<void> {
 async function visitServer(
   id: NodeId,
   server: UrlServer,
-  { spec, signal: interrupted }: Contact,
+  { engine, spec, signal: interrupted }: Contact,
   late: AbortSignal,
   use: (driver: Driver) => Promise<void>,
 ): Promise<Visit> {
-  const engine = findRealEngine(spec.engine)!;
   const [open, recipe] = await Promise.all([
     engine.loadDriver(),
-    findRealMode(spec)!.loadRecipe(spec.options),
+    engine.modes[spec.mode as ModeName]!.loadRecipe(spec.options),
   ]);
   const signal = AbortSignal.any([interrupted, late]);
   try {

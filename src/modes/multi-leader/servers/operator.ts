@@ -3,7 +3,6 @@ import { readPositions } from '../../../replication/multi-leader/servers/round.t
 import type { MeshStatus } from '../../../replication/multi-leader/servers/status.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
 import type { MeshControl } from '../../../cluster/servers/mesh-control.ts';
 import { keepConfiguration, readConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type {
@@ -56,7 +55,7 @@ function createMeshMembers(dependencies: OperatorDependencies): MemberOperator {
     },
     async release(node, removal) {
       const remaining = spec.nodes.filter((id) => id !== node);
-      const mode = findModeOf(spec)!;
+      const mode = dependencies.kind.face;
       const { options } = readConfiguration(dependencies);
       if (remaining.length === 0)
         throw refuse(`${node} is its last node`, `End the cluster: \`replab down -c ${cluster}\`.`);

@@ -43,7 +43,7 @@ export function createLeadership(dependencies: OperatorDependencies): ClusterOpe
   return {
     async setUp(kept) {
       const shards = kept ? await shardsWithoutEpoch(dependencies) : shardsOf(spec.shards);
-      const settings = liveOptions(spec);
+      const settings = liveOptions(spec, dependencies.kind.face);
       return await Promise.all(
         shards.map((shard) =>
           promote({ node: firstNodeOf(shard, spec.nodes), shard, force: false }, { settings }),
@@ -82,7 +82,7 @@ async function set(
     return { ...leader, shard };
   });
   const before = leaders[0]!.status.settings;
-  refuseSettings(spec, settings, before);
+  refuseSettings(dependencies.kind.face, spec, settings, before);
   const differing = leaders.filter(({ status }) => !holds(status.settings, settings));
   const toQuorum = differing.filter(
     ({ status }) => settings['failover'] === 'quorum' && status.settings['failover'] !== 'quorum',

@@ -1,7 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { checkOptions } from '../../../replication/check-options.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
 import type {
   ChangeCall,
   ClusterOperator,
@@ -45,7 +44,7 @@ export function createServerMembers(
     async release(node, removal) {
       const { leader, options } = await lookAtLeader();
       const remaining = spec.nodes.filter((id) => id !== node);
-      const mode = findModeOf(spec)!;
+      const mode = dependencies.kind.face;
       const mistake = remaining.length === 0 ? null : checkOptions(mode, options, remaining);
       if (remaining.length === 0)
         throw new ReplabError('unsupported', {

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { InspectedRows } from '../../../engines/replab/inspect.ts';
+import type { InspectedRows } from '../../../node/store/inspect-disk.ts';
 import { isFenced, unlessOvertaken, writeDocuments, type Sink, type SinkStep } from './apply.ts';
 import { tablesKey } from './documents.ts';
 import { readSinkProgress } from './progress.ts';

@@ -1,6 +1,6 @@
 import type { Endpoint } from '../../../cluster/control/attachment.ts';
 import { describeServerError, logInAt } from '../../../cluster/servers/urls/log-in.ts';
-import { readServerUrl } from '../../../cluster/servers/urls/read-url.ts';
+import { readServerUrl } from '../../../engines/server-urls.ts';
 import type { UrlServer } from '../../../cluster/servers/urls/url-parts.ts';
 import { storeFailure } from './store.ts';
 

@@ -1,0 +1,32 @@
+import type { ClusterSpec } from '../../model/spec.ts';
+import type { ClusterKind, Installation } from '../servers/kind.ts';
+import type { NodeRunner } from '../servers/node-runner.ts';
+import type { RunningCluster } from './cluster.ts';
+import type { ClusterOperator, OperatorDependencies } from './operator.ts';
+import type { RecordFile } from './record-file.ts';
+
+/** One mode on one engine, as a supervisor needs it. */
+export interface SupervisorKind extends ClusterKind {
+  readonly hosting: EngineHosting;
+  createOperator(dependencies: OperatorDependencies): ClusterOperator;
+}
+
+/** The way in which a supervisor runs the nodes of an engine, and cares for their disks. */
+export interface EngineHosting {
+  /** `cluster` can be called only when nodes start, because it needs the runner itself. */
+  loadRunner(
+    record: RecordFile,
+    installation: Installation | undefined,
+    cluster: () => RunningCluster,
+  ): Promise<NodeRunner>;
+  /** For engines whose killed nodes leave something behind, such as shared memory. `dir` is the disk of a node. */
+  sweep?(spec: ClusterSpec, dir: string): Promise<void>;
+  /** For engines whose disks have a schema of replab. */
+  readonly migration?: DiskMigration;
+}
+
+export interface DiskMigration {
+  findOlderFiles(dir: string): readonly string[];
+  /** Yields between small steps, so that the caller can give up. */
+  migrateFile(path: string): Iterable<void>;
+}

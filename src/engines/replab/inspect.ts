@@ -1,7 +1,0 @@
-export {
-  inspectDiscarded,
-  inspectLog,
-  inspectRows,
-  type InspectedLog,
-  type InspectedRows,
-} from '../../node/store/inspect-disk.ts';

@@ -1,1 +1,0 @@
-export { findOlderFiles, migrateFile } from '../../node/store/migrations/migrate.ts';
