@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../src/cluster/client/cluster-connection.ts';
-import { withCluster } from '../src/modes/open-cluster.ts';
+import { withCluster } from '../src/app/commands/shared/with-cluster.ts';
 import { follow } from '../src/app/tui/feed.ts';
 import { frameOf } from '../src/app/tui/frame.ts';
 import { plainPainter, type Line } from '../src/app/tui/line.ts';
@@ -28,7 +28,7 @@ const env = { ...process.env, XDG_STATE_HOME: stateHome };
 
 try {
   replab('up', '-c', 'demo', '--nodes', '5', '--sync', '1');
-  const lines = await withCluster({ name: 'demo', root: join(stateHome, 'replab') }, story);
+  const lines = await withCluster({ cluster: 'demo', root: join(stateHome, 'replab') }, story);
   writeFileSync(join(root, 'docs/watch.svg'), toSvg(lines, size.columns));
 } finally {
   replab('down', '-c', 'demo');

@@ -46,11 +46,11 @@ export interface ClusterConnection {
 export interface OpenOptions {
   /** Null: the one cluster that is up. */
   readonly name: string | null;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   readonly root?: string;
-  readonly progress?: (line: string) => void;
+  readonly progress?: ((line: string) => void) | undefined;
   /** A supervisor that is silent for this time is `unresponsive`. It gets at most five seconds, and a server all. */
-  readonly withinMs?: number;
+  readonly withinMs?: number | undefined;
 }
 
 /**

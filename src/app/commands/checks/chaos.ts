@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
@@ -10,7 +10,6 @@ import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { withOwnCluster } from '../shared/own-cluster.ts';
 import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
 
@@ -59,7 +58,7 @@ export const chaosCommand = defineCommand({
     const asked = { seed: context.chance.seed, profile, forMs };
     if (mode === null)
       return options.plan
-        ? withCluster(opening(context), async ({ spec }) => showPlan(asked, spec))
+        ? withCluster(context, async ({ spec }) => showPlan(asked, spec))
         : runOn(context, asked);
     const nodes = Array.from({ length: options.nodes ?? 3 }, (_, i) => `n${i + 1}`);
     if (options.plan) return showPlan(asked, { engine: builtInEngine, mode, nodes });
@@ -92,7 +91,7 @@ function showPlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nod
 }
 
 function runOn(context: Context, asked: Asked): Promise<DocumentResult> {
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     const { name, spec } = cluster;
     const { steps, title, listing } = makePlan(asked, spec);
     context.announce(listing);

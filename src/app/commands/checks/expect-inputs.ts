@@ -1,6 +1,5 @@
 import * as v from 'valibot';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { openCluster } from '../../../modes/open-cluster.ts';
 import type { Beside } from '../../../cluster/client/expectation/expectation.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { readSaved } from '../../../cluster/control/saved-results.ts';
@@ -8,8 +7,8 @@ import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import type { Context } from '../command.ts';
 import { nameInput, readText, warnOfRepeatedField } from '../shared/input.ts';
-import { opening } from '../shared/opening.ts';
 import { jsonObject } from '../../../cluster/control/json-schemas.ts';
+import { openClusterOf } from '../shared/with-cluster.ts';
 
 /** The inputs of an expectation: a cluster, its saved results, and the document `last`. */
 export interface Inputs {
@@ -21,7 +20,7 @@ export interface Inputs {
 /** `from`: a file, `-` for standard input, or null. An expectation can use the document in it as `last`. */
 export async function openInputs(context: Context, from: string | null): Promise<Inputs> {
   const given = from === null ? null : await readDocument(context, from);
-  const cluster = given === null ? await openCluster(opening(context)) : await openOrNull(context);
+  const cluster = given === null ? await openClusterOf(context) : await openOrNull(context);
   const last = given ?? context.last;
   const saved = cluster === null ? {} : readSaved(cluster.dir);
   return { cluster, beside: { ...saved, ...(last === null ? {} : { last }) } };
@@ -33,7 +32,7 @@ export async function openInputs(context: Context, from: string | null): Promise
  */
 async function openOrNull(context: Context): Promise<ClusterConnection | null> {
   try {
-    return await openCluster(opening(context));
+    return await openClusterOf(context);
   } catch (error) {
     if (error instanceof ReplabError && error.code === 'no-cluster') return null;
     throw error;

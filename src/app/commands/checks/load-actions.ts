@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../cluster/control/state-dir.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';
@@ -8,12 +8,11 @@ import type { Context, DocumentResult } from '../command.ts';
 import { historiesOf, isLoadId } from '../shared/histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { opening } from '../shared/opening.ts';
 import { table, type TableCell } from '../shared/table.ts';
 
 /** Starts a load that continues after the command has ended. */
 export function loadInBackground(context: Context, asked: AskedLoad): Promise<DocumentResult> {
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     const plan = await planFor(cluster, asked, context.chance);
     context.progress('waiting for the first acknowledged operation');
     const started = await cluster.request('load-start', { plan, withinMs: context.timeoutMs });
@@ -41,7 +40,7 @@ export function loadInBackground(context: Context, asked: AskedLoad): Promise<Do
  * Stops a load, waits for its end, and returns its report. If the load has already ended, the report is the same again.
  */
 export function stopLoad(context: Context, asked: string | null): Promise<DocumentResult> {
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     context.progress('waiting for the last operations, and for all nodes to catch up');
     const { id, changed, event } = await cluster.request('load-stop', {
       id: asked ?? (await findEndedAtLimit(cluster)),
@@ -91,7 +90,7 @@ interface Listed {
 
 /** Lists all loads of the cluster, including those that do not run any more. */
 export function listLoads(context: Context): Promise<DocumentResult> {
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     // In the other order, a load that starts between the two questions would be listed as lost.
     const ids = historiesOf(cluster.dir).filter(isLoadId);
     const running = new Map((await cluster.request('loads', {})).loads.map((one) => [one.id, one]));

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';
@@ -9,7 +9,6 @@ import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
 import { loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, flag, notOneOf, optional, required } from '../params.ts';
 
 const whats = [...workloadNames, 'stop', 'ls'] as const;
@@ -80,8 +79,8 @@ function planIn({ args: { what }, options }: Input, seed: number): AskedLoad {
 /** Runs the load in this process until it ends. */
 async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentResult> {
   // The connection must not end with the command, because the end of the load is recorded even after an interruption.
-  const { signal: _, ...open } = opening(context);
-  return await withCluster(open, async (cluster) => {
+  const { signal: _, ...uninterrupted } = context;
+  return await withCluster(uninterrupted, async (cluster) => {
     const plan = await planFor(cluster, asked, context.chance);
     let id = '';
     const registers = workloads[plan.workload as WorkloadName].model === 'register';

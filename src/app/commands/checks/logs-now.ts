@@ -1,5 +1,5 @@
 import { basename, dirname } from 'node:path';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
@@ -7,7 +7,6 @@ import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 import { readHeader } from '../../../verify/history/read-history.ts';
 import type { Context } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 
 /**
  * Adds the current contents of the replication logs to a history that does not have their final contents: that of
@@ -18,7 +17,7 @@ import { opening } from '../shared/opening.ts';
 export async function withLogsNow(context: Context, file: string, text: string): Promise<string> {
   if (text.includes('"process":"log"')) return text;
   try {
-    return await withCluster(opening(context), async (cluster) => {
+    return await withCluster(context, async (cluster) => {
       if (dirname(file) !== paths.histories(cluster.dir)) return text;
       const id = basename(file, '.ndjson');
       const { loads } = await cluster.request('loads', {});

@@ -1,11 +1,10 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { PairMeter, type MeasuredPair } from '../../../modes/leaderless/client/measure-pairs.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 import type { PairFigures, PbsPreset, QuorumSizes } from '../../../model/pbs.ts';
 import type { Context } from '../command.ts';
 import { healCommand } from '../faults/heal.ts';
 import { linkCommand } from '../faults/link.ts';
-import { opening } from '../shared/opening.ts';
 import { callCommand, withOwnCluster } from '../shared/own-cluster.ts';
 
 export interface PbsMeasurement extends PairFigures {
@@ -32,7 +31,7 @@ export function measurePbs(
 ): Promise<readonly PbsMeasurement[]> {
   const { n } = all[0]!;
   const use = async (context: Context): Promise<readonly PbsMeasurement[]> => {
-    const snapshot = await withCluster(opening(context), (cluster) => cluster.freshSnapshot());
+    const snapshot = await withCluster(context, (cluster) => cluster.freshSnapshot());
     const meter = new PairMeter(snapshot);
     const measured = all.map((): MeasuredPair[] => []);
     // New processes are slow until their code is compiled, which would count against the first row.

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
@@ -16,7 +16,6 @@ import type { ClusterSpec } from '../../../model/spec.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
 import { fixed, nodeWords } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, integerOr, notOneOf, required, several } from '../params.ts';
 import { checkedShard, shardOption } from '../shared/shards.ts';
 
@@ -50,7 +49,7 @@ export const waitCommand = defineCommand({
     { run: 'replab wait converged', does: 'wait until all nodes have the same data' },
   ],
   run: (context, { args, options }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       if (args.condition === 'converged' && cluster.attached !== undefined)
         throw refuseConverged(cluster.name);
       if (args.condition === 'suspects') requireSuspects(cluster.spec);

@@ -1,8 +1,7 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',
@@ -16,7 +15,7 @@ export const resetCommand = defineCommand({
   look: () => 'events',
   examples: [{ run: 'replab reset', does: 'return to the state after `replab up`' }],
   run: (context) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const answer = await cluster.request(
         'reset',
         {},

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { placeIn, targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
 import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
@@ -9,7 +9,6 @@ import { findRealEngine } from '../../../engines/engines.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { nodeWords, regionWords } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, flag, optional, text } from '../params.ts';
 
 export const urlCommand = defineCommand({
@@ -40,7 +39,7 @@ export const urlCommand = defineCommand({
       throw usageError('url', '--sentinel takes neither --direct nor --from.');
     if (direct && args.node === null) throw usageError('url', '--direct needs a node, such as n1.');
     if (direct && from !== null) throw usageError('url', 'Use either --direct or --from.');
-    return await withCluster(opening(context), async (cluster) => {
+    return await withCluster(context, async (cluster) => {
       const place = placeIn(cluster, from);
       const snapshot = await cluster.freshSnapshot();
       const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { readPlacement, readReplicaReport } from '../../../modes/leaderless/client/view.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { formatDuration } from '../../../lib/duration.ts';
@@ -6,7 +6,6 @@ import type { NodeView } from '../../../model/snapshot.ts';
 import { describeHints, sumHints } from '../../../replication/leaderless/observer.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 import { flag } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import { table } from '../shared/table.ts';
@@ -25,7 +24,7 @@ export const hintsCommand = defineCommand({
     { run: 'replab hints --keys', does: 'show the writes that wait (leaderless)' },
   ],
   run: (context, { options }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const { sloppy } = readPlacement(snapshot, 'hints').settings;
       const nodes = snapshot.nodes.flatMap((node) => {

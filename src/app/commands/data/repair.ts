@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
@@ -7,7 +7,6 @@ import { nodeList } from '../../../replication/node-id.ts';
 import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, several } from '../params.ts';
 import { table } from '../shared/table.ts';
 
@@ -37,7 +36,7 @@ export const repairCommand = defineCommand({
     { run: 'replab repair', does: 'make all replicas equal (leaderless)' },
   ],
   run: (context, { args }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const named =
         args.nodes.length === 0 ? [] : selectNodes(args.nodes, await cluster.freshSnapshot(), context);
       const beganMs = performance.now();

@@ -1,10 +1,9 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { leaderless } from '../../../replication/leaderless/mode.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import { readPlacement } from '../../../modes/leaderless/client/view.ts';
 import { defineCommand } from '../command.ts';
 import { checkWord } from './values.ts';
-import { opening } from '../shared/opening.ts';
 import { required } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
@@ -19,7 +18,7 @@ export const ringCommand = defineCommand({
   options: {},
   examples: [{ run: 'replab ring x', does: 'show the nodes that keep x' }],
   run: (context, { args: { key } }) =>
-    withCluster(opening(context), async ({ name: cluster, spec, freshSnapshot }) => {
+    withCluster(context, async ({ name: cluster, spec, freshSnapshot }) => {
       const isPlaced = spec.mode === leaderless.name;
       const placement = isPlaced ? readPlacement(await freshSnapshot()).ring.placeKey(key) : null;
       const partition = isPlaced ? partitionOf(key) : null;

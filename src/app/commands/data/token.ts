@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { keyRulesOf, readPlaces } from '../../../cluster/client/mode-rules.ts';
 import {
   firstState,
@@ -26,7 +26,6 @@ import { namedVersions } from '../../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, identityWords } from '../shared/completes.ts';
 import { readText } from '../shared/input.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, notOneOf, optional, required } from '../params.ts';
 import { parseIdentity, tokenIn } from '../shared/session-options.ts';
 
@@ -63,7 +62,7 @@ export const tokenCommand = defineCommand({
     { run: 'replab token clear alice', does: 'begin a new session for alice' },
   ],
   run: (context, { args: { action, name, source } }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       if ((source !== null) !== (action === 'import')) throw misplaced(action);
       switch (action) {
         case 'clear':

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/control/state-dir.ts';
@@ -6,7 +6,6 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { forOption, injectOnNode } from './node-fault.ts';
-import { opening } from '../shared/opening.ts';
 import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
 import { completing, optional, required } from '../params.ts';
 
@@ -90,7 +89,7 @@ function copy(
     const message = `The copy needs a name of letters, digits and dashes, such as \`replab disk ${word} ${action} before\`.`;
     throw new ReplabError('usage', { command: 'disk', message });
   }
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     const node = selectNode(word, await cluster.freshSnapshot(), { chance: context.chance });
     const answer = await cluster.request('disk', { action, node, name });
     const frozen = answer.frozenMs > 0 ? `; it was frozen for ${formatDuration(answer.frozenMs)}` : '';

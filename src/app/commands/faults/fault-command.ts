@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { expandSelectors, selectorNames } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
@@ -14,7 +14,6 @@ import { count } from '../../../lib/text.ts';
 import { defineCommand, type Arg, type Command, type Example, type Option } from '../command.ts';
 import { placeWords } from '../shared/completes.ts';
 import { replacedText } from '../shared/fault-text.ts';
-import { opening } from '../shared/opening.ts';
 import { flag, lasting } from '../params.ts';
 
 interface FaultCommand {
@@ -47,7 +46,7 @@ export function faultCommand(spec: FaultCommand): Command {
     look: () => 'faults',
     examples: spec.examples,
     run: (context, { args, options }) =>
-      withCluster(opening(context), async (cluster) => {
+      withCluster(context, async (cluster) => {
         const given = options as Readonly<Record<string, unknown>>;
         const meant = markSelectors(args.target, regionNames(cluster.spec.regions));
         const target = meant.includes('@')

@@ -1,7 +1,6 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
 import { faultTable, slowLinkTable } from '../shared/fault-text.ts';
-import { opening } from '../shared/opening.ts';
 
 export const faultsCommand = defineCommand({
   name: 'faults',
@@ -15,7 +14,7 @@ export const faultsCommand = defineCommand({
   options: {},
   examples: [{ run: 'replab faults', does: 'show each fault, its age, and its effects' }],
   run: (context) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       return {
         kind: 'document',

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses, waitUntilBack } from '../../../cluster/client/mode-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { fold } from '../../../lib/fold.ts';
@@ -6,7 +6,6 @@ import { someOf } from '../../../lib/text.ts';
 import { defineCommand } from '../command.ts';
 import { faultWords } from '../shared/completes.ts';
 import { effectText } from '../shared/fault-text.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, several } from '../params.ts';
 
 export const healCommand = defineCommand({
@@ -26,7 +25,7 @@ export const healCommand = defineCommand({
     { run: 'replab heal f1', does: 'end one fault' },
   ],
   run: (context, { args }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const isAll = args.faults.length === 0 || args.faults.includes('all');
       const before = await cluster.freshSnapshot();
       const answer = await cluster.request('heal', { ids: isAll ? null : args.faults });

@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { FaultParams, NodeFaultName } from '../../../faults/fault.ts';
@@ -7,7 +7,6 @@ import { meantWord } from '../../../faults/meant.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { replacedText } from '../shared/fault-text.ts';
-import { opening } from '../shared/opening.ts';
 import { lasting } from '../params.ts';
 
 interface NodeFault {
@@ -31,7 +30,7 @@ export function injectOnNode(
   { kind, node, words, does, forMs }: NodeFault,
 ): Promise<DocumentResult> {
   const { chance } = context;
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     const id = selectNode(node, await cluster.freshSnapshot(), { chance });
     const fault = parseFault(kind, [id, ...words], cluster.spec.nodes);
     if (typeof fault === 'string') {

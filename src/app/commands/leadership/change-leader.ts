@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { clientRules, hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
@@ -7,14 +7,13 @@ import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 import { checkedShard } from '../shared/shards.ts';
 
 type Promotion = Methods['promote'];
 
 /** Runs `promote`, `failover` or `switchover`. The node may be a selector. */
 export function changeLeader(context: Context, asked: Promotion['params']): Promise<CommandResult> {
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     const snapshot = await cluster.freshSnapshot();
     const shard = checkedShard(asked.shard ?? 0, snapshot);
     const node = asked.node === null ? null : selectNode(asked.node, snapshot, { chance: context.chance });

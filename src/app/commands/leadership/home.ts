@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import type { Missing } from '../../../cluster/client/condition.ts';
 import {
   hasTrouble,
@@ -19,7 +19,6 @@ import { joinList } from '../../../replication/multi-leader/list-setting.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 import { forCleanup } from '../shared/own-cluster.ts';
 import { completing, flag, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
@@ -49,7 +48,7 @@ export const homeCommand = defineCommand({
     { run: 'replab home alice/ n2 --drain', does: "move alice's keys without a conflict (multi-leader)" },
   ],
   run: (context, { args: { key, region }, options: { drain } }) =>
-    withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
+    withCluster(context, async (cluster): Promise<DocumentResult> => {
       const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'homes');
       const settings = readRegionSettings(snapshot);
       if (drain && region === null) throw usage('--drain needs a key and its new region.');

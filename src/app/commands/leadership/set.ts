@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { findModeOf } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
@@ -8,7 +8,6 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { OptionSpec } from '../../../replication/mode.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { settingsNote, settingWords } from '../shared/mode-options.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, several } from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
 import { table } from '../shared/table.ts';
@@ -43,7 +42,7 @@ export const setCommand = defineCommand({
     { run: 'replab set --preset consensus', does: 'change all settings of the preset in one step' },
   ],
   async run(context, { args, options }) {
-    return await withCluster(opening(context), async (cluster): Promise<DocumentResult> => {
+    return await withCluster(context, async (cluster): Promise<DocumentResult> => {
       if (args.settings.length === 0 && options.preset === null) return await listSettings(cluster);
       const mode = cluster.kind.face;
       refusePair(args.settings, mode.options);

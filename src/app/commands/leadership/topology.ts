@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
@@ -8,7 +8,6 @@ import { isActiveRegion, type RegionView } from '../../../replication/multi-lead
 import { topologyKinds } from '../../../replication/multi-leader/topology.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, optional } from '../params.ts';
 import { table, type TableCell } from '../shared/table.ts';
 
@@ -35,7 +34,7 @@ export const topologyCommand = defineCommand({
     { run: 'replab topology n1:n3,n3:n1', does: 'close a ring without n2 (multi-leader)' },
   ],
   run: (context, { args }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const before = withRegions(await cluster.freshSnapshot(), 'topology');
       const topology = args.topology ?? before.options['topology']!;
       const changed = topology !== before.options['topology'];

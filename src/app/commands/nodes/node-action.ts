@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
@@ -10,7 +10,6 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
 import { defineCommand, type Command, type Context, type Example, type Option } from '../command.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import { opening } from '../shared/opening.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, several } from '../params.ts';
 import type { Style } from '../style.ts';
@@ -70,7 +69,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     look: () => 'status',
     examples: spec.examples,
     run: (context, { args, options }) =>
-      withCluster(opening(context), async (cluster) => {
+      withCluster(context, async (cluster) => {
         const snapshot = await cluster.freshSnapshot();
         const nodes = meant(spec, args.nodes, snapshot, context);
         const params = spec.params?.(options) ?? {};

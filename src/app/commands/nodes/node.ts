@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
@@ -15,7 +15,6 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, nodeWords, regionWords, type Completes } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
 import { isRestorable } from '../status/lost/later-writes.ts';
 import { tabulateLost } from '../status/lost/lost-text.ts';
@@ -79,14 +78,12 @@ export const nodeCommand = defineCommand({
       if (force) throw usage('--force is an option of `node rm`.');
       if (node !== null)
         throw usage('`node add` takes no name: the node gets the next one that was never used.');
-      return withCluster(opening(context), (cluster) =>
-        add(context, cluster, { region, bandwidth }, !background),
-      );
+      return withCluster(context, (cluster) => add(context, cluster, { region, bandwidth }, !background));
     }
     if (node === null) throw usage('`node rm` needs a node, such as n3.');
     if (region !== null || bandwidth !== null || background)
       throw usage('--region, --bandwidth and --background are options of `node add`.');
-    return withCluster(opening(context), (cluster) => remove(context, cluster, node, force));
+    return withCluster(context, (cluster) => remove(context, cluster, node, force));
   },
 });
 

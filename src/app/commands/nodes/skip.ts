@@ -1,10 +1,9 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, required } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
@@ -22,7 +21,7 @@ export const skipCommand = defineCommand({
   look: () => 'status',
   examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
   run: (context, { args }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const isBuiltIn = cluster.spec.engine === builtInEngine;
       if (isBuiltIn) requireTables(cluster, '`skip`');
       const node = selectNode(args.node, await cluster.freshSnapshot(), context);

@@ -1,9 +1,8 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { readHave, withOwnLeaders } from '../../../modes/multi-leader/client/view.ts';
 import { count } from '../../../lib/text.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
@@ -17,7 +16,7 @@ export function switchRegion(
   word: string,
   state: 'offline' | 'online',
 ): Promise<DocumentResult> {
-  return withCluster(opening(context), async (cluster) => {
+  return withCluster(context, async (cluster) => {
     const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'offline nodes');
     const region = selectRegion(word, snapshot, context);
     const isOwn = (item: string): boolean => item === region.name || region.nodes.includes(item);

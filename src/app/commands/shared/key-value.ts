@@ -1,5 +1,4 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { openCluster } from '../../../modes/open-cluster.ts';
 import {
   historyValues,
   ManualHistory,
@@ -26,12 +25,12 @@ import { formatPlace } from '../../../replication/token.ts';
 import { count } from '../../../lib/text.ts';
 import type { Context } from '../command.ts';
 import { describeHolders, holderFields, type HolderFields } from './holders.ts';
-import { opening } from './opening.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { nodeWords, regionWords } from './completes.ts';
 import { completing, text } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import type { Style } from '../style.ts';
+import { openClusterOf } from './with-cluster.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = completing(
@@ -72,7 +71,7 @@ export async function withUser<T>(
   const { as } = input;
   const asked = guaranteesIn(input);
   const showEpoch = showsEpoch(input);
-  const cluster = await openCluster(opening(context));
+  const cluster = await openClusterOf(context);
   const held = as === null ? null : await holdUser(as, cluster, context.timeoutMs);
   try {
     const { dir, spec } = cluster;

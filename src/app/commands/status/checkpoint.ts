@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { tryReading } from '../../../engines/replab/node-reader.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
@@ -10,7 +10,6 @@ import { formatPosition, samePosition } from '../../../replication/position.ts';
 import type { Checkpoint } from '../../../replication/store.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, several } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
@@ -38,7 +37,7 @@ export const checkpointCommand = defineCommand({
     { run: 'replab checkpoint n1 n2 --json', does: 'describe the files of two nodes' },
   ],
   run: (context, { args }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       requireBuiltInNodes(cluster, '`checkpoint`');
       requireTables(cluster, '`checkpoint`');
       const snapshot = await cluster.freshSnapshot();

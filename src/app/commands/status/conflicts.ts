@@ -1,4 +1,4 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
 import type { MeshSnapshot } from '../../../modes/multi-leader/servers/view.ts';
 import { listConflicts } from '../../../modes/multi-leader/client/list-conflicts.ts';
@@ -14,7 +14,6 @@ import { policyIn } from '../../../replication/multi-leader/settings.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { conflictPaints, describeWriter, describeWritten } from './conflict-words.ts';
-import { opening } from '../shared/opening.ts';
 import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../style.ts';
@@ -54,7 +53,7 @@ export const conflictsCommand = defineCommand({
     },
   ],
   run: (context, { args: { key }, options }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
       if (snapshot.engine !== builtInEngine)
         return showEngineConflicts(snapshot as Snapshot as MeshSnapshot, { key, ...options });

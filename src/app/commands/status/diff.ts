@@ -1,10 +1,9 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { diffShards } from '../../../cluster/client/diff-cluster.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { defineCommand } from '../command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
-import { opening } from '../shared/opening.ts';
 import { integerOr } from '../params.ts';
 
 export const diffCommand = defineCommand({
@@ -23,7 +22,7 @@ export const diffCommand = defineCommand({
   examples: [{ run: 'replab diff', does: 'show which keys differ, and why' }],
   run(context, { options: { limit } }) {
     const endMs = performance.now() + context.timeoutMs;
-    return withCluster(opening(context), async (cluster) => {
+    return withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const patience = { withinMs: endMs - performance.now(), signal: context.signal };
       const diffs = await diffShards(cluster, snapshot, patience);

@@ -1,13 +1,12 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { openCluster } from '../../../modes/open-cluster.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';
 import { eventLine, eventsLine, repeats } from '../shared/event-text.ts';
-import { opening } from '../shared/opening.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, flag, integerOr, text } from '../params.ts';
 import { pushed } from '../shared/streams.ts';
+import { openClusterOf } from '../shared/with-cluster.ts';
 
 export const eventsCommand = defineCommand({
   name: 'events',
@@ -34,7 +33,7 @@ export const eventsCommand = defineCommand({
   endless: ({ options }) => options.follow,
   async run(context, { options }) {
     const { after, follow } = options;
-    const cluster = await openCluster(opening(context));
+    const cluster = await openClusterOf(context);
     const wanted = await filterOf(context, cluster, options);
     const all = pushed<ClusterEvent>((push) =>
       cluster.request('events', { after, follow }, { onItem: push }).finally(() => cluster.close()),

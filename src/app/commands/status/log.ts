@@ -1,5 +1,4 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { openCluster } from '../../../modes/open-cluster.ts';
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
@@ -13,7 +12,6 @@ import { readLogFormat } from '../../../replication/log-kinds.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { type CommandResult, defineCommand, type Context } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, flag, integer, optional } from '../params.ts';
 import { checkedShard, shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
@@ -21,6 +19,7 @@ import { afterOption, type Cursor } from './log/cursor.ts';
 import { describeItems, listDiscarded } from './log/entry-items.ts';
 import { openServerLog } from './log/server-log.ts';
 import { sumUpLog } from './log/totals.ts';
+import { openClusterOf } from '../shared/with-cluster.ts';
 
 const shownAtFirst = 20;
 
@@ -82,7 +81,7 @@ export const logCommand = defineCommand({
   endless: ({ options }) => options.follow && !(options.cdc && options.limit !== null),
   async run(context, { args, options }): Promise<CommandResult> {
     checkOptions(options);
-    const cluster = await openCluster(opening(context));
+    const cluster = await openClusterOf(context);
     try {
       if (isOnRealEngine(cluster.spec)) return await readEngineLog(context, cluster, args.node, options);
       const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');

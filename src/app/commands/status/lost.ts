@@ -1,10 +1,9 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 import { flag, integer } from '../params.ts';
 import { isRestorable } from './lost/later-writes.ts';
 import { formatLost } from './lost/lost-text.ts';
@@ -37,7 +36,7 @@ export const lostCommand = defineCommand({
     { run: 'replab lost --restore', does: 'write the kept writes back' },
   ],
   run: (context, { options }) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       if (options.force && !options.restore) throw usageError('lost', '--force needs --restore.');
       // Help and completion load this command too, and should not have to load SQLite.
       const { findLostWrites } = await import('./lost/find-lost.ts');

@@ -1,9 +1,8 @@
-import { withCluster } from '../../../modes/open-cluster.ts';
+import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
 import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { explainDivergence } from './diff-text.ts';
-import { opening } from '../shared/opening.ts';
 import { statusText } from '../shared/status-text.ts';
 
 export const statusCommand = defineCommand({
@@ -23,7 +22,7 @@ export const statusCommand = defineCommand({
     { run: 'replab status --json', does: 'print all details as JSON' },
   ],
   run: (context) =>
-    withCluster(opening(context), async (cluster) => {
+    withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
       const { losses } = clientRules(snapshot);
       const { notes } = snapshot.health;

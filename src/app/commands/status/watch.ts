@@ -1,14 +1,13 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { openCluster } from '../../../modes/open-cluster.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
-import { opening } from '../shared/opening.ts';
 import { completing, span, flag, oneOf, text, UsageError } from '../params.ts';
 import { runSummary, runWords } from './find-run.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
 import { openReplay } from './watch-replay.ts';
+import { openClusterOf } from '../shared/with-cluster.ts';
 
 /** The views, in the order of their keys. */
 export const viewNames = ['overview', 'links', 'keys', 'events', 'map'] as const;
@@ -60,7 +59,7 @@ export const watchCommand = defineCommand({
     if (replay !== null) return openReplay(context, replay, at, { everyMs: every, ...options });
     if (at !== null)
       throw usageError('watch', '--at names a time of a recorded run, so it needs --replay RUN.');
-    const cluster = await openCluster(opening(context));
+    const cluster = await openClusterOf(context);
     return {
       kind: 'screen',
       cluster,

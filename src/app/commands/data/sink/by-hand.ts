@@ -1,4 +1,4 @@
-import { withCluster } from '../../../../modes/open-cluster.ts';
+import { withCluster } from '../../shared/with-cluster.ts';
 import {
   ownPrefix,
   parseDocument,
@@ -12,7 +12,6 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { paths } from '../../../../cluster/control/state-dir.ts';
 import { compareText } from '../../../../lib/text.ts';
 import type { Context, DocumentResult } from '../../command.ts';
-import { opening } from '../../shared/opening.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
 import { escapeControls } from '../../../../lib/controls.ts';
 
@@ -22,7 +21,7 @@ export function openTarget(context: Context, target: string, { creates = false }
     creates,
     withinMs: context.timeoutMs,
     ownFolder: () =>
-      withCluster(opening(context), (cluster) => Promise.resolve(paths.sinks(cluster.dir, cluster.life()))),
+      withCluster(context, (cluster) => Promise.resolve(paths.sinks(cluster.dir, cluster.life()))),
   });
 }
 

@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import { openCluster } from '../../../../modes/open-cluster.ts';
 import { requireBuiltInNodes } from '../../../../cluster/client/servers/drivers.ts';
 import { openNodeReader } from '../../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
@@ -16,11 +15,11 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
 import { positionView } from '../../../../replication/position-view.ts';
 import type { CommandResult, Context, StreamItem } from '../../command.ts';
-import { opening } from '../../shared/opening.ts';
 import { checkedShard } from '../../shared/shards.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
+import { openClusterOf } from '../../shared/with-cluster.ts';
 
 /** Without a terminal, each report is a line of its own. */
 const entriesPerProgress = 1000;
@@ -36,7 +35,7 @@ interface Asked {
 export async function copyChanges(context: Context, target: string, asked: Asked): Promise<CommandResult> {
   const { fencing, follow } = asked;
   const rule = await loadSinkRule(asked.rule);
-  const cluster = await openCluster(opening(context));
+  const cluster = await openClusterOf(context);
   let store: SinkStore | undefined;
   const close = (): void => {
     store?.close();

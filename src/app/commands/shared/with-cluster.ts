@@ -1,0 +1,32 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { explained } from '../../../modes/explain.ts';
+import { openCluster } from '../../../modes/open-cluster.ts';
+import type { Context } from '../command.ts';
+
+type Opener = Pick<Context, 'cluster' | 'root'> & Partial<Pick<Context, 'signal' | 'timeoutMs' | 'progress'>>;
+
+/** The caller closes the connection. `--timeout` limits the wait for a supervisor that does not answer. */
+export function openClusterOf({
+  cluster,
+  root,
+  signal,
+  timeoutMs,
+  progress,
+}: Opener): Promise<ClusterConnection> {
+  return openCluster({ name: cluster, root, signal, withinMs: timeoutMs, progress });
+}
+
+/** Opens the command's cluster while `use` runs. If `use` fails, the error gets the cause that the cluster shows. */
+export async function withCluster<T>(
+  context: Opener,
+  use: (cluster: ClusterConnection) => Promise<T>,
+): Promise<T> {
+  const cluster = await openClusterOf(context);
+  try {
+    return await use(cluster);
+  } catch (error) {
+    throw await explained(error, cluster);
+  } finally {
+    cluster.close();
+  }
+}
