@@ -39,6 +39,7 @@ try {
 async function story(cluster: ClusterConnection): Promise<readonly Line[]> {
   const snapshot = await cluster.freshSnapshot();
   const model = new ScreenModel({
+    kind: cluster.kind,
     snapshot,
     view: 'overview',
     ascii: false,

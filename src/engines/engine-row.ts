@@ -15,6 +15,7 @@ export interface EngineRow extends Engine {
 /** Makes a row for a database server, from its driver and its recipes. */
 export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngine {
   return {
+    namesSuspects: 'followers',
     ...engine,
     database: engine,
     sendsFrames: false,

@@ -1,5 +1,6 @@
 import { createRng, type Rng } from '../lib/rng.ts';
 import type { NodeId } from '../replication/node-id.ts';
+import type { FaultMisfits } from './on-engines.ts';
 
 export interface ChaosStep {
   readonly atMs: number;
@@ -17,7 +18,7 @@ interface EpisodeFacts {
   /** The option that ends a fault with its episode. */
   readonly until: string;
   readonly rng: Rng;
-  readonly isRealEngine: boolean;
+  readonly misfits: FaultMisfits;
 }
 
 /** The command at the start of an episode, and the one at its end if the fault does not end by itself. */
@@ -48,8 +49,8 @@ const ofNetwork: readonly Episode[] = [
     `partition ${pickSome(facts, facts.nodes.length - 1)}${facts.rng.pick(['', ' --reset'])} ${facts.until}`,
   ],
   ({ nodes: [a, b], until }) => [`cut ${a}:${b} ${until}`],
-  ({ nodes: [a, ...others], until, isRealEngine }) => [
-    `link ${a}:${others.join()} --both --loss 20%${isRealEngine ? '' : ' --duplicate 10% --reorder 20%'} ${until}`,
+  ({ nodes: [a, ...others], until, misfits }) => [
+    `link ${a}:${others.join()} --both --loss 20%${'link --reorder' in misfits ? '' : ' --duplicate 10% --reorder 20%'} ${until}`,
   ],
 ];
 
@@ -83,18 +84,18 @@ export interface ChaosRequest {
   /** At least two. */
   readonly nodes: readonly NodeId[];
   readonly operations: readonly string[];
-  /** The plan then has only the faults that work there (`on-engines.ts`). */
-  readonly isRealEngine?: boolean;
+  /** The faults that the engine lacks. The plan leaves them out, with the others of their episode or track. */
+  readonly misfits?: FaultMisfits;
 }
 
 /** The same request gives the same plan. No step loses a disk, because that would end most promises. */
 export function planChaos(request: ChaosRequest): readonly ChaosStep[] {
-  const { seed, profile, forMs, nodes, operations, isRealEngine = false } = request;
+  const { seed, profile, forMs, nodes, operations, misfits = {} } = request;
   const tracks = profiles[profile](
     operations.map((line): Episode => () => [line]),
   );
   const steps = tracks.flatMap((episodes, track) => {
-    if (isRealEngine && episodes === ofMachine) return [];
+    if ('skew' in misfits && episodes === ofMachine) return [];
     const rng = createRng(seed).fork(`track ${track}`);
     const drawMs = (low: number, high: number): number => Math.round(rng.between(low, high) / 100) * 100;
     const own: ChaosStep[] = [];
@@ -106,7 +107,7 @@ export function planChaos(request: ChaosRequest): readonly ChaosStep[] {
         nodes: order.map(({ node }) => node),
         until: `--for ${lastsMs}ms`,
         rng,
-        isRealEngine,
+        misfits,
       });
       own.push({ atMs, line: lines[0], track, isOptional: operations.includes(lines[0]) });
       atMs += lastsMs;

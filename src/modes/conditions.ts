@@ -1,8 +1,7 @@
 import { connectivityOf } from '../faults/connectivity.ts';
-import { builtInEngine } from '../model/spec.ts';
 import type { NodeView, Snapshot } from '../model/snapshot.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { EngineAndMode } from '../cluster/servers/kind.ts';
+import type { Engine } from '../cluster/servers/kind.ts';
 import { isDown } from '../cluster/client/cluster-view.ts';
 import {
   chosen,
@@ -14,7 +13,7 @@ import {
   type Missing,
 } from '../cluster/client/condition.ts';
 import { leaderlessConditions } from './leaderless/client/conditions.ts';
-import { clientRules } from '../cluster/client/client-rules.ts';
+import type { ClientKind } from '../cluster/client/client-rules.ts';
 import { leaderConditions } from './single-leader/client/conditions.ts';
 
 /** The conditions that `wait` knows. */
@@ -23,19 +22,19 @@ export const conditions = {
   running: { summary: 'every node runs and answers', create: running },
   converged: {
     summary: 'all nodes that are not down have the same data, and no messages are in flight between them',
-    create: () => inEveryShard(converged),
+    create: (_nodes, { engine }) => inEveryShard(() => converged(engine)),
   },
   suspects: {
     summary: 'every node that others cannot hear is suspected by them, and no other node is',
-    create: () => inEveryShard(() => suspects),
+    create: (_nodes, kind) => inEveryShard(() => (snapshot) => suspects(snapshot, kind)),
   },
   ...leaderlessConditions,
 } as const satisfies Record<string, ConditionRow>;
 
 export type ConditionName = keyof typeof conditions;
 
-export function conditionIn(cluster: EngineAndMode, name: ConditionName): Omit<ConditionRow, 'summary'> {
-  return clientRules(cluster).conditions?.[name] ?? conditions[name];
+export function conditionIn({ rules }: ClientKind, name: ConditionName): Omit<ConditionRow, 'summary'> {
+  return rules.conditions?.[name] ?? conditions[name];
 }
 
 function running(nodes: readonly NodeId[]): Condition {
@@ -52,10 +51,10 @@ function running(nodes: readonly NodeId[]): Condition {
  * Bytes in flight could still change the data. So the cluster does not count as converged while a link holds bytes
  * back, or before two checks in a row have shown the same.
  */
-function converged(): Condition {
+function converged(engine: Engine): Condition {
   let before: string | null = null;
   return (snapshot) => {
-    const missing = notEqual(snapshot);
+    const missing = notEqual(snapshot, engine);
     const now = missing === null ? snapshot.health.shards[0]!.fingerprint : null;
     const twice = now !== null && now === before;
     before = now;
@@ -63,11 +62,11 @@ function converged(): Condition {
   };
 }
 
-function notEqual(snapshot: Snapshot): Missing {
+function notEqual(snapshot: Snapshot, { sendsFrames }: Engine): Missing {
   const up = snapshot.nodes.filter((node) => !isDown(node));
   if (up.length === 0) return 'all nodes are down';
-  // The proxy cannot tell the heartbeats of a real engine from its data, and a slow link always has some in flight.
-  const links = snapshot.links.filter(({ state }) => snapshot.engine === builtInEngine || state === 'held');
+  // In a stream, the proxy cannot tell heartbeats from data, and a slow link always has some in flight.
+  const links = snapshot.links.filter(({ state }) => sendsFrames || state === 'held');
   const held = links
     .filter(({ from, to }) => isUp(up, from) && isUp(up, to))
     .flatMap(({ from, to, held: { forward, back } }) => [
@@ -94,12 +93,11 @@ function isUp(up: readonly NodeView[], place: string): boolean {
  * Checks only pairs with a node that takes writes. Such a node exchanges messages with all others, so a silence between
  * the two is noticed.
  */
-function suspects(snapshot: Snapshot): Missing {
+function suspects(snapshot: Snapshot, { engine, rules }: ClientKind): Missing {
   const { losesHeartbeats } = connectivityOf(snapshot);
   const { writers } = snapshot.health.shards[0]!;
-  const { regional } = clientRules(snapshot);
-  // The leader of a real engine does not say which followers it misses.
-  const watchesFollowers = snapshot.engine === builtInEngine;
+  const { regional } = rules;
+  const watchesFollowers = engine.namesSuspects === 'all';
   const isAsleep = (node: NodeView): boolean => isDown(node) || node.state === 'paused';
   const isSilent = (from: NodeView, to: NodeId): boolean => isAsleep(from) || losesHeartbeats(from.id, to);
   return firstMissing(

@@ -72,6 +72,8 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   readonly keepsOrder: boolean;
   /** True if the keys can be divided into shards, each with replicas of its own. */
   readonly hasShards: boolean;
+  /** The part of a cluster that has one leader. Null: no node follows another. */
+  readonly leaderPer: 'shard' | 'region' | null;
   /** The roles that a replica can have, each with its meaning. A selector such as `@leader` names them. */
   readonly roles: Readonly<Record<string, string>>;
   /**

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { chaosProfiles, planChaos } from '../../src/faults/chaos-plan.ts';
 import type { FaultKindName, FaultParams } from '../../src/faults/fault.ts';
 import { faultKinds, parseFault } from '../../src/faults/faults.ts';
-import { findEngineMisfit } from '../../src/faults/on-engines.ts';
+import { findEngineMisfit, engineMisfits } from '../../src/faults/on-engines.ts';
 
 test.for(chaosProfiles)('a %s plan depends only on its request, and ends all that it begins', (profile) => {
   const plans = new Set<string>();
@@ -23,13 +23,18 @@ test.for(chaosProfiles)('a %s plan depends only on its request, and ends all tha
 test('a plan for a real engine has only faults that work there', () => {
   const nodes = ['n1', 'n2', 'n3'];
   const listMisfits = (isRealEngine: boolean): readonly string[] =>
-    planChaos({ seed: 1, profile: 'rough', forMs: 600_000, nodes, operations: [], isRealEngine }).flatMap(
-      ({ line }) => {
-        const [kind, ...words] = line.replace(/ --for .*/, '').split(/[ =]/);
-        if (!Object.hasOwn(faultKinds, kind!)) return [];
-        return findEngineMisfit(parseFault(kind as FaultKindName, words, nodes) as FaultParams)?.name ?? [];
-      },
-    );
+    planChaos({
+      seed: 1,
+      profile: 'rough',
+      forMs: 600_000,
+      nodes,
+      operations: [],
+      misfits: isRealEngine ? engineMisfits : {},
+    }).flatMap(({ line }) => {
+      const [kind, ...words] = line.replace(/ --for .*/, '').split(/[ =]/);
+      if (!Object.hasOwn(faultKinds, kind!)) return [];
+      return findEngineMisfit(parseFault(kind as FaultKindName, words, nodes) as FaultParams)?.name ?? [];
+    });
   expect(new Set(listMisfits(false))).toEqual(new Set(['link --duplicate', 'skew', 'disk slow']));
   expect(listMisfits(true)).toEqual([]);
 });

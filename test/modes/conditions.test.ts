@@ -6,6 +6,7 @@ import type { NodeObservation } from '../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
 import { at, node, sample, silent, type ClusterSample } from '../cluster/client/sample.ts';
+import { kindOf } from '../support/kinds.ts';
 
 const nodeAt = (id: string, index: number): NodeObservation =>
   node(id, { replicas: [at(index, { role: id === 'n1' ? 'leader' : 'follower' })] });
@@ -94,13 +95,13 @@ describe('leader, no-leader, running', () => {
 
 describe('converged', () => {
   test('takes two equal rounds in a row', () => {
-    const condition = conditions.converged.create();
+    const condition = conditions.converged.create([], kindOf());
     expect(condition(sample())).toBe('the nodes were equal in one check, but not in two');
     expect(condition(sample())).toBeNull();
   });
 
   test('a round that moved on begins anew', () => {
-    const condition = conditions.converged.create();
+    const condition = conditions.converged.create([], kindOf());
     condition(sample());
     const moved = sample({ nodes: ['n1', 'n2', 'n3'].map((id) => nodeAt(id, 11)) });
     expect(condition(moved)).not.toBeNull();
@@ -108,7 +109,7 @@ describe('converged', () => {
   });
 
   test('another position is behind, another digest at the same one is divergence, bytes held back are neither', () => {
-    const condition = conditions.converged.create();
+    const condition = conditions.converged.create([], kindOf());
     expect(condition(withN3(nodeAt('n3', 9)))).toBe('n3 is at 1@n1/9, n1 at 1@n1/10');
     const digest = { ...at(10).digest, value: 43 };
     expect(condition(withN3(node('n3', { replicas: [at(10, { digest })] })))).toBe(
@@ -134,7 +135,7 @@ describe('converged', () => {
   });
 
   test('a mode that does not know whether nodes differ keeps it from being true', () => {
-    const condition = conditions.converged.create();
+    const condition = conditions.converged.create([], kindOf());
     const { health, ...known } = sample();
     const shards = health.shards.map((shard) => ({ ...shard, difference: null }));
     const unknown = { ...known, health: { ...health, shards } };
@@ -171,7 +172,7 @@ describe('waitFor', () => {
 test('suspects: nodes that are paused or cut off are suspected, and no others', () => {
   const judge = (n3: NodeObservation, suspects: readonly string[]): string | null => {
     const leader = node('n1', { replicas: [at(10, { role: 'leader', suspects })] });
-    return conditions.suspects.create()(sample({ nodes: [leader, nodeAt('n2', 10), n3] }));
+    return conditions.suspects.create([], kindOf())(sample({ nodes: [leader, nodeAt('n2', 10), n3] }));
   };
   const paused = node('n3', { ...silent, state: 'paused' });
   expect(judge(paused, [])).toBe('n1 does not suspect n3 yet');
@@ -195,7 +196,7 @@ describe('while only a node that is down has the newest epoch', () => {
     });
 
   test.for(['caught-up', 'leader', 'converged'] as const)('a deposed leader does not meet %s', (name) => {
-    expect(conditions[name].create([])(alone(node('n1')))).toBe(
+    expect(conditions[name].create([], kindOf())(alone(node('n1')))).toBe(
       'n1 leads the old epoch 1@n1, but n2 has reached 2@n2',
     );
   });
@@ -209,6 +210,6 @@ describe('while only a node that is down has the newest epoch', () => {
 
   test('followers have not converged', () => {
     const snapshot = alone(node('n1', { replicas: [at(10)] }));
-    expect(conditions.converged.create()(snapshot)).toContain('n1 has only the old epoch');
+    expect(conditions.converged.create([], kindOf())(snapshot)).toContain('n1 has only the old epoch');
   });
 });

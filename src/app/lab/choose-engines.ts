@@ -1,5 +1,5 @@
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
-import { findRealEngine } from '../../engines/engines.ts';
+import { findEngine } from '../../engines/engines.ts';
 import { requireInstallation } from '../../cluster/servers/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
 import { engineOfLab, type Lab } from './lab.ts';
@@ -36,7 +36,7 @@ export function spreadOverEngines(
 /** Throws `not-installed`, so that no lab runs before the user learns of a missing engine. */
 export async function requireLabEngines(labs: readonly Lab[]): Promise<void> {
   for (const name of new Set(labs.map(engineOfLab))) {
-    const engine = findRealEngine(name);
+    const engine = findEngine(name);
     if (engine !== null) await requireInstallation(engine, process.env);
   }
 }

@@ -1,4 +1,4 @@
-import { findModeOf } from '../../engines/engines.ts';
+import { requireKind } from '../../engines/engines.ts';
 import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { messageClasses } from '../../replication/message-class.ts';
@@ -31,7 +31,7 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
   const { recording, load, fromMs, toMs, check } = request;
   const { spec, histories, snapshots } = recording;
   const range = { fromMs, toMs };
-  const mode = findModeOf(spec)!.fields.page;
+  const mode = requireKind(spec).face.fields.page;
   const judged = new Map<number, JudgedHistory>();
   for (const [index, history] of histories.entries()) {
     if (load === null || history.name === load)

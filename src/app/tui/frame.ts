@@ -1,4 +1,3 @@
-import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import { screenColumnsOf } from '../commands/shared/replica-columns.ts';
 import { viewNames } from '../commands/status/watch.ts';
 import { count } from '../../lib/text.ts';
@@ -26,6 +25,7 @@ import type { Said } from './view-state.ts';
 import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
+import { listDatabase } from '../commands/shared/status-text.ts';
 
 export interface ScreenFrame {
   readonly lines: readonly Line[];
@@ -82,13 +82,12 @@ function banner(line: Line, columns: number, { glyphs }: Scene): Line {
 
 function about(scene: Scene, columns: number): Line {
   const { snapshot, nowMs, history, glyphs } = scene;
-  const options = findModeOf(snapshot)?.fields.briefOptions?.(snapshot.options) ?? [];
+  const options = scene.kind.face.fields.briefOptions?.(snapshot.options) ?? [];
   const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
   const isCounted = !('unit' in snapshot && snapshot.unit === 'byte');
-  const engine = findRealEngine(snapshot.engine);
   const facts = [
-    ...(engine === null ? [] : [engine.title]),
+    ...listDatabase(scene.kind.engine),
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
     ...(columns < 100 ? options.slice(0, 2) : options),
@@ -213,14 +212,14 @@ function footer(scene: Scene, columns: number): Line {
 }
 
 const nodeLines: View = (scene, { rows }) => {
-  const { state, glyphs, snapshot } = scene;
+  const { state, glyphs } = scene;
   const nodes = visibleNodes(scene);
   const selected = nodes.findIndex(({ id }) => id === state.selected);
   const shown = windowAround(nodes, rows, Math.max(0, selected));
   return body(
     shown.items.map((node): Line => {
       const mark: Span = node.id === state.selected ? ['bold', glyphs.selected] : ' ';
-      const last = screenColumnsOf(snapshot).filter(({ lasts }) => lasts);
+      const last = screenColumnsOf(scene.kind.face).filter(({ lasts }) => lasts);
       const facts = last.flatMap((column): readonly Span[] => ['  ', cellOf(column, node, scene)]);
       return [
         mark,

@@ -1,8 +1,8 @@
-import { hasOneWriter } from '../../cluster/client/client-rules.ts';
 import { viewNames, type ViewName } from '../commands/status/watch.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
+import type { ModeFace } from '../../replication/mode.ts';
 
 /** A key, or several keys with the same effect. The footer, the help and the handling of keys use these rows. */
 export interface Key {
@@ -254,8 +254,8 @@ export const keyBindings: readonly Key[] = [
 ];
 
 /** The keys that work in a cluster of this mode. */
-export function keysFor(mode: string): readonly Key[] {
-  return hasOneWriter(mode) ? keyBindings : keyBindings.filter(({ isForWriter }) => !isForWriter);
+export function keysFor({ leaderPer }: ModeFace): readonly Key[] {
+  return leaderPer === 'shard' ? keyBindings : keyBindings.filter(({ isForWriter }) => !isForWriter);
 }
 
 /** The keys that are always in the footer. */

@@ -14,8 +14,10 @@ import { paste, press } from './input.ts';
 import { paintLine, type Painter } from './line.ts';
 import type { DiffView, Scene, SeenCluster, Size } from './scene.ts';
 import { initialState, type KeyEffect, type Said, type ViewState } from './view-state.ts';
+import type { ClientKind } from '../../cluster/client/client-rules.ts';
 
 export interface ModelOptions {
+  readonly kind: ClientKind;
   readonly snapshot: Snapshot;
   readonly view: ViewName;
   readonly ascii: boolean;
@@ -182,10 +184,10 @@ export class ScreenModel {
   }
 
   scene(): Scene {
-    const { ascii, called } = this.#options;
+    const { kind, ascii, called } = this.#options;
     const glyphs = ascii ? asciiGlyphs : unicodeGlyphs;
     const small = isSmall(this.#size);
-    return { ...(this.#held ?? this.#seen), state: this.#state, glyphs, ascii, called, small };
+    return { ...(this.#held ?? this.#seen), kind, state: this.#state, glyphs, ascii, called, small };
   }
 
   /** The lines of the screen. Returns the same array as before if no line has changed. */

@@ -1,26 +1,17 @@
 import { wholeUnits } from '../../lib/duration.ts';
 import { isClientPlace } from '../../model/place.ts';
 import type { LinkView, NodeView } from '../../model/snapshot.ts';
-import { isReplaced, leads } from '../commands/shared/replica-state.ts';
+import { judgeState } from '../commands/shared/replica-state.ts';
 import { textOfCell, type ReplicaColumn } from '../commands/shared/replica-columns.ts';
 import type { Cell } from '../../replication/observer.ts';
 import type { Span } from './line.ts';
 import type { Scene } from './scene.ts';
 
 /** The role or state of a node as a sign and a word, because colour alone is not readable for everyone. */
-export function roleOf(node: NodeView, { snapshot, glyphs }: Scene): Span {
-  const { state, role, stopped, troubles, busyMs } = node;
-  if (state === 'killed' || state === 'stopped') return ['bad', `${glyphs.down} ${state}`];
-  if (state === 'paused') return ['caution', `${glyphs.paused} paused`];
-  if (state === 'starting') return ['caution', `${glyphs.busy} starting`];
-  if (state === 'unknown') return ['caution', `${glyphs.unknown} unknown`];
-  if (stopped !== null) return ['bad', `${glyphs.down} halted`];
-  if (node.probeError != null) return ['caution', `${glyphs.unknown} error`];
-  if (role === null) return ['caution', `${glyphs.unknown} silent ${wholeUnits(busyMs)}`];
-  if (leads(node, snapshot)) return ['good', `${glyphs.writer} ${role}`];
-  if (isReplaced(node, snapshot)) return ['bad', `${glyphs.writer} ${role} OLD`];
-  const [trouble] = troubles ?? [];
-  return trouble === undefined ? `${glyphs.replica} ${role}` : ['caution', `${glyphs.busy} ${trouble}`];
+export function roleOf(node: NodeView, { kind, snapshot, glyphs }: Scene): Span {
+  const { text, paint, sign, isReplaced } = judgeState(node, snapshot, kind.face, wholeUnits);
+  const words = `${glyphs[sign]} ${text}${isReplaced ? ' OLD' : ''}`;
+  return paint === null ? words : [paint, words];
 }
 
 /** A short text for a label: the first trouble of the node, or the number of writes that it lacks. */

@@ -17,6 +17,7 @@ export async function frameOnce(
   try {
     const snapshot = await cluster.freshSnapshot();
     const model = new ScreenModel({
+      kind: cluster.kind,
       snapshot,
       view: options.view as ViewName,
       ascii: options.ascii,

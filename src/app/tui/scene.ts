@@ -8,6 +8,7 @@ import type { ScreenHistory } from './history.ts';
 import type { TimelineMark } from './replay/timeline.ts';
 import type { PlaybackState } from './replay/playback.ts';
 import type { ViewState } from './view-state.ts';
+import type { ClientKind } from '../../cluster/client/client-rules.ts';
 
 export interface Size {
   readonly columns: number;
@@ -49,6 +50,7 @@ export interface ReplayView {
 
 /** The input of a frame. The same scene always gives the same frame. */
 export interface Scene extends SeenCluster {
+  readonly kind: ClientKind;
   readonly state: ViewState;
   readonly glyphs: Glyphs;
   readonly ascii: boolean;

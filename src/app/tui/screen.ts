@@ -19,6 +19,7 @@ export async function showScreen(screen: ScreenResult, io: ScreenIo): Promise<st
   try {
     const snapshot = await cluster.freshSnapshot();
     const model = new ScreenModel({
+      kind: cluster.kind,
       snapshot,
       view: options.view as ViewName,
       ascii: options.ascii,

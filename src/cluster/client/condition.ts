@@ -2,6 +2,7 @@ import { isDown } from './cluster-view.ts';
 import { eachShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { ClientKind } from './client-rules.ts';
 
 /** Null if a snapshot meets the condition. Otherwise a text for people that says what is missing. */
 export type Missing = string | null;
@@ -12,7 +13,7 @@ export type Condition = (snapshot: Snapshot) => Missing;
 export interface ConditionRow {
   readonly summary: string;
   /** `nodes`: the nodes that the user named; empty if the user named none. */
-  create(nodes: readonly NodeId[]): Condition;
+  create(nodes: readonly NodeId[], kind: ClientKind): Condition;
   /** The result for people, once the condition holds. The default is its name. */
   describe?(snapshot: Snapshot): string;
   /** If more time does not help: the command line that makes it true, or null if there is none. */

@@ -6,7 +6,6 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import { findRealEngine } from '../../engines/engines.ts';
 import { awaitWriter, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
@@ -248,8 +247,8 @@ class LinkedClient implements KeyValueClient {
 
   /** An error names the shard only if there are several. */
   #factsOf(shard: number): Facts {
-    const { name, spec } = this.#cluster;
-    const database = findRealEngine(spec.engine)?.title;
+    const { name, spec, kind } = this.#cluster;
+    const database = kind.engine.database?.title;
     if (database !== undefined) return { cluster: name, database };
     return spec.shards === 1 ? { cluster: name } : { cluster: name, shard };
   }

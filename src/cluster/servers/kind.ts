@@ -39,8 +39,8 @@ export interface Engine {
   readonly faultMisfits: FaultMisfits;
   /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
   readonly speaksResp?: true;
-  /** Its servers do not say which other servers they miss. */
-  readonly hidesSuspects?: true;
+  /** The nodes that say which other nodes they miss. */
+  readonly namesSuspects: 'all' | 'followers' | 'none';
 }
 
 export interface EngineMode {

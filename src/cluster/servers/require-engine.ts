@@ -1,18 +1,20 @@
 import type { ClusterSpec } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { readEnginePath } from './find-program.ts';
-import type { Installation, Database, EngineMode } from './kind.ts';
+import type { Installation, EngineMode, Engine } from './kind.ts';
 
-/** Throws `not-installed` if the machine lacks the engine. `last`: the server of a kept cluster, which may be in another project. */
+/** Throws `not-installed` if the machine lacks the database. `last`: the server of a kept cluster, which may be in another project. */
 export async function requireInstallation(
-  engine: Database,
+  { database }: Engine,
   env: NodeJS.ProcessEnv,
   last?: string,
-): Promise<Installation> {
-  const installation = (last === undefined ? null : await engine.find(env, last)) ?? (await engine.find(env));
+): Promise<Installation | undefined> {
+  if (database === null) return undefined;
+  const installation =
+    (last === undefined ? null : await database.find(env, last)) ?? (await database.find(env));
   if (installation !== null) return installation;
-  const facts = { program: engine.title, ...engine.packages };
-  throw new ReplabError('not-installed', { ...facts, database: engine.title, onlyIn: readEnginePath(env) });
+  const facts = { program: database.title, ...database.packages };
+  throw new ReplabError('not-installed', { ...facts, database: database.title, onlyIn: readEnginePath(env) });
 }
 
 /** Throws `unsupported` if the installed version cannot run this cluster. */

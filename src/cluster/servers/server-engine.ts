@@ -11,7 +11,10 @@ import type { Engine, Database, EngineMode } from './kind.ts';
  * needs a client library only on demand.
  */
 export interface ServerEngine
-  extends Database, Pick<Engine, 'name' | 'aliases' | 'warning' | 'speaksResp' | 'hidesSuspects'> {
+  extends
+    Database,
+    Pick<Engine, 'name' | 'aliases' | 'warning' | 'speaksResp'>,
+    Partial<Pick<Engine, 'namesSuspects'>> {
   /** The schemes of its URLs, without the colon. The first one is for the URLs that replab prints. */
   readonly schemes: readonly [string, ...string[]];
   /** Absent if `attach` cannot connect to this engine. */

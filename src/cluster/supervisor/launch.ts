@@ -14,7 +14,7 @@ import { entryFile } from '../control/entries.ts';
 import { lastWords } from '../servers/log-tail.ts';
 import type { FromSupervisor, ToSupervisor } from './launch-message.ts';
 import { refuseTooLowLimits } from './machine-limits.ts';
-import type { Installation, Database } from '../servers/kind.ts';
+import type { Installation, Engine } from '../servers/kind.ts';
 import { requireInstallation } from '../servers/require-engine.ts';
 import { buildSupervisorEnv } from './supervisor-env.ts';
 import type { Attachment } from '../control/attachment.ts';
@@ -27,8 +27,8 @@ export interface LaunchOptions {
   readonly name: string;
   /** Null: the specification of the kept data. */
   readonly spec: ClusterSpec | null;
-  /** The product that the engine needs on this machine. */
-  readonly database?: Database | null;
+  /** The engine whose programs the launch must find on this machine. */
+  readonly engine?: Engine;
   /** The servers of a cluster that runs elsewhere. */
   readonly attached?: Attachment;
   /** The cluster ends with this process, even if the process is killed. Data from before the start stay. */
@@ -127,11 +127,11 @@ function nodesOf(read: ReadRecord, { spec }: LaunchOptions): number {
 /** The search depends on the working directory, so the supervisor cannot make it. */
 async function findInstallation(
   read: ReadRecord,
-  { database = null }: LaunchOptions,
+  { engine }: LaunchOptions,
 ): Promise<Installation | undefined> {
   const kept = read.type === 'record' ? read.record : null;
-  if (database === null || kept?.attached !== undefined) return undefined;
-  return await requireInstallation(database, process.env, kept?.serverProgram);
+  if (engine === undefined || kept?.attached !== undefined) return undefined;
+  return await requireInstallation(engine, process.env, kept?.serverProgram);
 }
 
 function spawnSupervisor(dir: string): ChildProcess {

@@ -11,7 +11,7 @@ export const etcdEngine = defineServerEngine({
   schemes: ['http', 'https', 'etcd', 'etcds'],
   attaching: { loadUrlReader: async () => (await import('./url.ts')).readEtcdUrl },
   nameHost: nameSecretHost,
-  hidesSuspects: true,
+  namesSuspects: 'none',
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },

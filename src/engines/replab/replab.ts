@@ -9,6 +9,7 @@ export const replabEngine: EngineRow = {
   database: null,
   sendsFrames: true,
   faultMisfits: {},
+  namesSuspects: 'all',
   speaksResp: true,
   steering: 'replicas',
   loadHosting: async () => (await import('./hosting.ts')).replabHosting,

@@ -26,6 +26,7 @@ export const leaderless: Mode<LeaderlessStatus> = {
   },
   keepsOrder: false,
   hasShards: false,
+  leaderPer: null,
   roles: {
     replicas: 'every node that answers',
     replica: 'the same',

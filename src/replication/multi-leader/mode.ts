@@ -25,6 +25,7 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   },
   keepsOrder: true,
   hasShards: false,
+  leaderPer: 'region',
   roles: {
     leaders: 'the leader of each region',
     followers: 'every follower that answers',

@@ -34,6 +34,7 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   },
   keepsOrder: true,
   hasShards: true,
+  leaderPer: 'shard',
   presets: [
     {
       name: 'consensus',

@@ -10,6 +10,7 @@ import { noVersions, writeVersion, type KeyVersions } from '../../../src/replica
 import { diskOf, type NodeId } from '../../../src/replication/node-id.ts';
 import { observations, observed } from '../../cluster/supervisor/observed.ts';
 import { placeOn } from '../../replication/leaderless/placed.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 
@@ -61,7 +62,13 @@ describe('a cluster without a leader', () => {
   const model = (): ScreenModel => {
     const size = { columns: 80, rows: 24 };
     const shown = { view: 'overview', ascii: false, called: 'replab', painter: plainPainter } as const;
-    const screen = new ScreenModel({ snapshot: lacking(), ...shown, size, nowMs: 0 });
+    const screen = new ScreenModel({
+      kind: kindOf(lacking()),
+      snapshot: lacking(),
+      ...shown,
+      size,
+      nowMs: 0,
+    });
     screen.compared({ kind: 'read', diff });
     return screen;
   };

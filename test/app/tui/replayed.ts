@@ -6,6 +6,7 @@ import type { Recording } from '../../../src/cluster/recording/recording.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Operation } from '../../../src/verify/history/operation.ts';
 import { happened, healthy, twoLeaders, writing, type TellOptions } from './story.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 function makeOperation(id: number, over: Partial<Operation>): Operation {
   const place = { id, process: id, session: `u${id}`, start: id, end: id + 1, line: id, final: false };
@@ -48,7 +49,7 @@ export function recordStory(over: Partial<Recording> = {}): ReplayedRun {
     endMs: 75_000,
     ...over,
   } as Recording;
-  return prepareReplay(recording, 0, recording.endMs);
+  return prepareReplay(kindOf(recording.snapshots[0]), recording, 0, recording.endMs);
 }
 
 /** A replay that is paused at this time. */

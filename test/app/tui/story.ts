@@ -9,6 +9,7 @@ import { ScreenModel } from '../../../src/app/tui/model.ts';
 import type { DiffView, Size } from '../../../src/app/tui/scene.ts';
 import { at, node, sample, silent, type ClusterSample } from '../../cluster/client/sample.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 const killed = { ...silent, state: 'killed', pid: null } as const;
 
@@ -206,7 +207,16 @@ export function told(snapshots: readonly Snapshot[], options: TellOptions = {}):
     painter = plainPainter,
     called = 'replab',
   } = options;
-  const model = new ScreenModel({ snapshot: first!, view, ascii, called, size, painter, nowMs: first!.tMs });
+  const model = new ScreenModel({
+    kind: kindOf(first),
+    snapshot: first!,
+    view,
+    ascii,
+    called,
+    size,
+    painter,
+    nowMs: first!.tMs,
+  });
   for (const snapshot of rest) model.receive(snapshot, snapshot.tMs);
   model.add(happened);
   if (options.diff !== undefined) model.compared(options.diff);

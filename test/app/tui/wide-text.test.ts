@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { wordsWithin } from '../../../src/app/tui/lab/prose-words.ts';
-import { safe } from '../../../src/app/tui/line.ts';
+import { paragraph } from '../../../src/app/tui/lab/prose.ts';
+import { lineText, safe } from '../../../src/app/tui/line.ts';
 
 test('prose without blanks breaks by cells, and loses no character', () => {
-  expect(wordsWithin('名前の説明ですa', 7)).toEqual(['名前の', '説明で', 'すa']);
+  expect(paragraph('名前の説明ですa', 7, false).map(lineText)).toEqual(['名前の', '説明で', 'すa']);
 });
 
 test('a joined emoji stays whole, and a joiner between letters shows', () => {

@@ -8,6 +8,7 @@ import { statusText } from '../../../src/app/commands/shared/status-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { createChance } from '../../../src/lib/chance.ts';
 import { lagging as behind, ofSecond, sample, sharded, silent } from './sample.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 const chance = { chance: createChance(1) };
 /** No node leads the second shard. */
@@ -63,7 +64,7 @@ describe('selectors', () => {
 
 describe('wait', () => {
   const judge = (name: keyof typeof conditions, snapshot: Snapshot, nodes: readonly string[] = []) =>
-    conditions[name].create(nodes)(snapshot);
+    conditions[name].create(nodes, kindOf())(snapshot);
 
   test('caught-up: in every shard, each measured by its leader', () => {
     expect(judge('caught-up', sharded())).toBeNull();
@@ -86,7 +87,7 @@ describe('wait', () => {
   });
 
   test('converged: twice in a row, in every shard at once', () => {
-    const condition = conditions.converged.create();
+    const condition = conditions.converged.create([], kindOf());
     const digest = { ...ofSecond(20).digest, value: 43 };
     const moved = sharded({ n1: { digest }, n2: { digest }, n3: { digest } });
     expect(condition(sharded())).toContain('but not in two');
@@ -98,7 +99,7 @@ describe('wait', () => {
 
 describe('for people', () => {
   test('status: a line for each replica; the verdict says which shard', () => {
-    expect(`\n${statusText(sharded({ n3: behind }), plain)}\n`).toBe(`
+    expect(`\n${statusText(kindOf(), sharded({ n3: behind }), plain)}\n`).toBe(`
 t1: shard 1: n2 leads epoch 2@n2; n3 is 2 entries behind
 single-leader · 3 nodes · 2 shards · sync 1 · up 5s · event 12
 

@@ -1,10 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { engineNames, findRealEngine } from '../../../engines/engines.ts';
-import { builtInEngine } from '../../../model/spec.ts';
-import type { ServerEngine } from '../../../cluster/servers/server-engine.ts';
-import type { Installation } from '../../../cluster/servers/kind.ts';
+import { engineNames, findEngine } from '../../../engines/engines.ts';
+import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';
-import { engineMisfits } from '../../../faults/on-engines.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import type { ModeFace } from '../../../replication/mode.ts';
 import { findMode, replicationModes } from '../../../replication/modes.ts';
@@ -46,9 +43,7 @@ export const enginesCommand = defineCommand({
 });
 
 interface FoundEngine {
-  readonly name: string;
-  /** Null for the built-in engine. */
-  readonly real: ServerEngine | null;
+  readonly engine: Engine;
   readonly installation: Installation | null;
   readonly faces: readonly ModeFace[];
 }
@@ -60,21 +55,21 @@ function noSuchEngine(name: string): ReplabError {
 }
 
 async function examineEngine(name: string): Promise<FoundEngine> {
-  const real = findRealEngine(name);
-  if (real === null) return { name, real, installation: null, faces: replicationModes };
-  const faces = Object.values(real.modes).map(({ face }) => face);
-  return { name, real, installation: await real.find(process.env), faces };
+  const engine = findEngine(name)!;
+  const faces = Object.values(engine.modes).map(({ face }) => face);
+  return { engine, installation: (await engine.database?.find(process.env)) ?? null, faces };
 }
 
 function jsonOf(found: FoundEngine) {
-  const { name, real, installation, faces } = found;
+  const { engine, installation, faces } = found;
+  const { name, title, database, faultMisfits } = engine;
   return {
     name,
-    title: real?.title ?? builtInEngine,
+    title,
     installed: readVersion(found) !== null,
     version: readVersion(found),
     server: installation?.server ?? null,
-    install: real === null ? null : listInstallCommands(real),
+    install: database && listInstallCommands(database),
     modes: faces.map((face) => ({
       name: face.name,
       summary: face.summary,
@@ -86,16 +81,16 @@ function jsonOf(found: FoundEngine) {
     })),
     lacks: {
       modes: listMissingModes(faces),
-      faults: real === null ? [] : Object.entries(engineMisfits).map(([fault, { why }]) => ({ fault, why })),
+      faults: Object.entries(faultMisfits).map(([fault, { why }]) => ({ fault, why })),
     },
   };
 }
 
-function readVersion({ real, installation }: FoundEngine): string | null {
-  return real === null ? packageJson.version : (installation?.version ?? null);
+function readVersion({ engine, installation }: FoundEngine): string | null {
+  return engine.database === null ? packageJson.version : (installation?.version ?? null);
 }
 
-function listInstallCommands({ packages }: ServerEngine): {
+function listInstallCommands({ packages }: Database): {
   readonly debian: string;
   readonly macos: string;
 } {
@@ -119,20 +114,20 @@ function findLacks(face: ModeFace) {
 }
 
 /** Why the installed version cannot run the mode with its default settings; null if it can, or is not installed. */
-function findMisfit({ real, installation }: FoundEngine, face: ModeFace): string | null {
-  const mode = Object.values(real?.modes ?? {}).find((one) => one.face === face);
+function findMisfit({ engine, installation }: FoundEngine, face: ModeFace): string | null {
+  const mode = Object.values(engine.modes).find((one) => one.face === face);
   const defaults = Object.fromEntries(face.options.map(({ name, fallback }) => [name, fallback]));
   return installation === null ? null : (mode?.findMisfit?.(installation, defaults) ?? null);
 }
 
 function listEngines(all: readonly FoundEngine[], style: Style): string {
   const rows = all.map((found) => [
-    found.name,
+    found.engine.name,
     readVersion(found) ?? { text: describeAbsence(process.env), paint: 'caution' as const },
     found.faces.map(({ name }) => name).join(', '),
   ]);
-  const missing = all.flatMap(({ real, installation }) =>
-    real !== null && installation === null ? [adviseInstall(real, process.env)] : [],
+  const missing = all.flatMap(({ engine: { database }, installation }) =>
+    database !== null && installation === null ? [adviseInstall(database, process.env)] : [],
   );
   return [table(['ENGINE', 'VERSION', 'MODES'], rows, style), ...missing].join('\n');
 }
@@ -142,7 +137,7 @@ export function describeAbsence(env: NodeJS.ProcessEnv): string {
   return readEnginePath(env) === null ? 'not installed' : 'not in REPLAB_ENGINE_PATH';
 }
 
-export function adviseInstall(engine: ServerEngine, env: NodeJS.ProcessEnv): string {
+export function adviseInstall(engine: Database, env: NodeJS.ProcessEnv): string {
   const only = readEnginePath(env);
   const { debian, macos } = listInstallCommands(engine);
   const ways = `with \`${debian}\` on Debian and Ubuntu, or \`${macos}\` on macOS`;
@@ -151,18 +146,18 @@ export function adviseInstall(engine: ServerEngine, env: NodeJS.ProcessEnv): str
 }
 
 function describeEngine(found: FoundEngine, style: Style): string {
-  const { real, installation, faces } = found;
+  const { engine, installation, faces } = found;
   const modes = faces.map((face) => describeMode(face, findMisfit(found, face), style));
-  if (real === null)
+  if (engine.database === null)
     return ['The built-in engine needs no installation, and has every fault.', ...modes].join('\n\n');
   const head =
     installation === null
-      ? `${real.title} is ${describeAbsence(process.env)}. ${adviseInstall(real, process.env)}`
-      : `${real.title} ${installation.version} is installed: ${installation.server}`;
+      ? `${engine.title} is ${describeAbsence(process.env)}. ${adviseInstall(engine.database, process.env)}`
+      : `${engine.title} ${installation.version} is installed: ${installation.server}`;
   const limits = [
     style.bold('Not possible'),
     ...listMissingModes(faces).map((name) => `  --mode ${name}`),
-    ...Object.entries(engineMisfits).map(([fault, { why }]) => `  ${fault}: ${why}`),
+    ...Object.entries(engine.faultMisfits).map(([fault, { why }]) => `  ${fault}: ${why}`),
   ];
   return [head, ...modes, limits.join('\n')].join('\n\n');
 }

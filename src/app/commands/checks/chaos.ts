@@ -1,10 +1,10 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { clientRules } from '../../../cluster/client/client-rules.ts';
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { chaosProfiles, planChaos, type ChaosRequest } from '../../../faults/chaos-plan.ts';
 import { exactDuration } from '../../../lib/duration.ts';
-import { maxNodes, type ClusterSpec, builtInEngine } from '../../../model/spec.ts';
+import { maxNodes, builtInEngine } from '../../../model/spec.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';
@@ -12,6 +12,8 @@ import { defineCommand, type Context, type DocumentResult } from '../command.ts'
 import { fixed } from '../shared/completes.ts';
 import { withOwnCluster } from '../shared/own-cluster.ts';
 import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
+import { loadClientKind } from '../../../modes/modes.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 
 const modeNames = replicationModes.map(({ name }) => name);
 const exits = { valid: exitCodes.ok, violated: exitCodes.violated, unknown: exitCodes.inconclusive };
@@ -58,10 +60,10 @@ export const chaosCommand = defineCommand({
     const asked = { seed: context.chance.seed, profile, forMs };
     if (mode === null)
       return options.plan
-        ? withCluster(context, async ({ spec }) => showPlan(asked, spec))
+        ? withCluster(context, async ({ spec, kind }) => showPlan(asked, kind, spec.nodes))
         : runOn(context, asked);
     const nodes = Array.from({ length: options.nodes ?? 3 }, (_, i) => `n${i + 1}`);
-    if (options.plan) return showPlan(asked, { engine: builtInEngine, mode, nodes });
+    if (options.plan) return showPlan(asked, await loadClientKind({ engine: builtInEngine, mode }), nodes);
     return withOwnCluster(context, {
       prefix: 'chaos',
       options: { mode, nodes: String(nodes.length) },
@@ -71,29 +73,28 @@ export const chaosCommand = defineCommand({
   },
 });
 
-function makePlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>) {
-  const { mode, nodes } = spec;
+function makePlan(asked: Asked, { engine, face, rules }: ClientKind, nodes: readonly NodeId[]) {
   if (nodes.length < 2) throw usage('Faults of the network need a cluster of two nodes or more.');
   const steps = planChaos({
     ...asked,
     nodes,
-    operations: clientRules(spec).chaosCommands,
-    isRealEngine: spec.engine !== builtInEngine,
+    operations: rules.chaosCommands,
+    misfits: engine.faultMisfits,
   });
-  const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${mode}, ${nodes.length} nodes`;
+  const title = `chaos --seed ${asked.seed} --for ${exactDuration(asked.forMs)} --profile ${asked.profile}: ${face.name}, ${nodes.length} nodes`;
   return { steps, title, listing: [title, ...listSteps(steps)].join('\n') };
 }
 
-function showPlan(asked: Asked, spec: Pick<ClusterSpec, 'engine' | 'mode' | 'nodes'>): DocumentResult {
-  const { steps, listing } = makePlan(asked, spec);
-  const json = { schema: 'replab.chaos-plan/1', ...asked, mode: spec.mode, steps };
+function showPlan(asked: Asked, kind: ClientKind, nodes: readonly NodeId[]): DocumentResult {
+  const { steps, listing } = makePlan(asked, kind, nodes);
+  const json = { schema: 'replab.chaos-plan/1', ...asked, mode: kind.face.name, steps };
   return { kind: 'document', json, text: () => listing };
 }
 
 function runOn(context: Context, asked: Asked): Promise<DocumentResult> {
   return withCluster(context, async (cluster) => {
     const { name, spec } = cluster;
-    const { steps, title, listing } = makePlan(asked, spec);
+    const { steps, title, listing } = makePlan(asked, cluster.kind, spec.nodes);
     context.announce(listing);
     const run = await runChaos({ ...context, cluster: name }, cluster, steps, asked.forMs);
     const judged = judgeChaos(run);

@@ -49,8 +49,8 @@ export function stopLoad(context: Context, asked: string | null): Promise<Docume
     return {
       kind: 'document',
       json: { ...document, changed, event },
-      text: (style) => loadText(document, style),
-      next: afterLoad(cluster.name, document),
+      text: (style) => loadText(cluster.kind, document, style),
+      next: afterLoad(cluster, document),
     };
   });
 }

@@ -12,7 +12,6 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
-import { findModeOf } from '../../../engines/engines.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import type { Option } from '../command.ts';
@@ -146,8 +145,8 @@ function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
 }
 
 /** Throws `unsupported` if the mode lacks an operation that the workload is made of. */
-function refuseWorkload({ name, needs }: Workload, { name: cluster, spec }: ClusterConnection): void {
-  const { operations = needs, without = {} } = findModeOf(spec)?.accepted ?? {};
+function refuseWorkload({ name, needs }: Workload, { name: cluster, spec, kind }: ClusterConnection): void {
+  const { operations, without = {} } = kind.face.accepted;
   const missing = needs.find((one) => !operations.includes(one));
   if (missing === undefined) return;
   const possible = workloadNames.filter((one) => workloads[one].needs.every((op) => operations.includes(op)));

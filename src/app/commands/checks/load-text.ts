@@ -1,18 +1,19 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { readPlaces } from '../../../cluster/client/mode-rules.ts';
-import { clientRules } from '../../../cluster/client/client-rules.ts';
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
 import type { LoadReport, Side } from '../../../cluster/load/report.ts';
 import { count } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 import { listVisibility } from './visibility-text.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 const limitTexts = {
   history: 'the load ended because its history reached the size of --max-history',
   operations: 'the load ended because it reached the limit of a million operations',
 };
 
-export function loadText(report: LoadReport, style: Style): string {
+export function loadText({ rules }: ClientKind, report: LoadReport, style: Style): string {
   const { id, workload, plan, mode, tookMs, ok, refused, unknown, okPerS, readsAt, errors, thin } = report;
   const bad = [
     ...(refused > 0 ? [style.caution(`${refused} refused`)] : []),
@@ -23,7 +24,8 @@ export function loadText(report: LoadReport, style: Style): string {
     `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...bad].join(', ')}; ${Math.round(okPerS)}/s`,
     sideLine('reads', report.reads, at),
     sideLine('writes', report.writes, ''),
-    ...costLines(report),
+    // Without a log, a session asks more replicas instead. That shows in the latency of reads.
+    ...(rules.hasCommonLog ? costLines(report) : []),
     ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
     ...anomalyLines(report, style),
     ...stalenessLines(report, style),
@@ -39,9 +41,12 @@ export function loadText(report: LoadReport, style: Style): string {
 }
 
 /** Suggests commands to look at a load's results. */
-export function afterLoad(cluster: string, { id, engine, mode, lostWrites }: LoadReport): readonly string[] {
+export function afterLoad(
+  { name: cluster, kind }: ClusterConnection,
+  { id, lostWrites }: LoadReport,
+): readonly string[] {
   const check = `replab check -c ${cluster} ${id}`;
-  const { losses } = clientRules({ engine, mode });
+  const { losses } = kind.rules;
   return (lostWrites ?? 0) === 0 || losses === null ? [check] : [check, losses.list(cluster)];
 }
 
@@ -51,14 +56,8 @@ function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side,
 }
 
 /** The cost of the guarantees: waits, changes to another replica, and losses. */
-function costLines({
-  plan,
-  engine,
-  mode,
-  sessions: { waits, waitedMs, moves, losses },
-}: LoadReport): readonly string[] {
-  // Without a log, a session asks more replicas instead. That shows in the latency of reads.
-  if (plan.guarantee === '' || !clientRules({ engine, mode }).hasCommonLog) return [];
+function costLines({ plan, sessions: { waits, waitedMs, moves, losses } }: LoadReport): readonly string[] {
+  if (plan.guarantee === '') return [];
   const lost = losses === 0 ? '' : `, ${count(losses, 'loss')} reported`;
   return [
     `  ${plan.guarantee}: ${count(waits, 'wait')} (${formatDuration(waitedMs)} in total), ${count(moves, 'change')} to another replica${lost}`,

@@ -93,8 +93,8 @@ async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentRes
     return {
       kind: 'document',
       json: { ...document, event },
-      text: (style) => loadText(document, style),
-      next: afterLoad(cluster.name, document),
+      text: (style) => loadText(cluster.kind, document, style),
+      next: afterLoad(cluster, document),
     };
   });
 }

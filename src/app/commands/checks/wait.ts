@@ -1,23 +1,22 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
-import { clientRules } from '../../../cluster/client/client-rules.ts';
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
 import { nodeMissing, waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Facts } from '../../../cluster/control/message.ts';
-import { findRealEngine } from '../../../engines/engines.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { someOf } from '../../../lib/text.ts';
 import { ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { ClusterSpec } from '../../../model/spec.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
 import { fixed, nodeWords } from '../shared/completes.ts';
 import { completing, integerOr, notOneOf, required, several } from '../params.ts';
 import { checkedShard, shardOption } from '../shared/shards.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 export const waitCommand = defineCommand({
   name: 'wait',
@@ -52,12 +51,12 @@ export const waitCommand = defineCommand({
     withCluster(context, async (cluster) => {
       if (args.condition === 'converged' && cluster.attached !== undefined)
         throw refuseConverged(cluster.name);
-      if (args.condition === 'suspects') requireSuspects(cluster.spec);
+      if (args.condition === 'suspects') requireSuspects(cluster);
       const nodes =
         args.nodes.length === 0
           ? []
           : selectNodes(args.nodes, await cluster.freshSnapshot(), { chance: context.chance });
-      const condition = conditionIn(cluster.spec, args.condition).create(nodes);
+      const condition = conditionIn(cluster.kind, args.condition).create(nodes, cluster.kind);
       const seen = (snapshot: Snapshot): Snapshot =>
         options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
       const waited = await waitFor(
@@ -82,7 +81,7 @@ export const waitCommand = defineCommand({
           what: `Waiting for ${args.condition}`,
           within: formatDuration(context.timeoutMs),
           detail: missing,
-          ...(unmet === null ? {} : wayOut(args.condition, asked, snapshot, missing)),
+          ...(unmet === null ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
         });
       }
       return {
@@ -97,7 +96,7 @@ export const waitCommand = defineCommand({
           event: snapshot.events,
         },
         text: (style) =>
-          `${describeResult(args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
+          `${describeResult(cluster.kind, args.condition, seen(snapshot))} ${style.dim(`after ${formatDuration(waitedMs)}`)}${passedOver(args.condition, nodes, snapshot)}`,
       };
     }),
 });
@@ -110,18 +109,17 @@ function refuseConverged(cluster: string): ReplabError {
   });
 }
 
-function requireSuspects({ name, engine }: ClusterSpec): void {
-  const real = findRealEngine(engine);
-  if (real?.hidesSuspects !== true) return;
+function requireSuspects({ name, kind: { engine } }: ClusterConnection): void {
+  if (engine.namesSuspects !== 'none') return;
   throw new ReplabError('unsupported', {
     cluster: name,
-    detail: `A server of ${real.title} does not say which other servers it suspects`,
+    detail: `A server of ${engine.title} does not say which other servers it suspects`,
     advice: 'Wait for another condition. `replab help wait` lists them.',
   });
 }
 
-function describeResult(name: ConditionName, snapshot: Snapshot): string {
-  const condition = conditionIn(snapshot, name);
+function describeResult(kind: ClientKind, name: ConditionName, snapshot: Snapshot): string {
+  const condition = conditionIn(kind, name);
   return name === 'suspects' ? suspectsText(snapshot) : (condition.describe?.(snapshot) ?? name);
 }
 
@@ -145,6 +143,7 @@ function passedOver(condition: ConditionName, named: readonly NodeId[], { nodes 
 
 /** The suggestions in the error after a timeout. */
 function wayOut(
+  kind: ClientKind,
   name: ConditionName,
   asked: { readonly cluster: string; readonly node: NodeId | null; readonly shard: number | null },
   snapshot: Snapshot,
@@ -155,12 +154,12 @@ function wayOut(
     ({ kind, text }) => kind === 'outdated' && missing.includes(text),
   );
   if (bringBack !== undefined) return { remedy: bringBack };
-  const condition = conditionIn(snapshot, name);
+  const condition = conditionIn(kind, name);
   if (condition.remedy !== undefined) {
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
-  if (name === 'converged' && clientRules(snapshot).needsRepair?.(missing) === true)
+  if (name === 'converged' && kind.rules.needsRepair?.(missing) === true)
     return { remedy: `replab repair -c ${asked.cluster}` };
   const awaited = nodeMissing(missing, snapshot);
   const alternative =
@@ -168,7 +167,7 @@ function wayOut(
   if (alternative !== null) return { awaited, alternative };
   // With several writers, the cause is often not at the node that lacks something.
   const { next } =
-    clientRules(snapshot).regional === undefined
+    kind.rules.regional === undefined
       ? {}
       : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
   if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };

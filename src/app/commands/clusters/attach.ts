@@ -11,6 +11,7 @@ import { defineCommand, type Context } from '../command.ts';
 import { readText } from '../shared/input.ts';
 import { flag, several, text } from '../params.ts';
 import { statusText } from '../shared/status-text.ts';
+import { requireKind } from '../../../engines/engines.ts';
 
 const defaultName = 'c1';
 
@@ -83,7 +84,11 @@ export const attachCommand = defineCommand({
       kind: 'document',
       json: { schema: 'replab.attach/1', cluster: name, event, write: options.write, snapshot },
       text: (style) =>
-        [...absent.map((line) => style.caution(line)), named, statusText(snapshot, style)].join('\n'),
+        [
+          ...absent.map((line) => style.caution(line)),
+          named,
+          statusText(requireKind(spec), snapshot, style),
+        ].join('\n'),
       next: [
         `replab watch -c ${name}`,
         options.write ? `replab load -c ${name} register` : `replab diff -c ${name}`,

@@ -1,8 +1,8 @@
 import type { ClusterSummary } from '../../../cluster/control/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { engineNames, findModeOf, findRealEngine } from '../../../engines/engines.ts';
+import { engineNames, findEngine, requireKind } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
-import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
+import type { EngineAndMode, ClusterKind } from '../../../cluster/servers/kind.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { fixed } from '../shared/completes.ts';
@@ -26,7 +26,7 @@ function parseEngine(given: string): string {
 
 /** The error names the mode and the engine, because the user may have asked for others. */
 export function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
-  const database = findRealEngine(spec?.engine ?? builtInEngine)?.title;
+  const database = findEngine(spec?.engine ?? '')?.database?.title;
   return new ReplabError('cluster-exists', {
     cluster: name,
     mode: spec?.mode ?? null,
@@ -36,11 +36,11 @@ export function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolea
 }
 
 /** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
-export async function chooseEngineAndMode(
+export async function chooseKind(
   cluster: string,
   asked: Readonly<Record<keyof EngineAndMode, string | null>>,
   kept: EngineAndMode | null,
-): Promise<EngineAndMode> {
+): Promise<ClusterKind> {
   const chosen = {
     mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
     engine: asked.engine ?? kept?.engine ?? builtInEngine,
@@ -49,13 +49,13 @@ export async function chooseEngineAndMode(
     if (kept !== null && kept[field] !== chosen[field])
       throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
   }
-  const engine = findRealEngine(chosen.engine);
-  if (engine === null) return chosen;
-  if (findModeOf(chosen) === null) {
+  const engine = findEngine(chosen.engine);
+  if (engine !== null && !Object.hasOwn(engine.modes, chosen.mode)) {
     const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
     throw new ReplabError('usage', { command: 'up', message });
   }
+  const kind = requireKind(chosen);
   // For kept data, the launch also looks where the server was last time.
-  if (kept === null) await requireInstallation(engine, process.env);
-  return chosen;
+  if (kept === null) await requireInstallation(kind.engine, process.env);
+  return kind;
 }

@@ -10,8 +10,7 @@ import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { findModeOf, findRealEngine, requireKind } from '../../../engines/engines.ts';
-import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
@@ -28,7 +27,7 @@ import { statusText } from '../shared/status-text.ts';
 import { pushed } from '../shared/streams.ts';
 import type { Style } from '../style.ts';
 import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
-import { chooseEngineAndMode, engineOption, refuseRunning } from './engine-option.ts';
+import { chooseKind, engineOption, refuseRunning } from './engine-option.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -128,24 +127,24 @@ export const upCommand = defineCommand({
     const kept = read.type === 'record' ? read.record : null;
     // This check comes before the options are compared with those of the cluster, which do not matter if it is up.
     if (running !== undefined) throw refuseRunning(running, kept !== null && isRunByFirstRelease(kept));
-    const chosen = await chooseEngineAndMode(name, options, kept?.spec ?? null);
-    const preset = expandPreset(options.preset, chosen, 'up');
+    const kind = await chooseKind(name, options, kept?.spec ?? null);
+    const preset = expandPreset(options.preset, kind, 'up');
     const given = { ...preset, ...pickModeOptions(options) };
     const { nodes, durability, shards, regions, latency } = options;
     const asked = { nodes, durability, shards, regions, latency };
-    const spec = await specOf(context, { name, ...chosen }, kept, asked, given);
+    const spec = await specOf(context, { name, ...kind }, kept, asked, given);
     const started = await launchCluster({
       root: context.root,
       name,
       spec,
-      database: requireKind(chosen).engine.database,
+      engine: kind.engine,
       bound: options.foreground || context.bound,
       isRecorded: options.recording === 'on',
       signal: context.signal,
       onProgress: context.progress,
     });
     const snapshot = await withSettings(context, started, given);
-    const launched = { ...started, verified: await readVerifiedLinks(started.client, started.event) };
+    const launched = { ...started, kind, verified: await readVerifiedLinks(started.client, started.event) };
     if (options.foreground) return { kind: 'stream', items: foreground(context, launched, snapshot) };
     launched.client.close();
     const { id: last } = snapshot.nodes.findLast(({ stopped }) => stopped === null) ?? snapshot.nodes[0]!;
@@ -155,14 +154,14 @@ export const upCommand = defineCommand({
       text: (style) => upText(launched, snapshot, style),
       next: [
         `replab put -c ${name} x 1`,
-        `replab get -c ${name} x ${findModeOf(launched.spec)!.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
+        `replab get -c ${name} x ${kind.face.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
         `replab isolate -c ${name} ${last}`,
       ],
     };
   },
 });
 
-type Up = Launched & { readonly verified: VerifiedLinks | null };
+type Up = Launched & { readonly kind: ClusterKind; readonly verified: VerifiedLinks | null };
 
 interface Asked {
   readonly nodes: number | null;
@@ -180,25 +179,25 @@ type Texts = Readonly<Record<string, string>>;
  */
 async function specOf(
   context: Context,
-  { name, ...chosen }: EngineAndMode & { readonly name: string },
+  { name, engine, face: mode }: ClusterKind & { readonly name: string },
   kept: ClusterRecord | null,
   asked: Asked,
   given: Texts,
 ): Promise<ClusterSpec | null> {
-  const mode = findModeOf(chosen)!;
   const size = asked.nodes ?? kept?.spec.nodes.length ?? null;
   // After `node rm`, the names of kept nodes have gaps.
   const counted = size === null ? null : size === kept?.spec.nodes.length ? kept.spec.nodes : nodesUpTo(size);
   const dealt = asked.regions === null ? null : dealtBy(asked.regions, counted, defaultNodes);
   const nodes = counted ?? dealt?.nodes ?? nodesUpTo(defaultNodes);
   const options = kept === null ? given : renewKeptOptions(mode, kept.spec.options, given);
-  checkGivenOptions({ cluster: name, engine: chosen.engine, mode, nodes, kept: kept && options }, given);
+  checkGivenOptions({ cluster: name, engine: engine.name, mode, nodes, kept: kept && options }, given);
   if (options === kept?.spec.options && Object.values(asked).every((one) => one === null)) return null;
   const regions = await regionsFor(context, dealt, asked.latency, kept?.spec.regions);
   const durability = asked.durability ?? kept?.spec.durability ?? defaultDurability;
   return {
     name,
-    ...chosen,
+    mode: mode.name,
+    engine: engine.name,
     nodes,
     shards: asked.shards ?? kept?.spec.shards ?? defaultShards,
     options,
@@ -245,9 +244,9 @@ function jsonOf({ dir, kept, migrated, reaped, spec, event, verified }: Up, snap
   };
 }
 
-function upText({ kept, migrated, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
-  const warnings = findModeOf(snapshot)!.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
-  const { warning } = findRealEngine(snapshot.engine) ?? {};
+function upText({ kind, kept, migrated, reaped, verified }: Up, snapshot: Snapshot, style: Style): string {
+  const warnings = kind.face.listWarnings?.(snapshot.options, snapshot.nodes.length) ?? [];
+  const { warning } = kind.engine;
   const notes = [
     ...describeVerifiedLinks(verified, style),
     ...(warning === undefined ? [] : [style.caution(warning)]),
@@ -260,7 +259,7 @@ function upText({ kept, migrated, reaped, verified }: Up, snapshot: Snapshot, st
       ? [style.caution(`replab ended ${count(reaped, 'process')} that an old supervisor had left.`)]
       : []),
   ];
-  return [...notes, statusText(snapshot, style)].join('\n');
+  return [...notes, statusText(kind, snapshot, style)].join('\n');
 }
 
 /** Yields the status, then events until another command takes the cluster down or this command ends. */

@@ -1,6 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { clientRules, hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
@@ -23,14 +22,14 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       { onItem: ({ progress }) => context.progress(progress) },
     );
     const losses = await findLosses(cluster, snapshot);
-    const discards = clientRules(snapshot).losses !== null;
+    const discards = cluster.kind.rules.losses !== null;
     const risks = describeRisks(
       answer,
       discards,
       snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
     );
     const missing =
-      asked.force && hasOneWriter(snapshot.mode)
+      asked.force && cluster.kind.rules.writer !== null
         ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
         : null;
     const warnings =

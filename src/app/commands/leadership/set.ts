@@ -1,7 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { formatRegions, type Regions } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -51,7 +50,7 @@ export const setCommand = defineCommand({
         word.startsWith(presetPrefix) ? 'presets' : 'single',
       );
       const settings = {
-        ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, cluster.spec, 'set'),
+        ...expandPreset(presets.at(-1)?.slice(presetPrefix.length) ?? options.preset, cluster.kind, 'set'),
         ...Object.fromEntries(single.map((word) => parseSetting(word, mode.options, cluster))),
       };
       const { before, ...answer } = await cluster.request('set', { settings });
@@ -98,7 +97,7 @@ function refusePair([name = '', value, ...more]: readonly string[], known: reado
 function parseSetting(
   word: string,
   known: readonly OptionSpec[],
-  { name: cluster, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
+  { name: cluster, spec, kind }: ClusterConnection,
 ): readonly [string, string] {
   const { mode, nodes, regions, options } = spec;
   const split = word.indexOf('=');
@@ -129,17 +128,13 @@ function parseSetting(
   if (option.live && !isFixed) return [name, value];
   if (option.changesAtStart) throw new ReplabError('setting-fixed', { ...facts, keepsData: true });
   // The advice removes the data, so it must lead to a cluster that can start.
-  const detail = findModeOf(spec)!.findOptionsMistake({ [name]: value }, nodes, {});
+  const detail = kind.face.findOptionsMistake({ [name]: value }, nodes, {});
   if (detail === null) throw new ReplabError('setting-fixed', facts);
   const needed = known.find(
     (other) =>
       !other.live &&
       options[other.name] !== undefined &&
-      findModeOf(spec)!.findOptionsMistake(
-        { [other.name]: options[other.name]!, [name]: value },
-        nodes,
-        {},
-      ) === null,
+      kind.face.findOptionsMistake({ [other.name]: options[other.name]!, [name]: value }, nodes, {}) === null,
   );
   if (needed !== undefined)
     throw new ReplabError('setting-fixed', { ...facts, needed: `--${needed.name} ${options[needed.name]}` });

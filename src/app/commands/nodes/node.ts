@@ -1,7 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../modes/single-leader/client/join.ts';
@@ -99,7 +98,7 @@ async function add(
     onItem: ({ progress }) => context.progress(progress),
   });
   const { node, nodes, region, fault, event } = answer;
-  const { hasCommonLog } = clientRules(spec);
+  const { hasCommonLog } = cluster.kind.rules;
   const { moved } = waits
     ? await cluster.request('node-keys', { node }, { onItem: ({ progress }) => context.progress(progress) })
     : { moved: null };

@@ -1,7 +1,6 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
-import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
+import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -33,15 +32,18 @@ export function formatPreset({ settings }: ModePreset): string {
 }
 
 /** The settings of the mode's preset with this name; none without a name. */
-export function expandPreset(name: string | null, cluster: EngineAndMode, command: string): ModeOptions {
+export function expandPreset(
+  name: string | null,
+  { engine, face: mode }: ClusterKind,
+  command: string,
+): ModeOptions {
   if (name === null) return {};
-  const mode = findModeOf(cluster)!;
   const preset = mode.presets.find((one) => one.name === name);
   if (preset !== undefined) return preset.settings;
   const own = mode.presets.map((one) => one.name).join(', ') || 'none';
   const message =
-    cluster.engine === builtInEngine
+    engine.name === builtInEngine
       ? `The mode ${mode.name} has no preset ${JSON.stringify(name)}; it has ${own}.`
-      : `The engine ${cluster.engine} has no preset ${JSON.stringify(name)} in the mode ${mode.name}; it has ${own}. \`replab engines ${cluster.engine}\` lists its settings.`;
+      : `The engine ${engine.name} has no preset ${JSON.stringify(name)} in the mode ${mode.name}; it has ${own}. \`replab engines ${engine.name}\` lists its settings.`;
   throw new ReplabError('usage', { command, message });
 }

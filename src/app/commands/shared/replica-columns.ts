@@ -1,7 +1,6 @@
-import { findModeOf } from '../../../engines/engines.ts';
-import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { Cell, ShownReplica, ReplicaField, ScreenColumn } from '../../../replication/observer.ts';
+import type { ModeFace } from '../../../replication/mode.ts';
 
 export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaField, 'lasts'> {
   /** `?` while the node does not answer. */
@@ -9,28 +8,24 @@ export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaF
 }
 
 /** The columns that tables of a mode's replicas have. */
-export function columnsOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
-  return fieldsOf(cluster).flatMap(inTables);
+export function columnsOf({ fields }: ModeFace): readonly ReplicaColumn[] {
+  return fields.replica.flatMap(inTables);
 }
 
 /** The columns of the live screen. */
-export function screenColumnsOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
-  return fieldsOf(cluster).flatMap((field) => {
+export function screenColumnsOf({ fields }: ModeFace): readonly ReplicaColumn[] {
+  return fields.replica.flatMap((field) => {
     const { screen } = field;
     return screen === undefined ? inTables(field) : screen.map((column) => columnOf(field, column));
   });
 }
 
 /** All fields that can be shown for one replica. */
-export function shownReplicaOf(cluster: EngineAndMode): readonly ReplicaColumn[] {
-  return fieldsOf(cluster).flatMap((field) => {
+export function shownReplicaOf({ fields }: ModeFace): readonly ReplicaColumn[] {
+  return fields.replica.flatMap((field) => {
     const { cell, name, title = name } = field;
     return cell === undefined ? [] : [columnOf(field, { title: title.toLowerCase(), cell })];
   });
-}
-
-function fieldsOf(cluster: EngineAndMode): readonly ReplicaField[] {
-  return findModeOf(cluster)?.fields.replica ?? [];
 }
 
 function inTables(field: ReplicaField): readonly ReplicaColumn[] {

@@ -1,6 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../engines/engines.ts';
 import { levelForm, levelOf, levelsText, levelWords } from '../../../replication/levels.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { Accepted } from '../../../replication/accepted.ts';
@@ -47,12 +46,12 @@ export const replicaOptions = {
 /** Throws `unsupported` if one of these options was given, and the mode of the cluster does not have them. */
 export function refuseReplicaOptions(
   given: Readonly<Record<string, unknown>>,
-  { name: cluster, spec }: ClusterConnection,
+  { name: cluster, spec, kind }: ClusterConnection,
 ): void {
   const isLeftOut = (value: unknown): boolean => value === undefined || value === null || value === false;
   const option = Object.keys(given).find((name) => !isLeftOut(given[name]));
-  if (option === undefined || findModeOf(spec)?.accepted.parts.includes('level') === true) return;
-  const hasSync = findModeOf(spec)!.options.some(({ name }) => name === 'sync');
+  if (option === undefined || kind.face.accepted.parts.includes('level')) return;
+  const hasSync = kind.face.options.some(({ name }) => name === 'sync');
   const instead =
     option === 'w'
       ? `${hasSync ? 'the setting `sync`' : 'the mode'} says how many nodes a write waits for`

@@ -1,22 +1,36 @@
-import { hasOneWriter, clientRules } from '../../../cluster/client/client-rules.ts';
+import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import type { ModeFace } from '../../../replication/mode.ts';
 
-/**
- * True for the node that takes the writes and that other nodes follow. In a mode without a leader, it is false for all
- * nodes.
- */
-export function leads({ id }: NodeView, { engine, mode, health }: Snapshot): boolean {
-  return (
-    (hasOneWriter(mode) || clientRules({ engine, mode }).regional !== undefined) &&
-    health.shards[0]!.writers.includes(id)
-  );
+/** The role of a node that works normally, or else its problem. */
+export interface ShownState {
+  readonly text: string;
+  readonly paint: 'good' | 'caution' | 'bad' | null;
+  /** The glyph that screens put before the text. */
+  readonly sign: 'down' | 'paused' | 'busy' | 'unknown' | 'writer' | 'replica';
+  /** It still has the role of a leader, because it does not know yet that another node has taken over. */
+  readonly isReplaced?: true;
 }
 
-/**
- * True for a node that still has the role of a leader, because it does not know yet that another one has taken over.
- */
-export function isReplaced({ id, role }: NodeView, { mode, nodes, health }: Snapshot): boolean {
-  if (!hasOneWriter(mode)) return false;
-  const { writers } = health.shards[0]!;
-  return !writers.includes(id) && nodes.some((one) => writers.includes(one.id) && one.role === role);
+export function judgeState(
+  node: NodeView,
+  shard: Snapshot,
+  { leaderPer }: ModeFace,
+  formatMs: (ms: number) => string = formatDuration,
+): ShownState {
+  const { id, state, role, stopped, troubles, busyMs } = node;
+  if (state === 'killed' || state === 'stopped') return { text: state, paint: 'bad', sign: 'down' };
+  if (state !== 'running')
+    return { text: state, paint: 'caution', sign: state === 'starting' ? 'busy' : state };
+  if (stopped !== null) return { text: 'halted', paint: 'bad', sign: 'down' };
+  if (node.probeError != null) return { text: 'error', paint: 'caution', sign: 'unknown' };
+  if (role === null) return { text: `silent ${formatMs(busyMs)}`, paint: 'caution', sign: 'unknown' };
+  const { writers } = shard.health.shards[0]!;
+  if (leaderPer !== null && writers.includes(id)) return { text: role, paint: 'good', sign: 'writer' };
+  if (leaderPer === 'shard' && shard.nodes.some((one) => writers.includes(one.id) && one.role === role))
+    return { text: role, paint: 'bad', sign: 'writer', isReplaced: true };
+  const [trouble] = troubles ?? [];
+  return trouble === undefined
+    ? { text: role, paint: null, sign: 'replica' }
+    : { text: trouble, paint: 'caution', sign: 'busy' };
 }

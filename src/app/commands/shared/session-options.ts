@@ -10,7 +10,6 @@ import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { parseShards } from '../../../replication/token.ts';
 import { formatPosition } from '../../../replication/position.ts';
-import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { files, guaranteesToComplete, identityWords } from './completes.ts';
 import type { Context } from '../command.ts';
@@ -84,11 +83,11 @@ export function showsEpoch({ as, token, 'show-epoch': isAsked }: SessionWords): 
 export async function tokenIn(
   context: Context,
   word: string,
-  { name, spec, life }: ClusterConnection,
+  { name, spec, kind, life }: ClusterConnection,
 ): Promise<SessionToken> {
   const shards = parseShards(word);
   if (shards !== null) {
-    if (!clientRules(spec).hasCommonLog)
+    if (!kind.rules.hasCommonLog)
       throw badToken(word, `A position says nothing about the order of writes in the mode ${spec.mode}`);
     if (spec.shards > 1 && !word.includes('='))
       throw badToken(word, `The cluster has ${spec.shards} shards: add the shard, such as 1=${word}`);

@@ -1,4 +1,3 @@
-import { findModeOf, findRealEngine } from '../../../engines/engines.ts';
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { clientAt } from '../../../model/place.ts';
 import { eachShard, shardCount } from '../../../model/shard-view.ts';
@@ -7,21 +6,21 @@ import { fold } from '../../../lib/fold.ts';
 import { count } from '../../../lib/text.ts';
 import { faultTable } from './fault-text.ts';
 import { columnsOf } from './replica-columns.ts';
-import { isReplaced, leads } from './replica-state.ts';
+import { judgeState, type ShownState } from './replica-state.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from './table.ts';
-import { verdictLine } from './verdict.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import type { ClusterKind, Engine } from '../../../cluster/servers/kind.ts';
 
 /** The verdict, a line about the cluster, its nodes, and the faults in force. `?` means "not known". */
-export function statusText(snapshot: Snapshot, style: Style, columns = Infinity): string {
+export function statusText(kind: ClusterKind, snapshot: Snapshot, style: Style, columns = Infinity): string {
   const folded = (line: string): string => fold(escapeControls(line), columns).join('\n');
-  const about = [aboutLine(snapshot), ...distanceLine(snapshot), ...addressLine(snapshot)];
+  const about = [aboutLine(kind, snapshot), ...distanceLine(snapshot), ...addressLine(snapshot)];
   const parts = [
     [verdictLine(snapshot, style, columns), ...about.map((line) => style.dim(folded(line)))].join('\n'),
-    nodeTable(snapshot, style),
+    nodeTable(kind, snapshot, style),
   ];
-  const past = findModeOf(snapshot)?.fields.recount?.(snapshot) ?? [];
+  const past = kind.face.fields.recount?.(snapshot) ?? [];
   if (past.length > 0) parts.push(past.map(folded).join('\n'));
   const { notes } = snapshot.health;
   if (notes.length > 0) parts.push(notes.map((line) => style.caution(folded(line))).join('\n'));
@@ -45,21 +44,25 @@ function burdenLine({ id, clockErrorMs, waiting }: NodeView): readonly string[] 
   return words.length === 0 ? [] : [`${id}  ${words.join(', ')}`];
 }
 
-function aboutLine(snapshot: Snapshot): string {
+function aboutLine({ engine, face }: ClusterKind, snapshot: Snapshot): string {
   const { mode, nodes, options, tMs, divergence, events } = snapshot;
   const shards = shardCount(snapshot);
-  const engine = findRealEngine(snapshot.engine);
   return [
-    ...(engine === null ? [] : [engine.title]),
+    ...listDatabase(engine),
     mode,
     count(nodes.length, 'node'),
     ...(shards === 1 ? [] : [count(shards, 'shard')]),
-    ...(findModeOf(snapshot)?.fields.briefOptions?.(options) ?? []),
+    ...(face.fields.briefOptions?.(options) ?? []),
     `up ${upTime(tMs)}`,
     // The verdict already names the nodes that are behind.
     ...(divergence.state === 'behind' ? [] : [`contents ${divergence.state}`]),
     `event ${events}`,
   ].join(' · ');
+}
+
+/** The line about a cluster begins with its database, if it has one. */
+export function listDatabase({ database }: Engine): readonly string[] {
+  return database === null ? [] : [database.title];
 }
 
 /** `cluster address 127.0.0.1:41000`. Only `--json` has the addresses for clients in regions. */
@@ -92,21 +95,21 @@ function upTime(tMs: number): string {
   return formatDuration(Math.max(1, Math.round(tMs / 1000)) * 1000);
 }
 
-function nodeTable(snapshot: Snapshot, style: Style): string {
+function nodeTable({ face }: ClusterKind, snapshot: Snapshot, style: Style): string {
   const placed = snapshot.nodes.some(({ region }) => region !== null);
   const shards = eachShard(snapshot);
   const sharded = shards.length > 1;
   const replicas = snapshot.nodes.flatMap((_, i) =>
     shards.map((shard) => ({ shard, node: shard.nodes[i]! })),
   );
-  const columns = columnsOf(snapshot);
+  const columns = columnsOf(face);
   const optional = [...(placed ? ['REGION'] : []), ...(sharded ? ['SHARD'] : [])];
   const titles = ['NODE', ...optional, 'STATE', ...columns.map(({ title }) => title), 'KEYS', 'PORT'];
   const rows = replicas.map(({ shard, node }, i): TableCell[] => [
     { text: node.id, paint: 'bold' },
     ...(placed ? [node.region ?? '-'] : []),
     ...(sharded ? [String(i % shards.length)] : []),
-    stateCell(node, shard),
+    stateCell(judgeState(node, shard, face)),
     ...columns.map(({ cell }) => cell(node)),
     node.keys === null ? '?' : String(node.keys),
     portOf(node),
@@ -119,16 +122,13 @@ function portOf({ address }: NodeView): string {
   return address.client === null ? '-' : address.client.slice(address.client.lastIndexOf(':') + 1);
 }
 
-/** The role of a node that works normally, or else its problem. */
-function stateCell(node: NodeView, shard: Snapshot): TableCell {
-  const { state, role, stopped, troubles, busyMs } = node;
-  if (state !== 'running')
-    return { text: state, paint: state === 'killed' || state === 'stopped' ? 'bad' : 'caution' };
-  if (node.probeError != null) return { text: 'error', paint: 'caution' };
-  if (role === null) return { text: `silent ${formatDuration(busyMs)}`, paint: 'caution' };
-  if (stopped !== null) return { text: 'halted', paint: 'bad' };
-  if (leads(node, shard)) return { text: role, paint: 'good' };
-  if (isReplaced(node, shard)) return { text: role, paint: 'bad' };
-  const [trouble] = troubles ?? [];
-  return trouble === undefined ? role : { text: trouble, paint: 'caution' };
+function stateCell({ text, paint }: ShownState): TableCell {
+  return paint === null ? text : { text, paint };
+}
+
+/** The name of the cluster, and the supervisor's verdict about its health. */
+function verdictLine({ cluster, health }: Snapshot, style: Style, columns: number): string {
+  const indent = `${cluster}: `.length;
+  const lines = fold(escapeControls(health.summary), columns, indent).join('\n').trimStart();
+  return `${style.bold(cluster)}: ${style[health.level](lines)}`;
 }

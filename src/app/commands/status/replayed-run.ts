@@ -6,9 +6,11 @@ import type { Operation } from '../../../verify/history/operation.ts';
 import { printValue } from '../../../verify/history/value.ts';
 import { countBefore } from '../../../lib/sorted.ts';
 import { outcomeWords } from '../../report/operations.ts';
+import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 
 /** The part of a recording that `watch --replay` plays. All lists begin with the oldest, also before `fromMs`. */
 export interface ReplayedRun {
+  readonly kind: ClientKind;
   readonly fromMs: number;
   readonly toMs: number;
   /** There is at least one, and the first is not later than `fromMs`. */
@@ -29,7 +31,12 @@ export interface ReplayedOperation {
 }
 
 /** Throws a usage error if the recording has no snapshot in this time. */
-export function prepareReplay(recording: Recording, fromMs: number, toMs: number): ReplayedRun {
+export function prepareReplay(
+  kind: ClientKind,
+  recording: Recording,
+  fromMs: number,
+  toMs: number,
+): ReplayedRun {
   const { snapshots, events, histories } = recording;
   // A replay shows no messages, so it does not miss them.
   const gaps = recording.gaps.filter((gap) => !recording.messageGaps.includes(gap));
@@ -44,6 +51,7 @@ export function prepareReplay(recording: Recording, fromMs: number, toMs: number
     }),
   );
   return {
+    kind,
     fromMs: Math.max(fromMs, first.tMs),
     toMs,
     snapshots: sortByTime(snapshots),

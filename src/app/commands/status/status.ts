@@ -1,6 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
-import { clientRules } from '../../../cluster/client/client-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { explainDivergence } from './diff-text.ts';
 import { statusText } from '../shared/status-text.ts';
@@ -24,7 +23,7 @@ export const statusCommand = defineCommand({
   run: (context) =>
     withCluster(context, async (cluster) => {
       const snapshot = await cluster.freshSnapshot();
-      const { losses } = clientRules(snapshot);
+      const { losses } = cluster.kind.rules;
       const { notes } = snapshot.health;
       const listing = notes.length === 0 || losses === null ? [] : [losses.list(cluster.name)];
       const remedies = listRemedies(
@@ -35,7 +34,7 @@ export const statusCommand = defineCommand({
       return {
         kind: 'document',
         json: snapshot,
-        text: (style, columns) => statusText(snapshot, style, columns),
+        text: (style, columns) => statusText(cluster.kind, snapshot, style, columns),
         note: () => cause,
         next: [
           ...new Set([...remedies, ...listing, ...(cause === '' ? [] : [`replab diff -c ${cluster.name}`])]),

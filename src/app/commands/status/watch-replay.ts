@@ -4,20 +4,21 @@ import { countUntil, prepareReplay, type ReplayedRun } from './replayed-run.ts';
 import { findRun, openRun } from './find-run.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
+import { loadClientKind } from '../../../modes/modes.ts';
 
 /** Times are shown with two decimals, so a time that the user copies can be this far from the true one. */
 const roundingMs = 10;
 
 /** `atMs`: the value of `--at`. */
-export function openReplay(
+export async function openReplay(
   context: Context,
   given: string,
   atMs: number | null,
   options: ReplayResult['options'],
-): ReplayResult {
+): Promise<ReplayResult> {
   context.progress('reading the recording');
   const { recording, fromMs, toMs } = openRun(findRun(context, given));
-  const run = prepareReplay(recording, fromMs, toMs);
+  const run = prepareReplay(await loadClientKind(recording.spec), recording, fromMs, toMs);
   const startMs = atMs === null ? (options.once ? run.toMs : findStart(run)) : placeTime(run, atMs);
   return {
     kind: 'replay',

@@ -1,5 +1,5 @@
 import { columnsOf, textOfCell } from '../../commands/shared/replica-columns.ts';
-import { isReplaced, leads } from '../../commands/shared/replica-state.ts';
+import { judgeState } from '../../commands/shared/replica-state.ts';
 import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
 import { keptNames } from '../../lab/saved-names.ts';
 import { type Section, blocksOf } from '../../lab/lab.ts';
@@ -12,6 +12,7 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { count } from '../../../lib/text.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { withoutLabTitle } from '../../lab/lab-syntax.ts';
+import { requireKind } from '../../../engines/engines.ts';
 
 /** The text before the question, the question with its answers, and the hints. */
 export function predictPage(model: LabModel): readonly Line[] {
@@ -134,21 +135,21 @@ export function explainPage(model: LabModel): readonly Line[] {
 /** One line about a node: its role and its most important values. */
 function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
   const { id, state, role, keys, stopped } = node;
+  const { face } = requireKind(snapshot);
+  const shown = judgeState(node, snapshot, face);
   const sign: Span =
     state === 'paused'
       ? ['caution', glyphs.paused]
       : state !== 'running' || stopped !== null
         ? ['bad', glyphs.down]
-        : leads(node, snapshot)
-          ? ['bold', glyphs.writer]
-          : isReplaced(node, snapshot)
-            ? ['bad', glyphs.writer]
-            : glyphs.replica;
+        : shown.sign === 'writer'
+          ? [shown.isReplaced ? 'bad' : 'bold', glyphs.writer]
+          : glyphs.replica;
   const facts = [
     state === 'running' ? (stopped === null ? (role ?? '?') : 'halted') : state,
     ...(role === null
       ? []
-      : columnsOf(snapshot)
+      : columnsOf(face)
           .slice(0, 2)
           .map((field) => `${field.title.toLowerCase()} ${textOfCell(field.cell(node))}`)),
     // A cluster without any keys may have tables, and must not look empty.

@@ -24,7 +24,14 @@ export class Player {
     this.#playback = startPlayback(startMs, plays);
     const snapshot = this.#timeline.snapshotAt(startMs);
     const view = options.view as ViewName;
-    this.model = new ScreenModel({ ...screen, snapshot, view, ascii: options.ascii, nowMs: startMs });
+    this.model = new ScreenModel({
+      ...screen,
+      kind: run.kind,
+      snapshot,
+      view,
+      ascii: options.ascii,
+      nowMs: startMs,
+    });
     this.#show(this.#playback);
   }
 

@@ -1,8 +1,5 @@
-import type { EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { fold } from '../../../lib/fold.ts';
-import { hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
-import type { Glyphs } from '../glyphs.ts';
 import { keyGroups } from '../keys.ts';
 import { safe, type Line } from '../line.ts';
 import { findKeys } from '../replay/keys.ts';
@@ -21,9 +18,7 @@ export const helpView: View = (scene, { columns, rows }) => {
       .flatMap(({ keys: names, does }) => explained(names.map(keyLabel).join(' '), does, columns)),
     [],
   ]);
-  const titles = columnWords(scene.snapshot, scene.glyphs).flatMap(([title, means]) =>
-    explained(title, means, columns),
-  );
+  const titles = columnWords(scene).flatMap(([title, means]) => explained(title, means, columns));
   const page: readonly Line[] = [
     ...listGaps(scene, columns),
     ...lines,
@@ -40,15 +35,13 @@ function listGaps({ replay, ascii }: Scene, columns: number): readonly Line[] {
   return [[['bold', 'The recording is not complete']], ...lines.map((line): Line => [['caution', line]]), []];
 }
 
-function explainMarks({ replay, glyphs }: Scene, columns: number): readonly Line[] {
+function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonly Line[] {
   if (replay === undefined) return [];
   return [
     [['bold', 'The marks beside the position']],
     ...explained(glyphs.cut, 'a fault begins, or a node dies or freezes', columns),
     ...explained(glyphs.replica, 'a fault ends, or a frozen node continues', columns),
-    ...(hasOneWriter(replay.run.snapshots[0]!.mode)
-      ? explained(glyphs.writer, 'a node is promoted', columns)
-      : []),
+    ...(kind.face.leaderPer === 'shard' ? explained(glyphs.writer, 'a node is promoted', columns) : []),
     [],
   ];
 }
@@ -56,16 +49,16 @@ function explainMarks({ replay, glyphs }: Scene, columns: number): readonly Line
 const linkMeans =
   'the link to the node that takes the writes: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';
 
-function columnWords(
-  cluster: EngineAndMode,
-  { writer }: Glyphs,
-): readonly (readonly [title: string, means: string])[] {
+function columnWords({
+  kind: { face },
+  glyphs: { writer },
+}: Scene): readonly (readonly [title: string, means: string])[] {
   return [
-    ...(hasOneWriter(cluster.mode) ? [[writer, 'the node takes the writes'] as const] : []),
-    ...screenColumnsOf(cluster).flatMap(({ title, means }) =>
+    ...(face.leaderPer === 'shard' ? [[writer, 'the node takes the writes'] as const] : []),
+    ...screenColumnsOf(face).flatMap(({ title, means }) =>
       means === undefined ? [] : [[title.toLowerCase(), means] as const],
     ),
-    ...(hasOneWriter(cluster.mode) ? [['link', linkMeans] as const] : []),
+    ...(face.leaderPer === 'shard' ? [['link', linkMeans] as const] : []),
     ['waiting', 'operations that wait for other nodes'],
     ['?', 'not known, because the node does not answer'],
   ];

@@ -1,4 +1,3 @@
-import { clientRules } from '../../../cluster/client/client-rules.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { Canvas, centred } from '../canvas.ts';
 import { beside, type Line, type Paint, type Span } from '../line.ts';
@@ -76,7 +75,7 @@ function inParts(scene: Scene, { columns, rows }: Size): readonly Line[] {
 function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size): readonly Line[] {
   const { glyphs, snapshot } = scene;
   const { writers } = snapshot.health.shards[0]!;
-  const { regional } = clientRules(snapshot);
+  const { regional } = scene.kind.rules;
   const canvas = new Canvas(columns, rows);
   const labels = nodes.map((node) => labelOf(node, scene));
   const widest = Math.max(...labels.map(({ text }) => text.length));
@@ -139,8 +138,7 @@ function labelOf(node: NodeView, scene: Scene): { readonly text: string; readonl
   const sign = signOf(node, scene);
   const isSelected = node.id === scene.state.selected;
   const mark = isSelected ? scene.glyphs.selected : '';
-  const region =
-    node.region !== null && clientRules(scene.snapshot).regional !== undefined ? ` ${node.region}` : '';
+  const region = node.region !== null && scene.kind.rules.regional !== undefined ? ` ${node.region}` : '';
   const text = `${mark}[${typeof sign === 'string' ? sign : sign[1]} ${node.id}${region}${lateWord(node)}]`;
   return { text, paint: isSelected ? 'bold' : typeof sign === 'string' ? null : sign[0] };
 }

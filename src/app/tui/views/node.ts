@@ -4,7 +4,6 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Glyphs } from '../glyphs.ts';
 import { bucketMs } from '../history.ts';
 import { safe, type Line, type Span } from '../line.ts';
-import { hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { shownReplicaOf } from '../../commands/shared/replica-columns.ts';
 import { cellOf, roleOf, shortBytes, sinceUp, wireOf } from '../node-words.ts';
 import type { Scene } from '../scene.ts';
@@ -28,7 +27,7 @@ export const nodeView: View = (scene, { columns, rows }) => {
     ({ id, text }) => isNamedIn(text, node.id) || meets(snapshot, id, node.id),
   );
   const inForce = faultLines({ ...scene, snapshot: { ...snapshot, faults } }, columns);
-  const hasLag = hasOneWriter(snapshot.mode);
+  const hasLag = scene.kind.face.leaderPer === 'shard';
   const facts = fields(node, scene);
   const names = Math.max(12, ...facts.map(([name]) => name.length + 1));
   const lines: Line[] = [
@@ -66,7 +65,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
   const last = scene.history.seen.get(node.id);
   const seen =
     node.role === null && last !== undefined ? [['dim', `  last seen ${sinceUp(last.tMs)}`] as const] : [];
-  const facts = shownReplicaOf(scene.snapshot);
+  const facts = shownReplicaOf(scene.kind.face);
   return [
     [
       'node',
@@ -80,7 +79,7 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
       cellOf(fact, node, scene),
       ...(fact.lasts ? seen : []),
     ]),
-    ...(hasOneWriter(scene.snapshot.mode)
+    ...(scene.kind.face.leaderPer === 'shard'
       ? [['link', wireOf(node, scene), ['dim', '  to the node that takes the writes']] as const]
       : []),
     ['keys', plain(node.keys)],

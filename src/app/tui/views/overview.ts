@@ -1,7 +1,6 @@
 import type { NodeView } from '../../../model/snapshot.ts';
 import { bucketMs } from '../history.ts';
 import { beside, widthOfLine, type Line, type Span } from '../line.ts';
-import { hasOneWriter } from '../../../cluster/client/client-rules.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
 import { cellOf, roleOf, shortBytes, wireOf } from '../node-words.ts';
 import type { Scene, Size } from '../scene.ts';
@@ -56,7 +55,7 @@ function nodeTable(
     title: ' ',
     cell: ({ id }): Span => (id === state.selected ? ['bold', glyphs.selected] : ' '),
   };
-  const isWide = left >= 10 && hasOneWriter(scene.snapshot.mode);
+  const isWide = left >= 10 && scene.kind.face.leaderPer === 'shard';
   const lines = tableLines([mark, ...columns, ...(isWide ? [spark] : [])], shown, glyphs.more);
   return { lines, buckets: isWide ? buckets : 0 };
 }
@@ -85,7 +84,7 @@ function sparkTitle(seconds: number, peak: number, width: number): string {
  */
 function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): readonly Column<NodeView>[] {
   const text = (value: number | null): Span => (value === null ? ['dim', '?'] : String(value));
-  const ofMode = screenColumnsOf(scene.snapshot).map((column) => ({
+  const ofMode = screenColumnsOf(scene.kind.face).map((column) => ({
     ...column,
     title: column.title.toLowerCase(),
     cell: (node: NodeView) => cellOf(column, node, scene),
@@ -102,7 +101,7 @@ function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): re
       ? [{ title: 'writer of', cell: (node: NodeView): Span => shardsWrittenAt(node, scene) }]
       : []),
     ...(isPlaced ? [{ title: 'region', cell: ({ region }: NodeView): Span => region ?? ['dim', '-'] }] : []),
-    ...(hasOneWriter(scene.snapshot.mode)
+    ...(scene.kind.face.leaderPer === 'shard'
       ? [{ title: 'link', cell: (node: NodeView): Span => wireOf(node, scene) }]
       : []),
     ...ofMode.filter(({ isExtra }) => isExtra),

@@ -22,8 +22,8 @@ export type ReadPolicy =
 /** The policies in the form that people type. */
 export const policyWords = ['leader', 'follower', 'any', 'nearest', 'sticky', 'leader-for:1m'] as const;
 
-export function policyWordsIn({ roles }: ModeFace): readonly string[] {
-  return policyWords.filter((word) => 'leader' in roles || !needsLeader(parseReadPolicy(word)));
+export function policyWordsIn({ leaderPer }: ModeFace): readonly string[] {
+  return policyWords.filter((word) => leaderPer === 'shard' || !needsLeader(parseReadPolicy(word)));
 }
 
 export function parseReadPolicy(text: string): ReadPolicy {

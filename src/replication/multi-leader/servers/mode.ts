@@ -27,6 +27,7 @@ export function defineMeshEngineMode(facts: MeshEngineFacts): ModeFace<MeshStatu
     accepted: { ...multiLeader.accepted, operations: facts.operations, parts: ['local'] },
     keepsOrder: true,
     hasShards: false,
+    leaderPer: 'region',
     roles: { leaders: 'every node that answers', minority: minority!, majority: majority! },
     readRoles: {},
     fields: listMeshFields(facts.unit),

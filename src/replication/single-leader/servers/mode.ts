@@ -32,6 +32,7 @@ export function defineLeaderEngineMode(facts: LeaderEngineFacts): ModeFace {
     accepted: { operations, parts: ['after', 'waitMs', 'local'] },
     keepsOrder: true,
     hasShards: false,
+    leaderPer: 'shard',
     fields: createServerFields(unit, facts.options),
     findOptionsMistake: () => null,
     observe: (cluster) => new ServerObserver(cluster, { unit, electsSafely }),

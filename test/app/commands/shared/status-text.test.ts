@@ -12,6 +12,7 @@ import {
   type NodeSample,
 } from '../../../cluster/client/sample.ts';
 import { epochOf, statusOf } from '../../../replication/single-leader/statuses.ts';
+import { kindOf } from '../../../support/kinds.ts';
 
 const withN3 = (over: NodeSample, rest: ClusterSample = {}): Snapshot =>
   sample({ nodes: [node('n1'), node('n2'), node('n3', over)], ...rest });
@@ -33,7 +34,7 @@ test('status of a cluster in regions: where each node stands, and how far apart 
       way('client@ap', 'n2', 108),
     ],
   });
-  const lines = statusText(apart, plain).split('\n');
+  const lines = statusText(kindOf(), apart, plain).split('\n');
   expect(lines[2]).toBe('round trips: eu-us 80ms, eu-ap 238ms, us-ap 216ms');
   expect(lines.slice(4).map((line) => line.slice(0, 30))).toEqual([
     'NODE  REGION  STATE     EPOCH ',
@@ -59,7 +60,7 @@ test('status of a cluster with a follower that is cut off', () => {
       ],
     },
   );
-  expect(`\n${statusText(cut, plain)}\n`).toBe(
+  expect(`\n${statusText(kindOf(), cut, plain)}\n`).toBe(
     `
 t1: n1 leads epoch 1@n1; cut into {n1 n2}, {n3}; n3 is 4 entries behind
 single-leader · 3 nodes · sync 1 · up 5s · event 12
@@ -76,14 +77,14 @@ f1     isolate n3  2.4s  44 messages, 4 with data
 });
 
 test('a long first line breaks between words on a narrow terminal', () => {
-  const text = statusText(n3Says(at(6)), plain, 40);
+  const text = statusText(kindOf(), n3Says(at(6)), plain, 40);
   expect(text.split('\n').slice(0, 2)).toEqual(['t1: n1 leads epoch 1@n1; n3 is 4 entries', '    behind']);
 });
 
 test('what is not known is ?, never 0', () => {
-  const text = statusText(withN3({ ...silent, state: 'killed', pid: null }), plain);
+  const text = statusText(kindOf(), withN3({ ...silent, state: 'killed', pid: null }), plain);
   expect(text).toContain('n3    killed    ?      ?         ?        ?          ?  41001');
-  expect(statusText({ ...sample(), options: { sync: null } }, plain)).toContain(' · sync ? · ');
+  expect(statusText(kindOf(), { ...sample(), options: { sync: null } }, plain)).toContain(' · sync ? · ');
 });
 
 test('a mark of colour does not move a column', () => {
@@ -94,14 +95,14 @@ test('a mark of colour does not move a column', () => {
     dim: (t) => t,
     bold: (t) => t,
   };
-  const bare = statusText(sample(), marked).replaceAll(/[<>]/g, '');
-  expect(bare).toBe(statusText(sample(), plain));
+  const bare = statusText(kindOf(), sample(), marked).replaceAll(/[<>]/g, '');
+  expect(bare).toBe(statusText(kindOf(), sample(), plain));
 });
 
 describe('the verdict', () => {
   test('is the judgement of the supervisor, painted as bad as it is', () => {
     const style: Style = { ...plain, caution: (text) => `<${text}>`, bad: (text) => `!${text}!` };
-    const verdict = (snapshot: Snapshot): string => statusText(snapshot, style).split('\n')[0]!;
+    const verdict = (snapshot: Snapshot): string => statusText(kindOf(), snapshot, style).split('\n')[0]!;
     expect(verdict(sample())).toBe('t1: n1 leads epoch 1@n1, all followers are up to date');
     expect(verdict(n3Says(at(9)))).toBe('t1: <n1 leads epoch 1@n1; n3 is 1 entry behind>');
     expect(verdict(sample({ nodes: [node('n2')] }))).toBe('t1: !no leader: writes are refused!');
@@ -111,7 +112,7 @@ describe('the verdict', () => {
     const nodes = Array.from({ length: 9 }, (_, i) =>
       node(`n${i + 1}`, i === 0 ? {} : { replicas: [at(10 - i)] }),
     );
-    expect(statusText(sample({ nodes }), plain)).toContain(
+    expect(statusText(kindOf(), sample({ nodes }), plain)).toContain(
       't1: n1 leads epoch 1@n1; n9 is 8 entries behind; n8 is 7 entries behind; n7 is 6 entries behind; n6 is 5 entries behind; 4 more nodes have problems\n',
     );
   });
@@ -119,7 +120,7 @@ describe('the verdict', () => {
 
 test('a leader that another one has replaced is still called a leader', () => {
   const newer = statusOf([[epochOf(2, 'n3'), 12]], { role: 'leader' });
-  const text = statusText(n3Says(newer), plain);
+  const text = statusText(kindOf(), n3Says(newer), plain);
   expect(text).toMatch(/^n1 +leader +1@n1 .* forked /m);
   expect(text).toMatch(/^n3 +leader +2@n3 .* - /m);
 });
@@ -133,7 +134,7 @@ test('what is known of lost writes stands below the table', () => {
     { role: 'leader' },
   );
   const nodes = [node('n1', { replicas: [at(10)] }), node('n2', { replicas: [fork] })];
-  expect(statusText(sample({ nodes }), plain)).toMatch(
+  expect(statusText(kindOf(), sample({ nodes }), plain)).toMatch(
     /\nn2 .*\n\nn1 has 4 entries that n2 lacks, and will discard them when it follows n2$/,
   );
 });

@@ -1,23 +1,22 @@
-import { realEngines } from '../../../../engines/engines.ts';
+import { engines } from '../../../../engines/engines.ts';
 import { adviseInstall, describeAbsence } from '../engines.ts';
 import type { Check, MachineFinding } from './check.ts';
 
 export const enginesCheck: Check = {
   title: 'Engines',
   async look({ env }) {
-    const real = realEngines.map(async (engine): Promise<MachineFinding> => {
-      const found = await engine.find(env);
+    const findings = engines.map(async ({ name, database }): Promise<MachineFinding> => {
+      if (database === null)
+        return { level: 'ok', what: `The built-in engine, ${name}, needs nothing else.` };
+      const found = await database.find(env);
       return found === null
         ? {
             level: 'note',
-            what: `${engine.name} is ${describeAbsence(env)}.`,
-            fix: adviseInstall(engine, env),
+            what: `${name} is ${describeAbsence(env)}.`,
+            fix: adviseInstall(database, env),
           }
-        : { level: 'ok', what: `${engine.name} ${found.version} is installed: ${found.server}.` };
+        : { level: 'ok', what: `${name} ${found.version} is installed: ${found.server}.` };
     });
-    return [
-      { level: 'ok', what: 'The built-in engine, replab, needs nothing else.' },
-      ...(await Promise.all(real)),
-    ];
+    return await Promise.all(findings);
   },
 };

@@ -1,10 +1,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { clientRules } from '../../../../cluster/client/client-rules.ts';
 import { describeError, ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import { findModeOf } from '../../../../engines/engines.ts';
 import type { ChaosStep } from '../../../../faults/chaos-plan.ts';
-import type { ClusterSpec } from '../../../../model/spec.ts';
 import { workloadNames, workloads } from '../../../../verify/workloads/workloads.ts';
 import type { CheckReport } from '../../../../verify/checkers/check-report.ts';
 import { checkCommand } from '../check.ts';
@@ -48,7 +45,7 @@ export async function runChaos(
   let steps: readonly RanStep[];
   let notRecovered: string | null;
   try {
-    for (const workload of chooseWorkloads(cluster.spec)) {
+    for (const workload of chooseWorkloads(cluster)) {
       context.progress(`starting the load ${workload}`);
       // The load ends by itself if this process is killed.
       const options = {
@@ -67,7 +64,7 @@ export async function runChaos(
     } finally {
       await healAll(cluster, signal);
     }
-    notRecovered = await awaitRecovery(context, cluster.spec);
+    notRecovered = await awaitRecovery(context, cluster);
   } finally {
     context.progress('ending the loads');
     await Promise.all(started.map(({ id }) => cluster.request('load-stop', { id }, { signal })));
@@ -88,9 +85,9 @@ export async function runChaos(
 }
 
 /** Each workload lets other checkers apply. */
-function chooseWorkloads(spec: ClusterSpec): readonly string[] {
+function chooseWorkloads({ spec, kind }: ClusterConnection): readonly string[] {
   const { shards } = spec;
-  const { operations } = findModeOf(spec)!.accepted;
+  const { operations } = kind.face.accepted;
   return workloadNames.filter((name) =>
     workloads[name].needs.every((op) => operations.includes(op) && (op !== 'scan' || shards === 1)),
   );
@@ -140,9 +137,9 @@ async function healAll(cluster: ClusterConnection, signal: AbortSignal): Promise
     await cluster.request('node', { action, nodes: nodes.map(({ id }) => id) }, { signal });
 }
 
-async function awaitRecovery(context: Context, spec: ClusterSpec): Promise<string | null> {
+async function awaitRecovery(context: Context, { kind }: ClusterConnection): Promise<string | null> {
   try {
-    for (const condition of ['running', clientRules(spec).back])
+    for (const condition of ['running', kind.rules.back])
       await callCommand(waitCommand, { ...context, timeoutMs: recoveryMs }, [condition]);
     return null;
   } catch (error) {
