@@ -15,7 +15,7 @@ import type { LostView } from '../../../replication/single-leader/observer/view.
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, nodeWords, regionWords, type Completes } from '../shared/completes.ts';
 import { completing, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
-import { isRestorable } from '../status/lost/later-writes.ts';
+import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { tabulateLost } from '../status/lost/lost-text.ts';
 
 const actions = ['add', 'rm'];
@@ -210,7 +210,7 @@ async function findKeptOnlyBy(
   context: Context,
 ): Promise<readonly LostChange[]> {
   if (lost === undefined || (lost.acknowledged ?? 0) + (lost.perhaps ?? 0) === 0) return [];
-  const { findLostWrites } = await import('../status/lost/find-lost.ts');
+  const { findLostWrites } = await import('../../../modes/single-leader/lost/find-lost.ts');
   const { writes } = await findLostWrites(cluster, (line) => context.progress(line));
   return writes.filter((write) => isRestorable(write) && write.nodes.join() === node);
 }

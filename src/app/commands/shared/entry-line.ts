@@ -14,7 +14,7 @@ import type { KeyWriteOp } from '../../../replication/request.ts';
 import { describeConfig } from '../../../replication/single-leader/observer/wording.ts';
 import { quoted } from './quoted.ts';
 import type { Style } from '../style.ts';
-import { readKeyWrites, type KeyWrite } from '../status/log/key-writes.ts';
+import { readKeyWrites, type KeyWrite } from '../../../modes/single-leader/client/key-writes.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 /** An entry has one line, so longer lists and texts are shortened. `--json` shows everything. */

@@ -18,7 +18,7 @@ import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from '../shared/table.ts';
-import { showEngineConflicts } from './engine-conflicts.ts';
+import { showEngineConflicts } from '../../../modes/multi-leader/servers/conflicts.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));

@@ -3,7 +3,7 @@ import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/ser
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { chooseLog } from '../../../modes/single-leader/client/choose-log.ts';
-import { followLog, listLog } from '../../../modes/single-leader/client/log-follower.ts';
+import { followLog, listLog } from '../../../engines/replab/read-log.ts';
 import { withLeaders } from '../../../modes/single-leader/client/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
@@ -17,7 +17,7 @@ import { checkedShard, shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
 import { afterOption, type Cursor } from './log/cursor.ts';
 import { describeItems, listDiscarded } from './log/entry-items.ts';
-import { openServerLog } from './log/server-log.ts';
+import { openServerLog } from '../../../cluster/client/servers/server-log.ts';
 import { sumUpLog } from './log/totals.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
 

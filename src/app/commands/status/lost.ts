@@ -5,7 +5,7 @@ import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-c
 import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
 import { flag, integer } from '../params.ts';
-import { isRestorable } from './lost/later-writes.ts';
+import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { formatLost } from './lost/lost-text.ts';
 import { restoreKept } from './lost/restore.ts';
 
@@ -39,8 +39,8 @@ export const lostCommand = defineCommand({
     withCluster(context, async (cluster) => {
       if (options.force && !options.restore) throw usageError('lost', '--force needs --restore.');
       // Help and completion load this command too, and should not have to load SQLite.
-      const { findLostWrites } = await import('./lost/find-lost.ts');
-      const { findServerLosses } = await import('./lost/server-losses.ts');
+      const { findLostWrites } = await import('../../../modes/single-leader/lost/find-lost.ts');
+      const { findServerLosses } = await import('../../../modes/single-leader/lost/server-losses.ts');
       if (options.restore)
         requireBuiltInNodes(cluster, '--restore', 'Write the lost values again with `replab put`.');
       const find = () =>

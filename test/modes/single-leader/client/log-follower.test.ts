@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { followLog, type LogItem } from '../../../../src/modes/single-leader/client/log-follower.ts';
+import { followLog, type LogItem } from '../../../../src/engines/replab/read-log.ts';
 import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import type { Entry } from '../../../../src/replication/entry.ts';
 

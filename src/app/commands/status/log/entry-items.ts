@@ -1,4 +1,4 @@
-import type { LogItem } from '../../../../modes/single-leader/client/log-follower.ts';
+import type { LogItem } from '../../../../engines/replab/read-log.ts';
 import { count } from '../../../../lib/text.ts';
 import type { SingleLeaderSnapshot } from '../../../../modes/single-leader/client/view.ts';
 import { isWriteEntry, showEntry, type Entry } from '../../../../replication/entry.ts';
@@ -8,7 +8,11 @@ import { formatPosition, parsePosition } from '../../../../replication/position.
 import type { UnreadableView } from '../../../../replication/single-leader/observer/view.ts';
 import type { StreamItem } from '../../command.ts';
 import type { Style } from '../../style.ts';
-import { readDiscarded, type DiscardedFilter, type GivenUp } from '../../shared/discarded.ts';
+import {
+  readDiscarded,
+  type DiscardedFilter,
+  type GivenUp,
+} from '../../../../modes/single-leader/lost/discarded.ts';
 import { entryLine } from '../../shared/entry-line.ts';
 import { measureEntry } from './totals.ts';
 

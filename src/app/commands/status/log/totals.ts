@@ -1,4 +1,4 @@
-import type { LogItem } from '../../../../modes/single-leader/client/log-follower.ts';
+import type { LogItem } from '../../../../engines/replab/read-log.ts';
 import { count } from '../../../../lib/text.ts';
 import { entryBytes, isWriteEntry, type Entry } from '../../../../replication/entry.ts';
 import { logKinds, type LogKindName } from '../../../../replication/log-kinds.ts';

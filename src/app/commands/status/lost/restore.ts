@@ -8,7 +8,11 @@ import { formatPlace } from '../../../../replication/token.ts';
 import type { CommandResult, Context } from '../../command.ts';
 import { withUser, type User } from '../../shared/key-value.ts';
 import { quoted } from '../../shared/quoted.ts';
-import { explainUnrestorable, isRestorable, restoringUser } from './later-writes.ts';
+import {
+  explainUnrestorable,
+  isRestorable,
+  restoringUser,
+} from '../../../../modes/single-leader/lost/later-writes.ts';
 import { placeOf } from './lost-text.ts';
 
 /** The effect of consecutive lost writes on one key. */

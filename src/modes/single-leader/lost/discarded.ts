@@ -1,6 +1,6 @@
 import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { shardCount } from '../../../model/shard-view.ts';
-import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../modes/single-leader/client/view.ts';
+import type { SingleLeaderNode, SingleLeaderSnapshot } from '../client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { DiscardedEntry } from '../../../replication/discarded.ts';
 import { nodeOfDisk, parseDisk, type DiskId, type NodeId } from '../../../replication/node-id.ts';

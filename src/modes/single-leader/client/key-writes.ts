@@ -1,6 +1,6 @@
-import type { EntryBody, Row } from '../../../../replication/entry.ts';
-import type { KeyWriteOp } from '../../../../replication/request.ts';
-import { changesOf, writesKeys } from '../../../../replication/rows.ts';
+import type { EntryBody, Row } from '../../../replication/entry.ts';
+import type { KeyWriteOp } from '../../../replication/request.ts';
+import { changesOf, writesKeys } from '../../../replication/rows.ts';
 
 /** The write of one key, as far as an entry shows it. */
 export interface KeyWrite {

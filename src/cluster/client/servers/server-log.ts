@@ -1,12 +1,12 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { askDirectly } from '../../../../cluster/client/servers/drivers.ts';
-import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import type { EngineLogRecord, LogRange } from '../../../../cluster/servers/driver.ts';
-import type { NodeView } from '../../../../model/snapshot.ts';
-import type { StreamItem } from '../../command.ts';
-import type { Cursor } from './cursor.ts';
-import { escapeControls } from '../../../../lib/controls.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import { askDirectly } from './drivers.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import type { EngineLogRecord, LogRange } from '../../servers/driver.ts';
+import type { NodeView } from '../../../model/snapshot.ts';
+import type { StreamItem } from '../../../app/commands/command.ts';
+import type { Cursor } from '../../../app/commands/status/log/cursor.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 interface ServerLogOptions {
   readonly after: Cursor | null;

@@ -1,7 +1,7 @@
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { openDiskReader, type DiskReader } from '../../../../engines/replab/disk-reader.ts';
-import type { SingleLeaderNode } from '../../../../modes/single-leader/client/view.ts';
-import type { DiskId } from '../../../../replication/node-id.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { openDiskReader, type DiskReader } from '../../../engines/replab/disk-reader.ts';
+import type { SingleLeaderNode } from '../client/view.ts';
+import type { DiskId } from '../../../replication/node-id.ts';
 import {
   compareEpochs,
   comparePositions,
@@ -9,14 +9,14 @@ import {
   epochAt,
   zeroPosition,
   type Position,
-} from '../../../../replication/position.ts';
-import type { ModeOptions } from '../../../../replication/protocol.ts';
-import { copiesNeededBy } from '../../../../replication/single-leader/observer/losses.ts';
-import { readMembership } from '../../../../replication/single-leader/membership.ts';
-import type { LogHistory } from '../../../../replication/survival.ts';
-import { askDiscarded, type EntryCopy } from '../../shared/discarded.ts';
+} from '../../../replication/position.ts';
+import type { ModeOptions } from '../../../replication/protocol.ts';
+import { copiesNeededBy } from '../../../replication/single-leader/observer/losses.ts';
+import { readMembership } from '../../../replication/single-leader/membership.ts';
+import type { LogHistory } from '../../../replication/survival.ts';
+import { askDiscarded, type EntryCopy } from './discarded.ts';
 import type { SurvivingLog } from './later-writes.ts';
-import { messageOf } from '../../../../lib/text.ts';
+import { messageOf } from '../../../lib/text.ts';
 
 /** The lost entries on the disks of one shard. */
 export interface DiskFindings extends SurvivingLog {

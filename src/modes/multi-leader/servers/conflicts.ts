@@ -1,11 +1,11 @@
-import type { MeshSnapshot } from '../../../modes/multi-leader/servers/view.ts';
+import type { MeshSnapshot } from './view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { findRealEngine } from '../../../engines/engines.ts';
 import { count } from '../../../lib/text.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import { nodeList } from '../../../replication/node-id.ts';
-import type { DocumentResult } from '../command.ts';
-import { table } from '../shared/table.ts';
+import type { DocumentResult } from '../../../app/commands/command.ts';
+import { table } from '../../../app/commands/shared/table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 /** A real engine keeps no versions, so this shows only its halts and its own counters. */

@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../../../model/event.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
 
 /**
  * A skipped entry stays in the log, so positions do not show that its changes are gone. They are gone from the cluster

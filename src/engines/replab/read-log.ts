@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Entry } from '../../../replication/entry.ts';
-import { samePosition, type Position } from '../../../replication/position.ts';
-import { catchTrimmed, type NodeReader } from '../../../engines/replab/node-reader.ts';
+import type { Entry } from '../../replication/entry.ts';
+import { samePosition, type Position } from '../../replication/position.ts';
+import { catchTrimmed, type NodeReader } from './node-reader.ts';
 
 export type LogItem =
   | { readonly kind: 'entry'; readonly entry: Entry }

@@ -1,6 +1,6 @@
-import { hash48 } from '../../../../lib/hash.ts';
-import type { ClusterEvent } from '../../../../model/event.ts';
-import { parsePosition, type Position } from '../../../../replication/position.ts';
+import { hash48 } from '../../../lib/hash.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import { parsePosition, type Position } from '../../../replication/position.ts';
 import type { RecordedWrite } from './recorded-writes.ts';
 
 /** A deletion that a log may not show, because the key was absent. */

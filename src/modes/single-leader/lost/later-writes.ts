@@ -1,6 +1,6 @@
-import { hash48 } from '../../../../lib/hash.ts';
-import type { LostChange } from '../../../../model/lost-report.ts';
-import type { Entry } from '../../../../replication/entry.ts';
+import { hash48 } from '../../../lib/hash.ts';
+import type { LostChange } from '../../../model/lost-report.ts';
+import type { Entry } from '../../../replication/entry.ts';
 import {
   compareEpochs,
   comparePositions,
@@ -11,8 +11,8 @@ import {
   type Epoch,
   type EpochStart,
   type Position,
-} from '../../../../replication/position.ts';
-import { readKeyWrites } from '../log/key-writes.ts';
+} from '../../../replication/position.ts';
+import { readKeyWrites } from '../client/key-writes.ts';
 import type { Deletion } from './unlogged-deletions.ts';
 
 /** `lost --restore` writes as this user, so that the log shows which writes were restored. */

@@ -1,19 +1,19 @@
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { withLeaders } from '../../../../modes/single-leader/client/snapshot.ts';
-import type { ClusterEvent } from '../../../../model/event.ts';
-import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
-import type { SingleLeaderSnapshot } from '../../../../modes/single-leader/client/view.ts';
-import { isWriteEntry } from '../../../../replication/entry.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { withLeaders } from '../client/snapshot.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import type { LostChange, LostReport } from '../../../model/lost-report.ts';
+import type { SingleLeaderSnapshot } from '../client/view.ts';
+import { isWriteEntry } from '../../../replication/entry.ts';
 import {
   comparePositions,
   formatPosition,
   parsePosition,
   type Position,
-} from '../../../../replication/position.ts';
-import { shardsOf } from '../../../../replication/shard.ts';
-import { joinCopies, type GivenUp } from '../../shared/discarded.ts';
-import { describeBody } from '../../shared/entry-line.ts';
-import { readKeyWrites } from '../log/key-writes.ts';
+} from '../../../replication/position.ts';
+import { shardsOf } from '../../../replication/shard.ts';
+import { joinCopies, type GivenUp } from './discarded.ts';
+import { describeBody } from '../../../app/commands/shared/entry-line.ts';
+import { readKeyWrites } from '../client/key-writes.ts';
 import { markLaterWrites } from './later-writes.ts';
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readHistoryLines } from '../../../../src/app/commands/status/lost/recorded-writes.ts';
+import { readHistoryLines } from '../../../../src/modes/single-leader/lost/recorded-writes.ts';
 import { tempDir } from '../../../support/until.ts';
 
 test.for([

@@ -1,27 +1,27 @@
 import { statSync } from 'node:fs';
-import type { ClusterConnection } from '../../../../cluster/client/cluster-connection.ts';
-import { describeOutdated } from '../../../../cluster/client/condition.ts';
-import { askDirectly } from '../../../../cluster/client/servers/drivers.ts';
-import { readServerKeys } from '../../../../cluster/client/servers/server-keys.ts';
-import { explainUnread } from '../../../../cluster/client/exchange-errors.ts';
-import { historyValue } from '../../../../cluster/client/manual-history.ts';
-import { awaitBranch } from '../../../../modes/single-leader/servers/places.ts';
-import { withLeaders } from '../../../../modes/single-leader/client/snapshot.ts';
-import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
-import { manualHistory, paths } from '../../../../cluster/control/state-dir.ts';
-import { explainUnseenClients } from '../../../../cluster/control/unseen-clients.ts';
-import { findRealEngine } from '../../../../engines/engines.ts';
-import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
-import { listProbeErrors } from '../../../../model/snapshot.ts';
-import { parsePosition } from '../../../../replication/position.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { describeOutdated } from '../../../cluster/client/condition.ts';
+import { askDirectly } from '../../../cluster/client/servers/drivers.ts';
+import { readServerKeys } from '../../../cluster/client/servers/server-keys.ts';
+import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
+import { historyValue } from '../../../cluster/client/manual-history.ts';
+import { awaitBranch } from '../servers/places.ts';
+import { withLeaders } from '../client/snapshot.ts';
+import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
+import { explainUnseenClients } from '../../../cluster/control/unseen-clients.ts';
+import { findRealEngine } from '../../../engines/engines.ts';
+import type { LostChange, LostReport } from '../../../model/lost-report.ts';
+import { listProbeErrors } from '../../../model/snapshot.ts';
+import { parsePosition } from '../../../replication/position.ts';
 import {
   findCommonOffset,
   findPlace,
   type Lineage,
-} from '../../../../replication/single-leader/servers/lineage.ts';
-import type { LogPlace } from '../../../../replication/single-leader/servers/status.ts';
-import { workloads, type WorkloadName } from '../../../../verify/workloads/workloads.ts';
-import { historiesOf } from '../../shared/histories.ts';
+} from '../../../replication/single-leader/servers/lineage.ts';
+import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
+import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
+import { historiesOf } from '../../../app/commands/shared/histories.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine } from './recorded-writes.ts';
 
 /** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
