@@ -23,6 +23,6 @@ export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngi
     steering: 'servers',
     loadHosting: async () =>
       (await import('../cluster/supervisor/server-hosting.ts')).createServerHosting(engine),
-    loadAccess: async () => (await import('../cluster/client/servers/access.ts')).createServerAccess(),
+    loadAccess: async () => (await import('../cluster/client/servers/access.ts')).createServerAccess(engine),
   };
 }

@@ -1,8 +1,8 @@
 import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
-import type { EngineCluster } from '../../cluster/client/servers/drivers.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toReplabError } from '../../cluster/control/errors/errors.ts';
 import type { DiffView } from './scene.ts';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 
 /** The largest share of the time that reading the keys of all nodes may take. */
 const share = 0.1;
@@ -18,7 +18,7 @@ export interface DiffReader {
 }
 
 /** `onRead` gets the result of each read, also if it failed. */
-export function createDiffReader(cluster: EngineCluster, onRead: (diff: DiffView) => void): DiffReader {
+export function createDiffReader(cluster: ClusterConnection, onRead: (diff: DiffView) => void): DiffReader {
   let read = '';
   let busy = false;
   let stopped = false;

@@ -4,9 +4,11 @@ import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
 import { diffServers } from './servers/diff-servers.ts';
-import { isOnRealEngine, type EngineCluster, type Patience } from './servers/drivers.ts';
+import { isOnRealEngine } from './servers/drivers.ts';
 import type { ListedConflict } from './listed-conflict.ts';
 import { clientRules } from './client-rules.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
+import type { Patience } from './engine-access.ts';
 
 /** The differences between the nodes of one shard. */
 export interface ClusterDiff {
@@ -103,7 +105,7 @@ export type NodeResult =
 
 /** Compares the nodes of every shard. It takes one shard after the other, because the nodes may hold much data. */
 export async function diffShards(
-  cluster: EngineCluster,
+  cluster: ClusterConnection,
   snapshot: Snapshot,
   patience: Patience,
 ): Promise<readonly ClusterDiff[]> {
@@ -114,7 +116,7 @@ export async function diffShards(
 }
 
 /** Compares the first shard of a cluster of any engine. */
-export function diffFirstShard(cluster: EngineCluster, snapshot: Snapshot): Promise<ClusterDiff> {
+export function diffFirstShard(cluster: ClusterConnection, snapshot: Snapshot): Promise<ClusterDiff> {
   return isOnRealEngine(snapshot) ? diffServers(cluster, snapshot) : diffCluster(snapshot);
 }
 

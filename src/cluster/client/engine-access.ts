@@ -1,9 +1,82 @@
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { NodeConnection } from './node-connection.ts';
+import type { NodeView, Snapshot } from '../../model/snapshot.ts';
+import type { Epoch } from '../../replication/position.ts';
+import type { ReplabError } from '../control/errors/errors.ts';
+import type { Driver } from '../servers/driver.ts';
+import type { LogRecord } from '../../verify/history/operation.ts';
+import type { Result } from '../../replication/request.ts';
+import type { NodeId } from '../../replication/node-id.ts';
 
 /** The way in which clients talk to the nodes of an engine. */
 export interface EngineAccess {
   /** The connection opens with its first operation. */
   connect(cluster: ClusterConnection, target: ClientTarget): NodeConnection;
+  /** The round trips until a new connection has its first answer, with those of a login. */
+  readonly roundTrips: number;
+  /** The epoch in which a node leads. Null: it does not lead, or is silent. An error: it has refused to answer. */
+  askLedEpoch(
+    cluster: ClusterConnection,
+    target: ClientTarget,
+    shard: number,
+    withinMs: number,
+  ): Promise<Epoch | ReplabError | null>;
+  /**
+   * Reads the keys that begin with `prefix` and are longer, so `''` reads all. They come from the node's own state in
+   * every shard, past the proxy. Throws ReplabError if the node does not show them.
+   */
+  readKeys(
+    cluster: ClusterConnection,
+    snapshot: Snapshot,
+    view: NodeView,
+    prefix: string,
+  ): Promise<ReadonlyMap<string, string>>;
+  /**
+   * Reads which positions the log of a node contains. Absent if a position may be later than its write: checkers must
+   * then judge by values.
+   */
+  readonly readLogPositions?: (
+    cluster: ClusterConnection,
+    view: NodeView,
+    shard: number,
+  ) => Promise<LogRecord['log']>;
+  /** Lends a driver that leads past the proxy. The rules of a mode for servers rely on it. */
+  askDriver?<T>(
+    cluster: ClusterConnection,
+    view: NodeView,
+    use: (driver: Driver) => Promise<T>,
+    patience?: Patience,
+  ): Promise<T>;
+  /** For nodes whose data look merely behind after a halt: how this one can go on. Null: it has not halted. */
+  adviseOnHalt?(node: NodeId | null, snapshot: Snapshot): string | null;
+  /** The URL for the user's own programs. A password in it no longer counts as secret. */
+  revealUrl(cluster: ClusterConnection, target: ClientTarget): ClientUrl;
+}
+
+export interface ClientUrl {
+  readonly url: string;
+  /** The value that the header `Host` must have. */
+  readonly httpHost?: string;
+}
+
+/** The limits of a look at a server. */
+export interface Patience {
+  readonly withinMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Collects the keys for `readKeys` from the pages of a scan. */
+export async function scanPrefix(
+  prefix: string,
+  readPage: (after: string) => Promise<Pick<Extract<Result, { readonly kind: 'page' }>, 'pairs' | 'more'>>,
+  found = new Map<string, string>(),
+): Promise<ReadonlyMap<string, string>> {
+  for (let after = prefix; ;) {
+    const { pairs, more } = await readPage(after);
+    for (const [key, value] of pairs) if (key.startsWith(prefix)) found.set(key, value);
+    const last = pairs.at(-1)?.[0];
+    if (!more || last?.startsWith(prefix) !== true) return found;
+    after = last;
+  }
 }

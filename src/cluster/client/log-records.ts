@@ -1,37 +1,28 @@
-import type { Snapshot } from '../../model/snapshot.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { isOnRealEngine } from './servers/drivers.ts';
-import { clientRules } from './client-rules.ts';
-import { openNodeReader, type ReaderOf } from '../../engines/replab/node-reader.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
 
 /**
  * Reads which positions the logs of all nodes contain now, for every shard; null for a node that does not answer. The
- * result is empty in a mode without logs. It is empty on a real engine too: there a position may be later than its write,
- * so checkers must judge by values.
+ * result is empty if the mode has no common log, or if the engine cannot tell.
  */
-export async function readLogRecords(
-  { nodes, engine, mode }: Pick<Snapshot, 'nodes' | 'engine' | 'mode'>,
-  cluster: string,
-): Promise<readonly LogRecord[]> {
-  if (!clientRules({ engine, mode }).hasCommonLog || isOnRealEngine({ engine })) return [];
+export async function readLogRecords(cluster: ClusterConnection): Promise<readonly LogRecord[]> {
+  const { nodes } = await cluster.freshSnapshot();
+  const { readLogPositions } = cluster.kind.access;
+  if (!cluster.kind.rules.hasCommonLog || readLogPositions === undefined) return [];
   const replicas = nodes.flatMap((view) => view.replicas.map(({ shard, role }) => ({ view, shard, role })));
   return Promise.all(
     replicas.map(async ({ view, shard, role }) => ({
       node: view.id,
       shard,
       // A node that did not answer the supervisor is not asked again.
-      log: role === null ? null : await contentsOf(view, { cluster, shard }),
+      log: role === null ? null : await readLogPositions(cluster, view, shard).catch(catchUnread),
     })),
   );
 }
 
-async function contentsOf(view: Snapshot['nodes'][number], of: ReaderOf): Promise<LogRecord['log']> {
-  try {
-    const reader = openNodeReader(view, of);
-    return await reader.contents().finally(() => reader.close());
-  } catch (error) {
-    if (error instanceof ReplabError) return null;
-    throw error;
-  }
+/** For `catch`: null if a node could not be read. Throws any other error again. */
+export function catchUnread(error: unknown): null {
+  if (error instanceof ReplabError) return null;
+  throw error;
 }

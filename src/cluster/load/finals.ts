@@ -1,13 +1,9 @@
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { isOnRealEngine } from '../client/servers/drivers.ts';
-import { readServerKeys } from '../client/servers/server-keys.ts';
-import { readLogRecords } from '../client/log-records.ts';
-import { clientRules } from '../client/client-rules.ts';
-import { openNodeReader, type NodeReader } from '../../engines/replab/node-reader.ts';
+import { readLogRecords, catchUnread } from '../client/log-records.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors/errors.ts';
 import type { LogRecord, Operation } from '../../verify/history/operation.ts';
-import type { FinalPage, Generator, Workload } from '../../verify/workloads/workload.ts';
+import type { Generator, Workload } from '../../verify/workloads/workload.ts';
 import { doubtSilentNodes, type FinalPlan, type FinalReading } from './final-reading.ts';
 import type { HistoryFile } from './history-file.ts';
 import { loadRules } from './load-rules.ts';
@@ -38,7 +34,6 @@ export interface FinalsOptions {
   readonly interrupted: AbortSignal;
 }
 
-const pageKeys = 1000;
 /** After an interruption, healthy nodes still have this long to catch up. */
 const lastWaitMs = 2000;
 
@@ -70,7 +65,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     plan(settled),
     async () => plan(await settle(cluster, endMs, mustEnd)).readings,
   );
-  const logs = await readLogRecords(await cluster.freshSnapshot(), cluster.name);
+  const logs = await readLogRecords(cluster);
   options.history.endWith(logs);
   const isBlind = nodes.length === 0 && logs.every(({ log }) => log === null);
   return { nodes, operations, logs, isRepaired, doubt: doubt ?? (isBlind ? noneRead(settled) : null) };
@@ -104,20 +99,13 @@ function isSettled({ state, replicas }: NodeView): boolean {
 /** Each node that is not behind has all keys, so it is read by itself. */
 function planByNode(cluster: ClusterConnection, snapshot: Snapshot): FinalPlan {
   // Without a common log, each node may have writes that the others still wait for.
-  const doubt = clientRules(snapshot).hasCommonLog ? null : doubtSilentNodes(snapshot);
+  const doubt = cluster.kind.rules.hasCommonLog ? null : doubtSilentNodes(snapshot);
   if (doubt !== null) return { readings: [], doubt };
   const readings = snapshot.nodes.filter(isSettled).map((view): FinalReading => ({
     nodes: [view.id],
-    async read(prefix) {
-      const pairs = isOnRealEngine(snapshot)
-        ? readServerKeys(cluster, snapshot, view, prefix)
-        : readPairs(view, cluster.name, prefix);
-      const page = await pairs.catch((error: unknown) => {
-        if (error instanceof ReplabError) return null;
-        throw error;
-      });
-      return [page];
-    },
+    read: async (prefix) => [
+      await cluster.kind.access.readKeys(cluster, snapshot, view, prefix).catch(catchUnread),
+    ],
   }));
   return { readings, doubt: null };
 }
@@ -162,27 +150,4 @@ async function recordFinalReads(
     operations: ended.flat(),
     doubt: pages === null ? 'late writes still changed the data, so no value is final' : doubt,
   };
-}
-
-async function readPairs(view: NodeView, cluster: string, prefix: string): Promise<FinalPage> {
-  const pairs = new Map<string, string>();
-  for (const { shard } of view.replicas) {
-    const reader = openNodeReader(view, { cluster, shard });
-    try {
-      for await (const [key, value] of pairsOf(reader, prefix)) pairs.set(key, value);
-    } finally {
-      reader.close();
-    }
-  }
-  return pairs;
-}
-
-async function* pairsOf(reader: NodeReader, prefix: string): AsyncGenerator<readonly [string, string]> {
-  for (let after = prefix; ;) {
-    const page = await reader.page(after, pageKeys);
-    yield* page.pairs.filter(([key]) => key.startsWith(prefix));
-    const last = page.pairs.at(-1)?.[0];
-    if (!page.more || last === undefined || !last.startsWith(prefix)) return;
-    after = last;
-  }
 }

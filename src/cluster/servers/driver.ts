@@ -4,7 +4,7 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import type { Op, Outcome, Result } from '../../replication/request.ts';
 import type { LogPlace } from '../../replication/log-place.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
-import type { Endpoint } from './server-engine.ts';
+import type { Endpoint } from '../control/attachment.ts';
 
 /** Connects and logs in. Rejects if that fails or `signal` aborts; no operation was sent then. It writes nothing. */
 export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Driver>;

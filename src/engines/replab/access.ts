@@ -1,6 +1,33 @@
-import type { EngineAccess } from '../../cluster/client/engine-access.ts';
+import { type EngineAccess, scanPrefix } from '../../cluster/client/engine-access.ts';
 import { openReplabConnection } from './connection.ts';
+import { parseEpoch } from '../../replication/position.ts';
+import { openNodeReader } from './node-reader.ts';
+
+const pageKeys = 1000;
 
 export const replabAccess: EngineAccess = {
   connect: (_cluster, { address }) => openReplabConnection(address),
+  roundTrips: 1,
+  async askLedEpoch(_cluster, { address }, shard, withinMs) {
+    const connection = openReplabConnection(address);
+    const answer = await connection.who(shard, withinMs);
+    connection.close();
+    if (answer.type !== 'told') return null;
+    const { role, holding, epoch = null } = answer.told;
+    // During a promotion there may be no leader for a moment. The old one holds writes back until it knows the new one.
+    return (role === 'leader' || holding === true) && epoch !== null ? parseEpoch(epoch) : null;
+  },
+  async readKeys({ name }, _snapshot, view, prefix) {
+    const found = new Map<string, string>();
+    for (const { shard } of view.replicas) {
+      const reader = openNodeReader(view, { cluster: name, shard });
+      await scanPrefix(prefix, (after) => reader.page(after || null, pageKeys), found).finally(reader.close);
+    }
+    return found;
+  },
+  async readLogPositions({ name }, view, shard) {
+    const reader = openNodeReader(view, { cluster: name, shard });
+    return await reader.contents().finally(reader.close);
+  },
+  revealUrl: (_cluster, { address }) => ({ url: `redis://${address}` }),
 };

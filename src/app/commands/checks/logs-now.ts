@@ -24,7 +24,7 @@ export async function withLogsNow(context: Context, file: string, text: string):
       if (loads.some((load) => load.id === id))
         throw new ReplabError('load-running', { cluster: cluster.name, id });
       if (!text.endsWith('\n')) return text;
-      const logs = await readLogRecords(await cluster.freshSnapshot(), cluster.name);
+      const logs = await readLogRecords(cluster);
       if (readHeader(text)?.life !== cluster.life()) return text;
       const nodes = [...new Set(logs.map(({ node }) => node))];
       const current = id === manualHistory && nodes.length > 0 ? replaceNodes(text, nodes) : text;

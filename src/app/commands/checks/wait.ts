@@ -1,6 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
-import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
@@ -163,7 +162,9 @@ function wayOut(
     return { remedy: `replab repair -c ${asked.cluster}` };
   const awaited = nodeMissing(missing, snapshot);
   const alternative =
-    findingTrouble(awaited ?? '', snapshot) === null ? adviseOnHalt(awaited, snapshot) : null;
+    findingTrouble(awaited ?? '', snapshot) === null
+      ? (kind.access.adviseOnHalt?.(awaited, snapshot) ?? null)
+      : null;
   if (alternative !== null) return { awaited, alternative };
   // With several writers, the cause is often not at the node that lacks something.
   const { next } =

@@ -1,11 +1,8 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import { placeIn, targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
-import { findClientEndpoint } from '../../../cluster/client/servers/drivers.ts';
+import { placeIn, targetIn } from '../../../cluster/client/cluster-view.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { endClientFact } from '../../../cluster/control/unseen-clients.ts';
-import { findRealEngine } from '../../../engines/engines.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { nodeWords, regionWords } from '../shared/completes.ts';
@@ -57,10 +54,7 @@ export const urlCommand = defineCommand({
       if (typeof address !== 'string')
         throw new ReplabError('node-down', { cluster: cluster.name, node, state: view!.state });
       const target = { node: node ?? snapshot.nodes[0]!.id, address };
-      const url = formatUrl(cluster, target);
-      const httpHost = findRealEngine(cluster.spec.engine)?.nameHost?.(
-        findClientEndpoint(cluster, target).password!,
-      );
+      const { url, httpHost } = cluster.kind.access.revealUrl(cluster, target);
       const json = { schema: 'replab.url/1', cluster: cluster.name, node, address, url, httpHost };
       return { kind: 'document', json, text: () => url };
     });
@@ -69,7 +63,9 @@ export const urlCommand = defineCommand({
 
 function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): DocumentResult {
   const sentinels = nodes.flatMap(({ id: node, address: { sentinel: address } }) =>
-    address === undefined ? [] : [{ node, address, url: formatUrl(cluster, { node, address }) }],
+    address === undefined
+      ? []
+      : [{ node, address, ...cluster.kind.access.revealUrl(cluster, { node, address }) }],
   );
   if (sentinels.length === 0)
     throw new ReplabError('unsupported', {
@@ -78,21 +74,4 @@ function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): Do
     });
   const json = { schema: 'replab.sentinels/1', cluster: cluster.name, master: 'replab', sentinels };
   return { kind: 'document', json, text: () => sentinels.map(({ url }) => url).join('\n') };
-}
-
-function formatUrl(cluster: ClusterConnection, target: ClientTarget): string {
-  const engine = findRealEngine(cluster.spec.engine);
-  if (engine === null) return `redis://${target.address}`;
-  if (cluster.attached !== undefined) {
-    const detail = `the cluster ${cluster.name} is attached, and replab never prints the logins of such a cluster`;
-    const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
-    throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
-  }
-  const { host, port, user, password, database } = findClientEndpoint(cluster, target);
-  if (engine.nameHost !== undefined) return `${engine.schemes[0]}://${host}:${port}`;
-  endClientFact(cluster.dir, 'password-is-secret');
-  const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
-  const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
-  const path = database === null ? '' : `/${encodeURIComponent(database)}`;
-  return `${engine.schemes[0]}://${login}${host}:${port}${path}`;
 }

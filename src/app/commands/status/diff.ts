@@ -1,6 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { diffShards } from '../../../cluster/client/diff-cluster.ts';
-import { adviseOnHalt } from '../../../cluster/client/servers/halts.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { defineCommand } from '../command.ts';
 import { diffsJson, diffsText, explainDivergence, worstState } from './diff-text.ts';
@@ -26,7 +25,9 @@ export const diffCommand = defineCommand({
       const snapshot = await cluster.freshSnapshot();
       const patience = { withinMs: endMs - performance.now(), signal: context.signal };
       const diffs = await diffShards(cluster, snapshot, patience);
-      const halts = snapshot.nodes.flatMap(({ id }) => adviseOnHalt(id, snapshot) ?? []);
+      const halts = snapshot.nodes.flatMap(
+        ({ id }) => cluster.kind.access.adviseOnHalt?.(id, snapshot) ?? [],
+      );
       const state = worstState(diffs.flatMap(({ nodes }) => nodes));
       return {
         kind: 'document',

@@ -1,6 +1,67 @@
-import type { EngineAccess } from '../engine-access.ts';
-import { openDriverConnection } from './driver-connection.ts';
+import { type EngineAccess, type ClientUrl, scanPrefix } from '../engine-access.ts';
+import { DriverConnection, findOptionsInForce } from './driver-connection.ts';
+import type { Epoch } from '../../../replication/position.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
+import type { ServerEngine } from '../../servers/server-engine.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import type { ClientTarget } from '../cluster-view.ts';
+import { askDirectly, tryDriver, findClientEndpoint } from './drivers.ts';
+import { errorOfFailure, resultAs } from '../node-connection.ts';
+import { endClientFact } from '../../control/unseen-clients.ts';
+import { adviseOnHalt } from './halts.ts';
 
-export function createServerAccess(): EngineAccess {
-  return { connect: openDriverConnection };
+const pageKeys = 5000;
+
+export function createServerAccess(engine: ServerEngine): EngineAccess {
+  return {
+    connect: (cluster, target) => new DriverConnection(engine, cluster, target),
+    roundTrips: 3,
+    askLedEpoch: (cluster, target, _shard, withinMs) => askLedEpoch(engine, cluster, target, withinMs),
+    readKeys(cluster, snapshot, view, prefix) {
+      const options = findOptionsInForce(snapshot, cluster.spec.options);
+      const context = { options, members: snapshot.nodes.map(({ id }) => id), isLocal: true };
+      return askDirectly(engine, cluster, view, (driver) =>
+        scanPrefix(prefix, async (after) => {
+          const outcome = await driver.run({ kind: 'scan', after, limit: pageKeys }, context);
+          if (outcome.type !== 'ok') throw errorOfFailure(outcome, { cluster: cluster.name, node: view.id });
+          return resultAs('page', outcome);
+        }),
+      );
+    },
+    askDriver: (cluster, view, use, patience) => askDirectly(engine, cluster, view, use, patience),
+    adviseOnHalt,
+    revealUrl: (cluster, target) => revealUrl(engine, cluster, target),
+  };
+}
+
+async function askLedEpoch(
+  engine: ServerEngine,
+  cluster: ClusterConnection,
+  target: ClientTarget,
+  withinMs: number,
+): Promise<Epoch | ReplabError | null> {
+  const done = await tryDriver(engine, cluster, { ...target, withinMs }, (driver) => driver.locate());
+  if ('code' in done)
+    return done.facts.serverError === undefined
+      ? null
+      : new ReplabError(done.code, { cluster: cluster.name, node: target.node, ...done.facts });
+  const { places } = cluster.kind.rules;
+  if (places === undefined || !done.answer.leads || done.answer.place === null) return null;
+  return (await places.resolve(cluster, await cluster.recentSnapshot(), done.answer.place)).epoch;
+}
+
+function revealUrl(engine: ServerEngine, cluster: ClusterConnection, target: ClientTarget): ClientUrl {
+  if (cluster.attached !== undefined) {
+    const detail = `the cluster ${cluster.name} is attached, and replab never prints the logins of such a cluster`;
+    const advice = `Use your own URL. \`replab status -c ${cluster.name}\` shows the ports of the links.`;
+    throw new ReplabError('unsupported', { cluster: cluster.name, detail, advice });
+  }
+  const { host, port, user, password, database } = findClientEndpoint(engine, cluster, target);
+  if (engine.nameHost !== undefined)
+    return { url: `${engine.schemes[0]}://${host}:${port}`, httpHost: engine.nameHost(password!) };
+  endClientFact(cluster.dir, 'password-is-secret');
+  const secret = password === null ? '' : `:${encodeURIComponent(password)}`;
+  const login = user === null && password === null ? '' : `${encodeURIComponent(user ?? '')}${secret}@`;
+  const path = database === null ? '' : `/${encodeURIComponent(database)}`;
+  return { url: `${engine.schemes[0]}://${login}${host}:${port}${path}` };
 }

@@ -7,8 +7,10 @@ import type { ClusterDiff, KeyDiff, NodeResult } from '../diff-cluster.ts';
 import { clientRules, hasOneWriter } from '../client-rules.ts';
 import { explainUnread } from '../exchange-errors.ts';
 import { compareContents } from './compare-contents.ts';
-import { askDirectly, findPatience, type EngineCluster, type Patience } from './drivers.ts';
+import { findPatience } from './drivers.ts';
 import { findHalt } from './halts.ts';
+import type { ClusterConnection } from '../cluster-connection.ts';
+import type { Patience } from '../engine-access.ts';
 
 const maxTries = 5;
 /** A read may take this share of the time that is left, so that a slow server leaves some for the rest. */
@@ -27,7 +29,7 @@ type ReadServer = (view: NodeView) => Promise<ServerRead | Unread>;
 
 /** Compares the servers of a real engine. */
 export async function diffServers(
-  cluster: EngineCluster,
+  cluster: ClusterConnection,
   snapshot: Snapshot,
   { withinMs, signal } = findPatience(cluster),
 ): Promise<ClusterDiff> {
@@ -91,7 +93,7 @@ async function diffOnce(snapshot: Snapshot, read: ReadServer): Promise<ClusterDi
 }
 
 async function readServer(
-  cluster: EngineCluster,
+  cluster: ClusterConnection,
   view: NodeView,
   patience: Patience,
 ): Promise<ServerRead | Unread> {
@@ -106,7 +108,7 @@ async function readServer(
     return { ...contents, view, leads, isStill: before?.offset === contents.place?.offset };
   };
   try {
-    return await askDirectly(cluster, view, use, patience);
+    return await cluster.kind.access.askDriver!(cluster, view, use, patience);
   } catch (error) {
     if (error instanceof ReplabError) return unread(explainUnread(error));
     throw error;

@@ -3,11 +3,9 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
-import { findModeOf, findRealEngine } from '../../../engines/engines.ts';
 import type { Driver, DriverOutcome } from '../../servers/driver.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
-import { clientRules } from '../client-rules.ts';
 import type { ClientOp, Exchange, RequestParts, NodeConnection } from '../node-connection.ts';
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
@@ -15,17 +13,15 @@ import { guardAttached } from '../../servers/attached/guard.ts';
 import type { LogPlace } from '../../../replication/log-place.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
+import type { ServerEngine } from '../../servers/server-engine.ts';
 
 const pauseMs = 10;
 /** A server ends a statement this long after its client gave up, so that the client reports its own timeout. */
 const sqlGraceMs = 200;
 
 /** Talks to one server of a real engine. */
-export function openDriverConnection(cluster: ClusterConnection, target: ClientTarget): NodeConnection {
-  return new DriverConnection(cluster, target);
-}
-
-class DriverConnection implements NodeConnection {
+export class DriverConnection implements NodeConnection {
+  readonly #engine: ServerEngine;
   readonly #cluster: ClusterConnection;
   readonly #target: ClientTarget;
   /** Aborts when the connection has ended. It sends nothing after that. */
@@ -34,19 +30,20 @@ class DriverConnection implements NodeConnection {
   /** A driver does one thing at a time, so operations wait for their turn. */
   readonly #turns = new SerialQueue();
 
-  constructor(cluster: ClusterConnection, target: ClientTarget) {
+  constructor(engine: ServerEngine, cluster: ClusterConnection, target: ClientTarget) {
+    this.#engine = engine;
     this.#cluster = cluster;
     this.#target = target;
   }
 
   async ask(op: ClientOp, parts: RequestParts, withinMs: number): Promise<Exchange> {
     const end = performance.now() + withinMs;
-    const { spec, attached } = this.#cluster;
-    if (!findModeOf(spec)!.accepted.operations.includes(op.kind)) {
-      const detail = `${findRealEngine(spec.engine)!.title} does not have the operation \`${op.kind}\``;
+    const { name, kind, attached } = this.#cluster;
+    if (!kind.face.accepted.operations.includes(op.kind)) {
+      const detail = `${kind.engine.title} does not have the operation \`${op.kind}\``;
       return answerWith({ type: 'refused', code: 'unsupported', detail });
     }
-    if (attached !== undefined) guardAttached(attached, spec, op);
+    if (attached !== undefined) guardAttached(attached, name, kind.face, op);
     return await this.#turns.run(() => this.#askNow(op, parts, end));
   }
 
@@ -102,7 +99,7 @@ class DriverConnection implements NodeConnection {
     if (this.#driver?.isOpen() === true) return this.#driver;
     this.#driver?.close();
     this.#driver = null;
-    const driver = await openDriverAt(this.#cluster, this.#target, signal);
+    const driver = await openDriverAt(this.#engine, this.#cluster, this.#target, signal);
     if (signal.aborted) driver.close();
     signal.throwIfAborted();
     this.#driver = driver;
@@ -116,7 +113,7 @@ class DriverConnection implements NodeConnection {
     { after = [], waitMs = 0 }: RequestParts,
     end: number,
   ): Promise<Outcome | null> {
-    const { places } = clientRules(snapshot);
+    const { places } = this.#cluster.kind.rules;
     if (after.length === 0 || places === undefined) return null;
     const until = Math.min(performance.now() + waitMs, end - 10 * pauseMs);
     for (;;) {
@@ -129,7 +126,7 @@ class DriverConnection implements NodeConnection {
   }
 
   async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {
-    const rules = clientRules(snapshot);
+    const { rules } = this.#cluster.kind;
     const resolve = async (place: LogPlace): Promise<Position> =>
       (await rules.places?.resolve(this.#cluster, snapshot, place)) ?? zeroPosition;
     if (outcome.type === 'refused') {

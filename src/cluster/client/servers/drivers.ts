@@ -7,22 +7,15 @@ import { stateRoot } from '../../control/state-dir.ts';
 import { findRealEngine } from '../../../engines/engines.ts';
 import type { Driver } from '../../servers/driver.ts';
 import { buildEndpoint } from '../../servers/login.ts';
-import type { Endpoint } from '../../servers/server-engine.ts';
+import type { Endpoint, ServerEngine } from '../../servers/server-engine.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { ClientTarget } from '../cluster-view.ts';
 import { formatServerAddress, hideLogin } from '../../servers/attached/attachment.ts';
-
-export type EngineCluster = Pick<ClusterConnection, 'name' | 'dir' | 'spec' | 'timeoutMs'>;
-
-/** The limits of a look at a server. */
-export interface Patience {
-  readonly withinMs: number;
-  readonly signal?: AbortSignal | undefined;
-}
+import type { Patience } from '../engine-access.ts';
 
 /** A caller without a `--timeout`, such as a load, gets its default. */
-export function findPatience({ timeoutMs = 30_000 }: EngineCluster): Patience {
+export function findPatience({ timeoutMs = 30_000 }: ClusterConnection): Patience {
   return { withinMs: timeoutMs };
 }
 
@@ -35,24 +28,25 @@ export function isOnRealEngine({ engine }: { readonly engine: string }): boolean
 
 /** The login for a server of the cluster. All clients get it here. */
 export function findClientEndpoint(
-  { name, dir, spec }: EngineCluster,
+  engine: ServerEngine,
+  { name, dir }: ClusterConnection,
   { node, address }: ClientTarget,
 ): Endpoint {
   const record = recordOrThrow(readRecord(dir), name, stateRoot());
   const server = record.attached?.servers[node];
-  if (server === undefined) return buildEndpoint(findRealEngine(spec.engine)!, record, address);
+  if (server === undefined) return buildEndpoint(engine, record, address);
   if (address === formatServerAddress(server)) return server;
   return { ...server, host: '127.0.0.1', port: Number(address.split(':').at(-1)) };
 }
 
 export async function openDriverAt(
-  cluster: EngineCluster,
+  engine: ServerEngine,
+  cluster: ClusterConnection,
   target: ClientTarget,
   signal: AbortSignal,
 ): Promise<Driver> {
-  const engine = findRealEngine(cluster.spec.engine)!;
   const open = await engine.loadDriver();
-  const endpoint = findClientEndpoint(cluster, target);
+  const endpoint = findClientEndpoint(engine, cluster, target);
   return await open(endpoint, signal).catch((error: unknown) => {
     if (!(error instanceof Error) || engine.isLoginRefusal?.(error) !== true) throw error;
     const detail = `${engine.title} answers: ${hideLogin(error.message, endpoint)}`;
@@ -69,7 +63,8 @@ interface DriverFailure {
 
 /** Uses a connection of its own for at most `withinMs`, of which the login may take `loginMs`. */
 export async function tryDriver<T>(
-  cluster: EngineCluster,
+  engine: ServerEngine,
+  cluster: ClusterConnection,
   {
     withinMs,
     loginMs = withinMs,
@@ -79,7 +74,7 @@ export async function tryDriver<T>(
   use: (driver: Driver) => Promise<T>,
 ): Promise<{ readonly answer: T } | DriverFailure> {
   // The time to load the client library must not count as the silence of a server.
-  await findRealEngine(cluster.spec.engine)!.loadDriver();
+  await engine.loadDriver();
   const late = new AbortController();
   const abortAfter = (ms: number) =>
     setTimeout(() => late.abort(), Math.min(Math.max(1, ms), longestTimerMs));
@@ -89,14 +84,14 @@ export async function tryDriver<T>(
   const close = (): void => driver?.close();
   ended.addEventListener('abort', close);
   try {
-    driver = await openDriverAt(cluster, target, ended);
+    driver = await openDriverAt(engine, cluster, target, ended);
     clearTimeout(loginTimer);
     ended.throwIfAborted();
     return { answer: await use(driver) };
   } catch (error) {
     if (error instanceof ReplabError) throw error;
     if (ended.aborted) return { code: 'node-silent', facts: driver === undefined ? {} : { isSlow: true } };
-    const serverError = quoteServerError(error, findClientEndpoint(cluster, target));
+    const serverError = quoteServerError(error, findClientEndpoint(engine, cluster, target));
     return { code: 'node-down', facts: serverError === null ? {} : { serverError } };
   } finally {
     clearTimeout(loginTimer);
@@ -108,7 +103,8 @@ export async function tryDriver<T>(
 
 /** Looks at a server past the proxy. Throws `node-down`, `node-silent` or `login-refused`. */
 export async function askDirectly<T>(
-  cluster: EngineCluster,
+  engine: ServerEngine,
+  cluster: ClusterConnection,
   { id, state, address }: NodeView,
   use: (driver: Driver) => Promise<T>,
   patience = findPatience(cluster),
@@ -117,7 +113,7 @@ export async function askDirectly<T>(
   if (state === 'paused') throw new ReplabError('node-silent', facts);
   if (address.direct === null) throw new ReplabError('node-down', facts);
   const limits = { ...patience, loginMs: patience.withinMs * loginShare };
-  const done = await tryDriver(cluster, { node: id, address: address.direct, ...limits }, use);
+  const done = await tryDriver(engine, cluster, { node: id, address: address.direct, ...limits }, use);
   if ('answer' in done) return done.answer;
   throw new ReplabError(done.code, { ...facts, ...done.facts });
 }

@@ -2,7 +2,6 @@ import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { endCause } from '../../control/errors/error-row.ts';
 import { findingTrouble } from '../trouble.ts';
-import { isOnRealEngine } from './drivers.ts';
 
 /** A server with several sources can halt for each of them. */
 type HaltingNode = NodeView & { readonly sources?: readonly { readonly halt: string | null }[] | null };
@@ -15,7 +14,7 @@ export function findHalt({ stopped, sources }: HaltingNode): string | null {
 /** Says how a halted server of a real engine can go on. Null for any other node. */
 export function adviseOnHalt(id: NodeId | null, snapshot: Snapshot): string | null {
   const node = snapshot.nodes.find((one) => one.id === id);
-  const halt = node === undefined || !isOnRealEngine(snapshot) ? null : findHalt(node);
+  const halt = node === undefined ? null : findHalt(node);
   if (node === undefined || halt === null) return null;
   // If no command of replab ends a halt, its reason ends with the advice.
   const own = /; ([^;]+)$/.exec(halt)?.[1] ?? 'remove the cause that its log names';

@@ -1,6 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ClusterConnection } from '../cluster-connection.ts';
-import { askDirectly } from './drivers.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import type { EngineLogRecord, LogRange } from '../../servers/driver.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
@@ -26,7 +25,7 @@ export async function openServerLog(
   { after, limit, follow, signal }: ServerLogOptions,
 ): Promise<AsyncIterable<StreamItem>> {
   const read = async (range: LogRange): Promise<readonly EngineLogRecord[]> => {
-    const records = await askDirectly(cluster, view, (driver) => driver.readLog(range));
+    const records = await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.readLog(range));
     if (typeof records !== 'string') return records;
     const advice = `Compare the data of the nodes: \`replab diff -c ${cluster.name}\`.`;
     throw new ReplabError('unsupported', {
@@ -35,7 +34,7 @@ export async function openServerLog(
       advice,
     });
   };
-  const { place } = await askDirectly(cluster, view, (driver) => driver.locate());
+  const { place } = await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate());
   const end = place?.offset ?? 0;
   const at = after?.at ?? 0;
   const from = at === 'end' ? end : typeof at === 'number' ? at : at.index;

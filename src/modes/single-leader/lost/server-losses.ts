@@ -1,8 +1,6 @@
 import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { describeOutdated } from '../../../cluster/client/condition.ts';
-import { askDirectly } from '../../../cluster/client/servers/drivers.ts';
-import { readServerKeys } from '../../../cluster/client/servers/server-keys.ts';
 import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../servers/places.ts';
@@ -55,10 +53,16 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   let leader: Leader | null = null;
   let cause = '';
   try {
-    const end = view && (await askDirectly(cluster, view, (driver) => driver.locate())).place;
+    const end =
+      view && (await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate())).place;
     if (view && end) {
       const lineage = await awaitBranch(cluster, snapshot, end);
-      leader = { id: view.id, lineage, end, keys: await readServerKeys(cluster, snapshot, view, '') };
+      leader = {
+        id: view.id,
+        lineage,
+        end,
+        keys: await cluster.kind.access.readKeys(cluster, snapshot, view, ''),
+      };
     }
   } catch (error) {
     if (!(error instanceof ReplabError)) throw error;
