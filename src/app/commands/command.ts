@@ -5,6 +5,7 @@ import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import type { ReplayedRun } from './status/replayed-run.ts';
 import type { Style } from './style.ts';
+import type { Advice } from '../../cluster/control/advice.ts';
 
 /**
  * A command as data: its arguments and options, its work, and the text of its result. It prints nothing, so that the
@@ -166,8 +167,8 @@ export interface DocumentResult {
   readonly exit?: ExitCode;
   /** Facts that scripts do not want in the text. They are printed on standard error. */
   note?(style: Style): string;
-  /** Command lines that are useful after this one. */
-  readonly next?: readonly string[];
+  /** Commands that are useful after this one. One that occurs twice is printed once. */
+  readonly next?: readonly (string | Advice)[];
 }
 
 /** Items that are printed as they arrive: as lines for people, or as one JSON document per line. */

@@ -6,6 +6,7 @@ import { wordFor } from './catalogue.ts';
 import { writeHandout } from './exercises/handout.ts';
 import { markText, type Block, type Lab, type LabPart, type Section } from './lab.ts';
 import { blankOut } from './placeholders.ts';
+import { advise } from '../../cluster/control/advice.ts';
 
 /** A lab as a page to read. */
 export function describeLab(
@@ -20,7 +21,7 @@ export function describeLab(
       readonly schema: string;
     },
     text: () => readable(pageOf(lab, width)),
-    next: [`replab lab ${lab.tasks.length === 0 ? 'run' : 'solve'} ${wordFor(lab)}`],
+    next: [advise('lab', null, [lab.tasks.length === 0 ? 'run' : 'solve', wordFor(lab)])],
   };
 }
 

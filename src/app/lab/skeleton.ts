@@ -5,6 +5,7 @@ import { labNames, ownLabs, findLabFile } from '../commands/shared/lab-names.ts'
 import { ReplabError, userFileError } from '../../cluster/control/errors/errors.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { labNameFault } from './catalogue.ts';
+import { advise } from '../../cluster/control/advice.ts';
 
 /**
  * Writes a new lab that runs and passes, for its author to change. Without `dir` it goes into the current folder,
@@ -22,12 +23,12 @@ export function newLab(dir: string | null, name: string): DocumentResult {
   } catch (error) {
     throw userFileError('lab', path, error);
   }
-  const run = `replab lab run ${dir === null ? name : quoteWord(path)}`;
+  const run = advise('lab', null, ['run', dir === null ? name : quoteWord(path)]);
   return {
     kind: 'document',
     json: { schema: 'replab.lab-new/1', name, path } as { readonly schema: string },
     text: () => `${path} is a new lab. It runs as it is; change it as you like.`,
-    next: [run, `${run} --without-fix`],
+    next: [run, { ...run, flags: { 'without-fix': true } }],
   };
 }
 

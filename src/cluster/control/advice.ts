@@ -19,12 +19,20 @@ export function advise(
   return { command, cluster, words, flags };
 }
 
-export function formatAdvice({ command, cluster, words, flags }: Advice): string {
+export function formatAdvice(advice: Advice): string {
+  return formatAdviceFor(advice);
+}
+
+/** `called`: how this user starts replab; empty where the user types commands without it. */
+export function formatAdviceFor(
+  { command, cluster, words, flags }: Advice,
+  called: string = 'replab',
+): string {
   const options = Object.entries(flags)
     .filter(([, value]) => value !== false)
     .map(([name, value]) => (value === true ? `--${name}` : `--${name} ${value}`));
   return [
-    'replab',
+    ...(called === '' ? [] : [called]),
     command,
     ...(cluster === null ? [] : ['-c', cluster]),
     ...words.map((word) => (typeof word === 'string' ? word : word.join(','))),

@@ -11,6 +11,7 @@ import type { DocumentResult } from '../../../src/app/commands/command.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChance } from '../../../src/lib/chance.ts';
+import { advise } from '../../../src/cluster/control/advice.ts';
 
 function captured(over: Partial<Output> = {}) {
   const seen = { out: '', err: '' };
@@ -31,7 +32,7 @@ const result: DocumentResult = {
   json: { schema: 'replab.get/1' },
   text: () => '1',
   note: () => 'n2 at 1@n1/3',
-  next: ['replab status', 'replab down'],
+  next: [advise('status', null), advise('down', null)],
 };
 
 const error = new ReplabError('no-leader', { cluster: 't1' });

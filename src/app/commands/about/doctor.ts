@@ -6,6 +6,7 @@ import type { Check, MachineFinding, Level } from './doctor/check.ts';
 import { checks } from './doctor/checks.ts';
 import { flag } from '../params.ts';
 import type { Style } from '../style.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const doctorCommand = defineCommand({
   name: 'doctor',
@@ -52,7 +53,7 @@ export const doctorCommand = defineCommand({
       exit: exitOf(isFit, options['expect-clean'] ? isClean : left.length === 0 || !options.fix),
       text: (style) => textOf(done, options['expect-clean'], style),
       ...(left.some(({ remove }) => remove !== undefined) && !options.fix
-        ? { next: ['replab doctor --fix'] }
+        ? { next: [advise('doctor', null, [], { fix: true })] }
         : {}),
     };
   },

@@ -14,6 +14,7 @@ import { withOwnCluster } from '../shared/own-cluster.ts';
 import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 const modeNames = replicationModes.map(({ name }) => name);
 const exits = { valid: exitCodes.ok, violated: exitCodes.violated, unknown: exitCodes.inconclusive };
@@ -108,7 +109,7 @@ function runOn(context: Context, asked: Asked): Promise<DocumentResult> {
       next:
         judged.verdict === 'valid'
           ? []
-          : [`replab check -c ${name} ${doubtful.id}`, `replab events -c ${name}`, `replab down -c ${name}`],
+          : [advise('check', name, [doubtful.id]), advise('events', name), advise('down', name)],
     };
   });
 }

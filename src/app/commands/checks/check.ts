@@ -21,6 +21,7 @@ import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
 import { withLogsNow } from './logs-now.ts';
 import { completing, duration, oneOf, optional, text, UsageError } from '../params.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 const exits = {
   valid: exitCodes.ok,
@@ -102,14 +103,15 @@ export const checkCommand = defineCommand({
     if (options.export !== null) await writeOut(options.export, exported!);
     const isByHand = basename(file, '.ndjson') === manualHistory && options.as === null;
     const hint = isByHand && report.verdict === 'violated' ? byHandText(report) : null;
-    const named = context.cluster === null ? '' : ` -c ${context.cluster}`;
     return {
       kind: 'document',
       json: { schema: 'replab.check/1', ...report, exported: options.export },
       exit: exits[report.verdict],
       text: (style) =>
         hint === null ? checkText(report, style) : `${checkText(report, style).trimEnd()}\n\n${hint}`,
-      ...(hint === null ? {} : { next: [`replab check${named} ${manualHistory} --as lost-writes`] }),
+      ...(hint === null
+        ? {}
+        : { next: [advise('check', context.cluster, [manualHistory], { as: 'lost-writes' })] }),
     };
   },
 });

@@ -9,6 +9,7 @@ import { historiesOf, isLoadId } from '../shared/histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
 import { table, type TableCell } from '../shared/table.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 /** Starts a load that continues after the command has ended. */
 export function loadInBackground(context: Context, asked: AskedLoad): Promise<DocumentResult> {
@@ -31,7 +32,7 @@ export function loadInBackground(context: Context, asked: AskedLoad): Promise<Do
       },
       text: () => id,
       note: () => `${plan.workload} runs in the background, pid ${pid}`,
-      next: [`replab load -c ${c} stop ${id}`],
+      next: [advise('load', c, ['stop', id])],
     };
   });
 }

@@ -12,6 +12,7 @@ import { readText } from '../shared/input.ts';
 import { flag, several, text } from '../params.ts';
 import { statusText } from '../shared/status-text.ts';
 import { requireKind } from '../../../engines/engines.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 const defaultName = 'c1';
 
@@ -90,8 +91,8 @@ export const attachCommand = defineCommand({
           statusText(requireKind(spec), snapshot, style),
         ].join('\n'),
       next: [
-        `replab watch -c ${name}`,
-        options.write ? `replab load -c ${name} register` : `replab diff -c ${name}`,
+        advise('watch', name),
+        options.write ? advise('load', name, ['register']) : advise('diff', name),
       ],
     };
   },

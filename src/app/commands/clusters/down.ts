@@ -5,6 +5,7 @@ import { count } from '../../../lib/text.ts';
 import { flag } from '../params.ts';
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const downCommand = defineCommand({
   name: 'down',
@@ -53,7 +54,7 @@ export const downCommand = defineCommand({
         const how = was === 'silent' ? ' by force, since its supervisor did not answer' : '';
         return `${cluster} is down${how}: ${processes}; its data are ${keep ? 'kept' : 'removed'}`;
       },
-      ...(keep ? { next: [`replab up -c ${cluster}`, `replab down -c ${cluster}`] } : {}),
+      ...(keep ? { next: [advise('up', cluster), advise('down', cluster)] } : {}),
     };
   },
 });

@@ -2,6 +2,7 @@ import { withCluster } from '../shared/with-cluster.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',
@@ -26,7 +27,7 @@ export const resetCommand = defineCommand({
         json: { schema: 'replab.reset/1', cluster: cluster.name, ...answer, leaders: answer.led },
         text: (style) =>
           `${cluster.name} is empty${epochsText(answer.led)}, after ${formatDuration(answer.tookMs)}\n${style.dim(`event ${answer.event}`)}`,
-        next: [`replab put -c ${cluster.name} greeting hello`],
+        next: [advise('put', cluster.name, ['greeting', 'hello'])],
       };
     }),
 });

@@ -28,6 +28,7 @@ import { pushed } from '../shared/streams.ts';
 import type { Style } from '../style.ts';
 import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { chooseKind, engineOption, refuseRunning } from './engine-option.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -153,9 +154,14 @@ export const upCommand = defineCommand({
       json: jsonOf(launched, snapshot),
       text: (style) => upText(launched, snapshot, style),
       next: [
-        `replab put -c ${name} x 1`,
-        `replab get -c ${name} x ${kind.face.accepted.operations.includes('versions') ? '--all' : `--read ${last}`}`,
-        `replab isolate -c ${name} ${last}`,
+        advise('put', name, ['x', '1']),
+        advise(
+          'get',
+          name,
+          ['x'],
+          kind.face.accepted.operations.includes('versions') ? { all: true } : { read: last },
+        ),
+        advise('isolate', name, [last]),
       ],
     };
   },

@@ -9,6 +9,7 @@ import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, several } from '../params.ts';
 import { table } from '../shared/table.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 /** A repair of many keys may take long. A peer that stays silent ends it much earlier. */
 const longestRepairMs = 3_600_000;
@@ -69,7 +70,7 @@ export const repairCommand = defineCommand({
               : [style.caution(`not compared, because not running: ${nodeList(skipped)}`)]),
             style.dim(`event ${event}`),
           ].join('\n'),
-        next: [`replab diff -c ${cluster.name}`],
+        next: [advise('diff', cluster.name)],
       };
     }),
 });

@@ -33,6 +33,7 @@ import { formatResults } from '../shared/sql-text.ts';
 import type { Style } from '../style.ts';
 import { checkWord, countedMore } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 const schema = 'replab.sql/1';
 
@@ -215,7 +216,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
       json,
       text: (style) =>
         `${style.good('open')} at ${done.node}, which commits it after ${exactDuration(given.hold!)}`,
-      next: [`replab sql -c ${cluster.name} COMMIT`],
+      next: [advise('sql', cluster.name, ['COMMIT'])],
     };
   }
   const answer = summarizeSql(resultAs('sql', done));

@@ -8,6 +8,7 @@ import { defineCommand, type Context, type DocumentResult } from '../command.ts'
 import { forOption, injectOnNode } from './node-fault.ts';
 import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
 import { completing, optional, required } from '../params.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 const does: Readonly<Record<string, string>> = {
   slow: 'in force; the whole process waits at each commit, so its heartbeats are late too',
@@ -102,7 +103,7 @@ function copy(
       kind: 'document',
       json: { schema: 'replab.disk/1', cluster: c, action, ...answer },
       text: (style) => `${node} ${done}\n${style.dim(`event ${answer.event}`)}`,
-      next: action === 'save' ? [`replab disk -c ${c} ${node} restore ${name}`] : [`replab status -c ${c}`],
+      next: action === 'save' ? [advise('disk', c, [node, 'restore', name])] : [advise('status', c)],
     };
   });
 }

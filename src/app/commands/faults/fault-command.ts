@@ -15,6 +15,7 @@ import { defineCommand, type Arg, type Command, type Example, type Option } from
 import { placeWords } from '../shared/completes.ts';
 import { replacedText } from '../shared/fault-text.ts';
 import { flag, lasting } from '../params.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 interface FaultCommand {
   readonly kind: FaultKindName;
@@ -65,7 +66,7 @@ export function faultCommand(spec: FaultCommand): Command {
           json: { schema: `replab.${kind}/1`, cluster: cluster.name, ...answer },
           text: (style) =>
             `${style.bold(answer.id)}  ${answer.text}: ${doneText(fault, answer)}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
-          next: [`replab status -c ${cluster.name}`, `replab heal -c ${cluster.name} ${answer.id}`],
+          next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
         };
       }),
   });

@@ -8,6 +8,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { replacedText } from '../shared/fault-text.ts';
 import { lasting } from '../params.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 interface NodeFault {
   readonly kind: NodeFaultName;
@@ -47,7 +48,7 @@ export function injectOnNode(
       json: { schema: `replab.${kind}/1`, cluster: cluster.name, ...answer },
       text: (style) =>
         `${style.bold(answer.id)}  ${answer.text}: ${done}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
-      next: [`replab status -c ${cluster.name}`, `replab heal -c ${cluster.name} ${answer.id}`],
+      next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
     };
   });
 }

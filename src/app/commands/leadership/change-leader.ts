@@ -7,6 +7,7 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { checkedShard } from '../shared/shards.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 type Promotion = Methods['promote'];
 
@@ -61,8 +62,8 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       },
       next: [
         ...(missing === null ? [] : [missing.remedy]),
-        `replab status -c ${cluster.name}`,
-        `replab events -c ${cluster.name}`,
+        advise('status', cluster.name),
+        advise('events', cluster.name),
         ...(risks.length > 0 && discards ? [listLost(cluster.name)] : losses.next),
       ],
     };

@@ -25,6 +25,7 @@ import { quoted } from '../shared/quoted.ts';
 import { table } from '../shared/table.ts';
 import { changeList } from '../shared/change-list.ts';
 import { regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const homeCommand = defineCommand({
   name: 'home',
@@ -66,7 +67,7 @@ export const homeCommand = defineCommand({
         : {
             ...result,
             note: () => 'avoid is off, so every leader still takes all writes',
-            next: [`replab set -c ${cluster.name} avoid=home`],
+            next: [advise('set', cluster.name, ['avoid=home'])],
           };
     }),
 });

@@ -10,6 +10,7 @@ import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { completing, optional } from '../params.ts';
 import { table, type TableCell } from '../shared/table.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const topologyCommand = defineCommand({
   name: 'topology',
@@ -74,7 +75,7 @@ export const topologyCommand = defineCommand({
               [4, 5],
             ),
           ].join('\n\n'),
-        next: isBroken ? [`replab topology -c ${cluster.name} all-to-all`] : [],
+        next: isBroken ? [advise('topology', cluster.name, ['all-to-all'])] : [],
       };
     }),
 });

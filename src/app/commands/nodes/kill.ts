@@ -1,5 +1,6 @@
 import { nodeActionCommand } from './node-action.ts';
 import { flag } from '../params.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const killCommand = nodeActionCommand({
   action: 'kill',
@@ -23,9 +24,5 @@ export const killCommand = nodeActionCommand({
   done: 'killed',
   already: 'was not running',
   mayStopWrites: true,
-  next: ({ name }, nodes, remedies) => [
-    `replab status -c ${name}`,
-    ...remedies,
-    `replab start -c ${name} ${nodes.join(',')}`,
-  ],
+  next: ({ name }, nodes, remedies) => [advise('status', name), ...remedies, advise('start', name, [nodes])],
 });

@@ -13,6 +13,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, several } from '../params.ts';
 import type { Style } from '../style.ts';
+import type { Advice } from '../../../cluster/control/advice.ts';
 
 interface ActionCommand {
   readonly action: NodeAction;
@@ -41,7 +42,11 @@ interface ActionCommand {
   readonly randomOf?: readonly NodeState[];
   /** The cluster may refuse writes after the action. The result then suggests commands that solve this. */
   readonly mayStopWrites?: true;
-  next?(cluster: ClusterConnection, nodes: readonly NodeId[], remedies: readonly string[]): readonly string[];
+  next?(
+    cluster: ClusterConnection,
+    nodes: readonly NodeId[],
+    remedies: readonly (string | Advice)[],
+  ): readonly (string | Advice)[];
 }
 
 const selectorsNote = `You can name nodes by:\n${selectorForms.map(([form, means]) => `  ${form.padEnd(18)}${means}`).join('\n')}`;
@@ -81,7 +86,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
         const isReplaced = answer.nodes.some(({ lostUnsynced }) => (lostUnsynced?.commits ?? 0) > 0);
         const mayLose = spec.returns === true || params.wipe === true || isReplaced;
         const losses = mayLose ? await findLosses(cluster, snapshot) : null;
-        const next = new Set(spec.next?.(cluster, nodes, await findRemedies(spec, cluster)));
+        const next = spec.next?.(cluster, nodes, await findRemedies(spec, cluster)) ?? [];
         return {
           kind: 'document',
           json: {
@@ -102,7 +107,10 @@ export function nodeActionCommand(spec: ActionCommand): Command {
 }
 
 /** The commands that solve the problems that the action may have left. */
-async function findRemedies(spec: ActionCommand, cluster: ClusterConnection): Promise<readonly string[]> {
+async function findRemedies(
+  spec: ActionCommand,
+  cluster: ClusterConnection,
+): Promise<readonly (string | Advice)[]> {
   if (spec.mayStopWrites === true)
     return listRemedies(await cluster.freshSnapshot(), (one) => one.level === 'bad' || needsSetting(one));
   return spec.returns === true ? listRemedies(await cluster.recentSnapshot(), needsSetting) : [];

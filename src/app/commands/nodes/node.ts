@@ -31,6 +31,7 @@ const removableWords: Completes = {
       : [],
 };
 import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const nodeCommand = defineCommand({
   name: 'node',
@@ -126,8 +127,8 @@ async function add(
         style.dim(`event ${event}`),
       ].join('\n'),
     next: waits
-      ? [`replab status -c ${name}`, `replab diff -c ${name}`]
-      : [`replab watch -c ${name}`, `replab wait -c ${name} ${hasCommonLog ? `caught-up ${node}` : 'moved'}`],
+      ? [advise('status', name), advise('diff', name)]
+      : [advise('watch', name), advise('wait', name, hasCommonLog ? ['caught-up', node] : ['moved'])],
   };
 }
 
@@ -198,7 +199,7 @@ async function remove(
         ...losses.lines.map((line) => style.caution(line)),
         style.dim(`event ${answer.event}`),
       ].join('\n'),
-    next: [`replab status -c ${name}`, ...losses.next],
+    next: [advise('status', name), ...losses.next],
   };
 }
 

@@ -1,5 +1,6 @@
 import { nodeActionCommand } from './node-action.ts';
 import { lasting } from '../params.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const pauseCommand = nodeActionCommand({
   action: 'pause',
@@ -14,5 +15,5 @@ export const pauseCommand = nodeActionCommand({
   ofRunning: true,
   done: 'paused',
   already: 'was already paused',
-  next: ({ name }, nodes) => [`replab resume -c ${name} ${nodes.join(',')}`],
+  next: ({ name }, nodes) => [advise('resume', name, [nodes])],
 });

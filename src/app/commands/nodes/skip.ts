@@ -6,6 +6,7 @@ import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, required } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const skipCommand = defineCommand({
   name: 'skip',
@@ -51,7 +52,7 @@ export const skipCommand = defineCommand({
             ...(halted === null ? [] : [style.bad(`then it ${escapeControls(halted)}`)]),
             style.dim(`event ${event}`),
           ].join('\n'),
-        next: [`replab ${halted === null ? 'diff' : 'status'} -c ${cluster.name}`],
+        next: [advise(halted === null ? 'diff' : 'status', cluster.name)],
       };
     }),
 });

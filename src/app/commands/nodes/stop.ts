@@ -1,4 +1,5 @@
 import { nodeActionCommand } from './node-action.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const stopCommand = nodeActionCommand({
   action: 'stop',
@@ -13,5 +14,5 @@ export const stopCommand = nodeActionCommand({
   ],
   done: 'stopped',
   already: 'was not running',
-  next: ({ name }, nodes) => [`replab start -c ${name} ${nodes.join(',')}`],
+  next: ({ name }, nodes) => [advise('start', name, [nodes])],
 });

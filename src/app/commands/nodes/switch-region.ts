@@ -6,6 +6,7 @@ import type { Context, DocumentResult } from '../command.ts';
 import { completing, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const regionArgs = {
   region: completing(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),
@@ -61,10 +62,10 @@ export function switchRegion(
         `${nameRegion(region)} ${answer.changed ? `is ${state}${work}` : `was already ${state}`}\n${style.dim(`event ${answer.event}`)}`,
       next:
         state === 'online'
-          ? [`replab wait -c ${name} converged`, `replab conflicts -c ${name}`]
+          ? [advise('wait', name, ['converged']), advise('conflicts', name)]
           : [
-              `replab put -c ${name} x 1 --at ${region.leader ?? region.nodes[0]}`,
-              `replab online -c ${name} ${region.name}`,
+              advise('put', name, ['x', '1'], { at: region.leader ?? region.nodes[0] }),
+              advise('online', name, [region.name]),
             ],
     };
   });

@@ -20,6 +20,7 @@ import type { Style } from '../style.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import { showEngineConflicts } from '../../../modes/multi-leader/servers/conflicts.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
 
@@ -122,14 +123,14 @@ function adviseOn(
   if (hasNone)
     return {
       note: () => 'for a conflict, cut two leaders apart, write one key at both, and heal',
-      next: ['replab help multi-leader'],
+      next: [advise('help', null, ['multi-leader'])],
     };
   const open = conflicts.filter(needsWrite);
-  const next = open.slice(0, 1).map(({ key }) => `replab put -c ${cluster} ${wordOf(key)} VALUE`);
+  const next = open.slice(0, 1).map(({ key }) => advise('put', cluster, [wordOf(key), 'VALUE']));
   if (open.every(({ error }) => error === null)) return { next };
   return {
     note: () => 'correct the handler and restart all nodes, or replace the values by a write',
-    next: [`replab restart -c ${cluster} all`, ...next],
+    next: [advise('restart', cluster, ['all']), ...next],
   };
 }
 

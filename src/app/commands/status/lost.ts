@@ -8,6 +8,7 @@ import { flag, integer } from '../params.ts';
 import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { formatLost } from './lost/lost-text.ts';
 import { restoreKept } from './lost/restore.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const lostCommand = defineCommand({
   name: 'lost',
@@ -54,7 +55,7 @@ export const lostCommand = defineCommand({
         json: { schema: 'replab.lost/1', cluster: cluster.name, ...report },
         exit: exitOf(report),
         text: (style) => formatLost(report, options.limit, style),
-        next: report.writes.some(isRestorable) ? [`replab lost -c ${cluster.name} --restore`] : [],
+        next: report.writes.some(isRestorable) ? [advise('lost', cluster.name, [], { restore: true })] : [],
       };
     }),
 });

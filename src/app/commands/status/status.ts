@@ -3,6 +3,7 @@ import { defineCommand } from '../command.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { explainDivergence } from './diff-text.ts';
 import { statusText } from '../shared/status-text.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 export const statusCommand = defineCommand({
   name: 'status',
@@ -36,9 +37,7 @@ export const statusCommand = defineCommand({
         json: snapshot,
         text: (style, columns) => statusText(cluster.kind, snapshot, style, columns),
         note: () => cause,
-        next: [
-          ...new Set([...remedies, ...listing, ...(cause === '' ? [] : [`replab diff -c ${cluster.name}`])]),
-        ],
+        next: [...remedies, ...listing, ...(cause === '' ? [] : [advise('diff', cluster.name)])],
       };
     }),
 });
