@@ -16,7 +16,6 @@ import { fixed, nodeWords } from '../shared/completes.ts';
 import { completing, integerOr, notOneOf, required, several } from '../params.ts';
 import { checkedShard, shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { advise } from '../../../cluster/control/advice.ts';
 
 export const waitCommand = defineCommand({
   name: 'wait',
@@ -172,7 +171,7 @@ function wayOut(
     kind.rules.regional === undefined
       ? {}
       : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
-  if (typeof next === 'string') return { remedy: advise(`${next.replace(/^\S+/,`, null)$& -c ${asked.cluster}`)}` };
+  if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };
   return awaited === null ? {} : { awaited };
 }
 

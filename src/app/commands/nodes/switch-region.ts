@@ -64,7 +64,7 @@ export function switchRegion(
         state === 'online'
           ? [advise('wait', name, ['converged']), advise('conflicts', name)]
           : [
-              advise('put', name, ['x', '1'], { at: region.leader ?? region.nodes[0] }),
+              advise('put', name, ['x', '1'], { at: region.leader ?? region.nodes[0]! }),
               advise('online', name, [region.name]),
             ],
     };
