@@ -1,4 +1,4 @@
-import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
+import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toReplabError } from '../../cluster/control/errors/errors.ts';
 import type { DiffView } from './scene.ts';
@@ -30,7 +30,7 @@ export function createDiffReader(cluster: ClusterConnection, onRead: (diff: Diff
     const begun = performance.now();
     let diff: DiffView;
     try {
-      diff = { kind: 'read', diff: await diffFirstShard(cluster, snapshot) };
+      diff = { kind: 'read', diff: await diffShard(cluster, snapshot) };
       read = contentsOf(snapshot);
     } catch (error) {
       diff = { kind: 'failed', reason: toReplabError(error).message };

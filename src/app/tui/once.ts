@@ -1,6 +1,6 @@
 import type { ReplayResult, ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
-import { diffFirstShard } from '../../cluster/client/diff-cluster.ts';
+import { diffShard } from '../../cluster/client/diff-cluster.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
@@ -30,8 +30,7 @@ export async function frameOnce(
     const onItem = (event: ClusterEvent): void => void events.push(event);
     await cluster.request('events', { after: 0, follow: false }, { onItem });
     model.add(events);
-    if (options.view === 'keys')
-      model.compared({ kind: 'read', diff: await diffFirstShard(cluster, snapshot) });
+    if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
     return joinFrame(model);
   } finally {
     cluster.close();

@@ -11,7 +11,7 @@ import type { EngineAndMode, ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
-import type { ClusterDiff } from './diff-cluster.ts';
+import type { DiffNodes } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import { leaderlessClient } from '../../modes/leaderless/client/client-rules.ts';
 import { multiLeaderClient } from '../../modes/multi-leader/client/client-rules.ts';
@@ -22,6 +22,7 @@ import { leaderServerClient } from '../../modes/single-leader/servers/client-rul
 import type { WriterSearch } from '../../modes/single-leader/client/find-leader.ts';
 import type { PlaceRules } from './servers/place-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
+import type { LoadRules } from './load-rules.ts';
 
 /** One mode on one engine, as a client needs it. */
 export interface ClientKind extends ClusterKind {
@@ -53,8 +54,8 @@ export interface ClientRules {
   readonly back: 'caught-up' | 'suspects';
   /** The commands of an operator that `chaos` mixes with its faults. */
   readonly chaosCommands: readonly string[];
-  /** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
-  diff(snapshot: Snapshot, shard: number): Promise<ClusterDiff>;
+  loadDiff(): Promise<DiffNodes>;
+  importLoadRules?(): Promise<LoadRules>;
   /** The reason why a cluster with these options cannot give this guarantee to a session, as a clause; null: it can. */
   whyNotKept(guarantee: Guarantee, options: ModeOptions): string | null;
   /**

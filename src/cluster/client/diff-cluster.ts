@@ -1,12 +1,9 @@
 import { eachShard, ofShard } from '../../model/shard-view.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import type { Snapshot, NodeView } from '../../model/snapshot.ts';
 import type { Row } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Position } from '../../replication/position.ts';
-import { diffServers } from './servers/diff-servers.ts';
-import { isOnRealEngine } from './servers/drivers.ts';
 import type { ListedConflict } from './listed-conflict.ts';
-import { clientRules } from './client-rules.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Patience } from './engine-access.ts';
 
@@ -109,18 +106,65 @@ export async function diffShards(
   snapshot: Snapshot,
   patience: Patience,
 ): Promise<readonly ClusterDiff[]> {
-  if (isOnRealEngine(snapshot)) return [await diffServers(cluster, snapshot, patience)];
   const diffs: ClusterDiff[] = [];
-  for (const shard of eachShard(snapshot).keys()) diffs.push(await diffCluster(snapshot, shard));
+  for (const shard of eachShard(snapshot).keys())
+    diffs.push(await diffShard(cluster, snapshot, shard, patience));
   return diffs;
 }
 
-/** Compares the first shard of a cluster of any engine. */
-export function diffFirstShard(cluster: ClusterConnection, snapshot: Snapshot): Promise<ClusterDiff> {
-  return isOnRealEngine(snapshot) ? diffServers(cluster, snapshot) : diffCluster(snapshot);
+/** Reads every node past the proxy, and compares the contents in the way that the mode defines. */
+export async function diffShard(
+  cluster: ClusterConnection,
+  whole: Snapshot,
+  shard = 0,
+  patience?: Patience,
+): Promise<ClusterDiff> {
+  const diff = await cluster.kind.rules.loadDiff();
+  return await diff(ofShard(whole, shard), { cluster, shard, patience });
 }
 
-/** Reads every node past the proxy, and compares the contents in the way that the mode defines. */
-async function diffCluster(whole: Snapshot, shard = 0): Promise<ClusterDiff> {
-  return await clientRules(whole).diff(ofShard(whole, shard), shard);
+/** Compares the data of the nodes in one shard. The snapshot shows only this shard. */
+export type DiffNodes = (snapshot: Snapshot, context: DiffContext) => Promise<ClusterDiff>;
+
+export interface DiffContext {
+  readonly cluster: ClusterConnection;
+  readonly shard: number;
+  readonly patience: Patience | undefined;
+}
+
+interface DiffSteps<Read> {
+  readonly leader: NodeId | undefined;
+  /** Reads a node that runs. A text says why that has failed. */
+  read(view: NodeView): Promise<Read | string>;
+  /** Sorts the node with the newest data first. */
+  byNewest(a: Read, b: Read): number;
+  compare(reference: Read, node: Read): NodeResult | Promise<NodeResult>;
+  describe(reference: Read, leads: boolean): Omit<Reference, 'name' | 'node' | 'leads'>;
+}
+
+/** Compares each node with the leader, or with the newest node if no leader can be read. */
+export async function diffWithLeader<Read extends { readonly view: NodeView }>(
+  { nodes: views }: Snapshot,
+  { leader, read, byNewest, compare, describe }: DiffSteps<Read>,
+): Promise<ClusterDiff> {
+  const all: (Read | string)[] = [];
+  // The leader is read last, so that no node without a fork is ahead of it.
+  for (const leads of [false, true])
+    await Promise.all(
+      views.map(async (view, i) => {
+        if ((view.id === leader) !== leads) return;
+        all[i] = view.state === 'running' ? await read(view) : `it is ${view.state}`;
+      }),
+    );
+  const reads = all.filter((one) => typeof one !== 'string');
+  const best = reads.find(({ view }) => view.id === leader) ?? reads.toSorted(byNewest)[0];
+  const nodes = await Promise.all(
+    all.map(async (one, i): Promise<NodeResult> =>
+      typeof one === 'string' ? { node: views[i]!.id, state: 'unknown', reason: one } : compare(best!, one),
+    ),
+  );
+  if (best === undefined) return { reference: null, nodes };
+  const { id } = best.view;
+  const { about, ...contents } = describe(best, id === leader);
+  return { reference: { name: id, about, node: id, ...contents, leads: id === leader }, nodes };
 }

@@ -15,7 +15,7 @@ import { firstState, type SessionCounts } from '../client/session/state.ts';
 import { resultAs, siblingsIn, valueIn } from '../client/node-connection.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
-import type { WriteWatch } from './load-rules.ts';
+import type { WriteWatch } from '../client/load-rules.ts';
 
 /** One client of a load, which runs the calls of its workload. */
 export interface Actor {

@@ -1,12 +1,10 @@
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { isOnRealEngine } from '../client/servers/drivers.ts';
 import { readLogRecords, catchUnread } from '../client/log-records.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { LogRecord, Operation } from '../../verify/history/operation.ts';
 import type { Generator, Workload } from '../../verify/workloads/workload.ts';
-import { doubtSilentNodes, type FinalPlan, type FinalReading } from './final-reading.ts';
+import { doubtSilentNodes, type FinalPlan, type FinalReading } from '../client/load-rules.ts';
 import type { HistoryFile } from './history-file.ts';
-import { loadRules } from './load-rules.ts';
 import { readSteadyPages } from './steady-pages.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { waitFor } from '../client/wait-for.ts';
@@ -46,7 +44,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     cluster,
     plan: { settleMs, levels, repair },
   } = options;
-  const rules = isOnRealEngine(cluster.spec) ? null : loadRules(cluster.spec.mode);
+  const rules = await cluster.kind.rules.importLoadRules?.();
   let interruptedMs: number | undefined;
   const mustEnd = (): boolean =>
     options.interrupted.aborted && performance.now() - (interruptedMs ??= performance.now()) > lastWaitMs;
@@ -56,7 +54,7 @@ export async function finalReads(options: FinalsOptions): Promise<Finals> {
     if (!areSettled(seen) && mustEnd() && performance.now() < endMs)
       return { readings: [], doubt: 'the load was interrupted before all nodes had caught up' };
     return (
-      rules?.planFinals({ ...seen, options: { ...seen.options, ...levels } }) ?? planByNode(cluster, seen)
+      rules?.planFinals?.({ ...seen, options: { ...seen.options, ...levels } }) ?? planByNode(cluster, seen)
     );
   };
   const settled = await settle(cluster, endMs, mustEnd);

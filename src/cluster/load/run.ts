@@ -20,7 +20,7 @@ import { type LiveCluster, openLiveCluster } from './live-cluster.ts';
 import { type Pace, createPace } from './pace.ts';
 import { type LoadReport, type Recorded, type SessionCosts, costsOf, reportOf } from './report.ts';
 import { happenedSince, setupOf } from './setup.ts';
-import { loadRules, type WriteWatch } from './load-rules.ts';
+import type { WriteWatch } from '../client/load-rules.ts';
 import { finalRepair, recordVisibility } from '../../verify/history/replica-facts.ts';
 import { ownKeyPrefix } from '../servers/attached/attachment.ts';
 
@@ -47,6 +47,7 @@ export async function runLoad(
   const { id, startTMs, interrupted } = options;
   const prefix = choosePrefix(cluster, id);
   const generator = workload.create({ ...plan, prefix, rng: createRng(plan.seed) });
+  const loadRules = await cluster.kind.rules.importLoadRules?.();
   const opening = await cluster.freshSnapshot();
   const model = modelIn(cluster, workload);
   const header = createHeader(cluster, opening, plan, workload);
@@ -56,7 +57,7 @@ export async function runLoad(
   const path = paths.history(cluster.dir, id);
   const history = new HistoryFile(path, { ...header, beganMs, load: { id, ...plan } }, nowMs);
   const live = await openLiveCluster(cluster);
-  const watch = loadRules(opening.mode)?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
+  const watch = loadRules?.watchWrites?.(live.connectionOf(0).recentSnapshot) ?? null;
   try {
     const recorded: Recorded[] = [];
     const full = new AbortController();

@@ -1,7 +1,6 @@
 import { differentVersions } from '../../../replication/leaderless/observer.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
-import { diffVersions } from './diff-versions.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { Guarantee } from '../../../cluster/client/session/guarantees.ts';
 import { leaderlessSettings } from '../../../replication/leaderless/settings.ts';
@@ -17,7 +16,8 @@ export const leaderlessClient: ClientRules = {
   losses: null,
   back: 'suspects',
   chaosCommands: ['repair'],
-  diff: diffVersions,
+  loadDiff: async () => (await import('./diff-versions.ts')).diffVersions,
+  importLoadRules: async () => (await import('./finals.ts')).leaderlessLoads,
   whyNotKept,
   isOverruled,
   leavesValues,

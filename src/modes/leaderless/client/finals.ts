@@ -11,14 +11,21 @@ import { findVersions, readVersions, type NodeVersions } from './read-versions.t
 import { readPlacement, readReplicaReport } from './view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { FinalPlan } from '../../../cluster/load/final-reading.ts';
+import type { FinalPlan, LoadRules } from '../../../cluster/client/load-rules.ts';
+import { ReplicaProbe } from './replica-probe.ts';
+
+export const leaderlessLoads: LoadRules = {
+  planFinals,
+  repairAtEnd,
+  watchWrites: (snapshot) => new ReplicaProbe(snapshot),
+};
 
 /**
  * Decides which final values are known. Every acknowledged write is on w disks, so w silent nodes may hide one, and
  * then no value is final. If replicas differ although nothing keeps them apart any more, their values are shown as they
  * are. Otherwise the replicas may still come to agree, so only their joined contents are final.
  */
-export function planFinals(snapshot: Snapshot): FinalPlan {
+function planFinals(snapshot: Snapshot): FinalPlan {
   const { nodes, faults, health, cluster } = snapshot;
   const placed = readPlacement(snapshot);
   const { n, w, sloppy } = placed.settings;
@@ -75,7 +82,7 @@ function pageAt(
 }
 
 /** True if all replicas were compared, and no hint or message was left that could change one of them afterwards. */
-export async function repairAtEnd(
+async function repairAtEnd(
   cluster: ClusterConnection,
   settleMs: number,
   mustEnd: () => boolean,

@@ -7,7 +7,7 @@ import type { ReplicaVisibility } from '../../../verify/history/replica-facts.ts
 import { readPlacement } from './view.ts';
 import { openReplabConnection } from '../../../engines/replab/connection.ts';
 import { isDone, type OkAnswer, type NodeConnection } from '../../../cluster/client/node-connection.ts';
-import type { WriteWatch } from '../../../cluster/load/load-rules.ts';
+import type { WriteWatch } from '../../../cluster/client/load-rules.ts';
 import { quantilesOf } from '../../../cluster/load/quantiles.ts';
 
 /** The questions are extra work for the nodes, so only some writes are followed. */

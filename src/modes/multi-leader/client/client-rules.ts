@@ -9,7 +9,6 @@ import { isDown } from '../../../cluster/client/cluster-view.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { regionConditions } from './conditions.ts';
-import { diffRegions } from './diff-regions.ts';
 import { explainRegions } from './explain-regions.ts';
 import { readRegionSettings, regionOfNode, withRegions } from './view.ts';
 
@@ -20,7 +19,8 @@ export const multiLeaderClient: ClientRules = {
   back: 'caught-up',
   chaosCommands: [],
   conditions: regionConditions,
-  diff: diffRegions,
+  loadDiff: async () => (await import('./diff-regions.ts')).diffRegions,
+  importLoadRules: async () => ({ planFinals: (await import('./finals.ts')).planRegionFinals }),
   whyNotKept: () =>
     'a node does not know what a session has seen at other nodes, so let the session stay with one leader (--region, or --at)',
   isOverruled: ({ options }, op, answered) =>

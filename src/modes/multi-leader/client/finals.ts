@@ -5,7 +5,7 @@ import { registerValue } from '../../../verify/history/value.ts';
 import type { FinalPage } from '../../../verify/workloads/workload.ts';
 import { readClusterRows, type NodeRows } from './read-rows.ts';
 import { hasTrouble, readRegionSettings } from './view.ts';
-import { doubtSilentNodes, type FinalPlan } from '../../../cluster/load/final-reading.ts';
+import { doubtSilentNodes, type FinalPlan } from '../../../cluster/client/load-rules.ts';
 
 /** Any leader can have writes that no other node has yet, so values are final only if all nodes have the same changes. */
 export function planRegionFinals(snapshot: Snapshot): FinalPlan {

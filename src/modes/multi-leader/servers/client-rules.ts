@@ -8,6 +8,8 @@ const regional = multiLeaderClient.regional!;
 /** Database servers that all take writes. The snapshot shows each of them as a region of its own. */
 export const meshClient: ClientRules = {
   ...multiLeaderClient,
+  loadDiff: async () => (await import('../../../cluster/client/servers/diff-servers.ts')).diffServers,
+  importLoadRules: async () => ({}),
   lacksPositions: true,
   conditions: { ...regionConditions, 'caught-up': { create: meshCaughtUp, describe: () => 'caught up' } },
   isOverruled: () => false,

@@ -1,6 +1,5 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
-import { diffLogs } from './diff-logs.ts';
 import { canElect, errorsDuringElection } from './elections.ts';
 import { findWriter } from './find-leader.ts';
 import { listLost, lossesSince } from './losses.ts';
@@ -27,7 +26,7 @@ export const singleLeaderClient: ClientRules = {
   losses: { since: lossesSince, list: listLost },
   chaosCommands: ['switchover'],
   back: 'caught-up',
-  diff: diffLogs,
+  loadDiff: async () => (await import('./diff-logs.ts')).diffLogs,
   // Nodes check the positions that a session has seen.
   whyNotKept: () => null,
   isOverruled: () => false,

@@ -10,7 +10,12 @@ import {
   type Position,
 } from '../../../replication/position.ts';
 import { readContents } from './contents.ts';
-import type { ClusterDiff, NodeResult } from '../../../cluster/client/diff-cluster.ts';
+import {
+  type ClusterDiff,
+  type NodeResult,
+  diffWithLeader,
+  type DiffContext,
+} from '../../../cluster/client/diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
 import { diffTables } from '../../../cluster/client/diff-tables.ts';
 import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
@@ -20,7 +25,6 @@ import {
   openNodeReader,
   readEntries,
   type NodeReader,
-  type ReaderOf,
 } from '../../../engines/replab/node-reader.ts';
 
 interface Read {
@@ -31,72 +35,36 @@ interface Read {
   readonly tables: TableContents | null;
 }
 
-/**
- * Reads every node past the proxy and compares each with the newest leader. The leader is read last, so that no
- * follower without a fork is ahead of it. `shard`: the number of the only shard that the snapshot shows.
- */
-export async function diffLogs(snapshot: Snapshot, shard: number): Promise<ClusterDiff> {
+/** Compares nodes whose log has old values, and so explains which differences are only lag. */
+export async function diffLogs(snapshot: Snapshot, { shard }: DiffContext): Promise<ClusterDiff> {
   const leader = snapshot.health.shards[0]!.writers[0];
-  const others = await readAll(
-    snapshot.nodes.filter(({ id }) => id !== leader),
-    { cluster: snapshot.cluster, shard },
-  );
-  const [ofLeader] = await readAll(
-    snapshot.nodes.filter(({ id }) => id === leader),
-    { cluster: snapshot.cluster, shard },
-  );
-  const all = [...(ofLeader === undefined ? [] : [ofLeader]), ...others];
-  try {
-    const reads = all.filter((one): one is Read => 'contents' in one);
-    const leads = ofLeader !== undefined && 'contents' in ofLeader;
-    const best = leads
-      ? ofLeader
-      : reads.toSorted((a, b) => comparePositions(b.contents.at, a.contents.at))[0];
-    if (best === undefined) return { reference: null, nodes: inOrder(snapshot, all.map(unknownOf)) };
-    const results = await Promise.all(
-      all.map(async (one) => ('contents' in one ? compare(best, one) : unknownOf(one))),
-    );
-    const { view, contents } = best;
-    return {
-      reference: {
-        name: view.id,
-        about: `${view.id}${leads ? ', the leader,' : leader === undefined ? ' (there is no leader)' : ' (the leader could not be read)'} at ${formatPosition(contents.at)}`,
-        node: view.id,
-        at: contents.at,
-        keys: contents.pairs.size,
-        ...countTables(best.tables, snapshot),
-        leads,
-      },
-      nodes: inOrder(snapshot, results),
-    };
-  } finally {
-    for (const one of all) if ('contents' in one) one.reader.close();
-  }
-}
-
-interface Failed {
-  readonly view: NodeView;
-  readonly reason: string;
-}
-
-async function readAll(views: readonly NodeView[], of: ReaderOf): Promise<readonly (Read | Failed)[]> {
-  return Promise.all(views.map((view) => readOne(view, of)));
-}
-
-async function readOne(view: NodeView, of: ReaderOf): Promise<Read | Failed> {
-  if (view.state !== 'running') return { view, reason: `it is ${view.state}` };
-  let reader: NodeReader | null = null;
-  try {
-    reader = openNodeReader(view, of);
-    const contents = await readContents(reader);
-    // Only the first shard has tables.
-    const tables = of.shard === 0 ? await readTables(reader) : { at: contents.at, tables: [], objects: [] };
-    return { view, reader, contents, tables };
-  } catch (error) {
-    reader?.close();
-    if (!(error instanceof ReplabError) || error.code === 'internal') throw error;
-    return { view, reason: reasonOf(error) };
-  }
+  const readers: NodeReader[] = [];
+  return await diffWithLeader<Read>(snapshot, {
+    leader,
+    async read(view) {
+      try {
+        const reader = openNodeReader(view, { cluster: snapshot.cluster, shard });
+        readers.push(reader);
+        const contents = await readContents(reader);
+        // Only the first shard has tables.
+        const tables = shard === 0 ? await readTables(reader) : { at: contents.at, tables: [], objects: [] };
+        return { view, reader, contents, tables };
+      } catch (error) {
+        if (!(error instanceof ReplabError) || error.code === 'internal') throw error;
+        return reasonOf(error);
+      }
+    },
+    byNewest: (a, b) => comparePositions(b.contents.at, a.contents.at),
+    compare,
+    describe: ({ view, contents: { at, pairs }, tables }, leads) => ({
+      about: `${view.id}${leads ? ', the leader,' : leader === undefined ? ' (there is no leader)' : ' (the leader could not be read)'} at ${formatPosition(at)}`,
+      at,
+      keys: pairs.size,
+      ...countTables(tables, snapshot),
+    }),
+  }).finally(() => {
+    for (const reader of readers) reader.close();
+  });
 }
 
 function reasonOf(error: ReplabError): string {
@@ -107,14 +75,6 @@ function reasonOf(error: ReplabError): string {
   if (code === 'copying') return 'it has no data until it has copied them from the leader';
   if (code === 'stopped') return String(facts['detail'] ?? 'halted: it serves no reads');
   return explainUnread(error);
-}
-
-function unknownOf(one: Read | Failed): NodeResult {
-  return {
-    node: one.view.id,
-    state: 'unknown',
-    reason: 'reason' in one ? one.reason : 'there is no node to compare it with',
-  };
 }
 
 function countTables(contents: TableContents | null, { options }: Snapshot) {
@@ -171,8 +131,4 @@ async function entriesBetween(
   const start = log.starts.map((text) => parsePosition(text)!).findLast(({ index }) => index <= from.index);
   if (start !== undefined && !sameEpoch(start.epoch, from.epoch)) return null;
   return await readEntries(reader, from.index, to.index);
-}
-
-function inOrder(snapshot: Snapshot, results: readonly NodeResult[]): readonly NodeResult[] {
-  return snapshot.nodes.flatMap(({ id }) => results.filter(({ node }) => node === id));
 }

@@ -7,6 +7,7 @@ const writer = singleLeaderClient.writer!;
 /** The mode `single-leader` on a real engine. */
 export const leaderServerClient: ClientRules = {
   ...singleLeaderClient,
+  loadDiff: async () => (await import('../../../cluster/client/servers/diff-servers.ts')).diffServers,
   places: {
     resolve: resolvePlace,
     locate: locateIn,

@@ -1,7 +1,25 @@
-import { someOf } from '../../lib/text.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import type { ReplicaVisibility } from '../../verify/history/replica-facts.ts';
+import type { ClusterConnection } from './cluster-connection.ts';
+import type { OkAnswer } from './node-connection.ts';
+import { someOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { FinalPage } from '../../verify/workloads/workload.ts';
+
+/** The rules for loads that depend on the mode. */
+export interface LoadRules {
+  /** Chooses the final reads, once the nodes agree or the time for that is over. Absent: each node is read by itself. */
+  planFinals?(snapshot: Snapshot): FinalPlan;
+  /** For `--repair`. True if all replicas must be equal afterwards. */
+  repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
+  watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;
+}
+
+/** Measures when the replicas have the writes of a load. */
+export interface WriteWatch {
+  onAcknowledged(key: string, answer: Pick<OkAnswer, 'at' | 'holders'>): void;
+  end(): Promise<readonly ReplicaVisibility[]>;
+}
 
 /** Nodes whose final values are read together. */
 export interface FinalReading {
