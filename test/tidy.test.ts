@@ -57,6 +57,12 @@ describe('the checks of folders catch', () => {
       'lib may not import node/process',
     ],
     [
+      'a look-up of an engine',
+      'src/cluster/client/a.ts',
+      `import { findKind } from '../../engines/engines.ts';`,
+      'cluster/client may not import engines',
+    ],
+    [
       'a type',
       'src/lib/a.ts',
       `import type { Node } from '../node/process/node.ts';`,

@@ -10,6 +10,16 @@ interface Folder {
 }
 
 const model = ['faults', 'model', 'replication', 'lib'];
+const kinds = ['modes', 'engines', 'cluster/servers'];
+const contracts = [
+  'cluster/supervisor',
+  'cluster/client',
+  'cluster/servers',
+  'cluster/control',
+  'node/process',
+  'node/store',
+  ...model,
+];
 const records = ['verify/checkers', 'verify/workloads', 'verify/history'];
 
 /**
@@ -22,7 +32,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/cli',
       'app/commands',
       'cluster/client',
-      'cluster/engines',
+      ...kinds,
       'cluster/control',
       'model',
       'replication',
@@ -31,7 +41,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/cli': {
     from: ['app/tui', 'app/lab', 'app/commands', 'cluster/control', 'lib'],
-    packages: ['commander', 'chalk'],
+    packages: ['commander', 'chalk', 'marked'],
   },
   'app/tui': {
     from: [
@@ -39,11 +49,11 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/commands',
       'cluster/recording',
       'cluster/client',
-      'cluster/engines',
+      ...kinds,
       'cluster/control',
       ...model,
     ],
-    packages: ['chalk', 'ink', 'react', 'string-width'],
+    packages: ['chalk', 'ink', 'marked', 'react', 'string-width'],
   },
   'app/lab': {
     from: [
@@ -52,11 +62,11 @@ export const folders: Readonly<Record<string, Folder>> = {
       'app/page',
       'cluster/recording',
       'cluster/client',
-      'cluster/engines',
+      ...kinds,
       'cluster/control',
       ...model,
     ],
-    packages: ['marked', 'yaml'],
+    packages: ['marked', 'valibot', 'yaml'],
   },
   'app/commands': {
     from: [
@@ -66,40 +76,56 @@ export const folders: Readonly<Record<string, Folder>> = {
       'cluster/supervisor',
       'cluster/load',
       'cluster/client',
-      'cluster/engines',
+      ...kinds,
       'cluster/control',
       'verify/sim',
       ...records,
       ...model,
     ],
+    packages: ['valibot'],
   },
   'app/report': {
     from: [
       'app/page',
       'cluster/recording',
       'cluster/load',
-      'cluster/engines',
+      ...kinds,
       'cluster/control',
       ...records,
       ...model,
     ],
   },
   'app/page': { from: ['lib'], packages: ['marked', 'd3-array', 'd3-selection', 'd3-zoom'] },
-  'cluster/recording': { from: ['cluster/control', 'node/process', 'verify/history', ...model] },
+  'app/processes': {
+    from: [
+      'modes',
+      'engines',
+      'cluster/supervisor',
+      'cluster/load',
+      'cluster/proxy',
+      'cluster/control',
+      'lib',
+    ],
+  },
+  modes: { from: ['engines', 'cluster/load', ...contracts, 'verify/history'], packages: ['valibot'] },
+  engines: { from: contracts, packages: ['pg', 'pg-connection-string', 'mysql2', 'mysql2/promise'] },
+  'cluster/recording': {
+    from: ['cluster/control', 'node/process', 'verify/history', ...model],
+    packages: ['valibot'],
+  },
   'cluster/supervisor': {
-    from: ['cluster/engines', 'cluster/control', 'cluster/proxy', 'node/process', ...model],
+    from: ['cluster/servers', 'cluster/control', 'cluster/proxy', 'node/process', ...model],
   },
-  'cluster/load': { from: ['cluster/client', 'cluster/engines', 'cluster/control', ...records, ...model] },
+  'cluster/load': { from: ['cluster/client', 'cluster/servers', 'cluster/control', ...records, ...model] },
   'cluster/client': {
-    from: ['cluster/engines', 'cluster/control', 'node/process', 'verify/history', ...model],
-    packages: ['jsonata'],
+    from: ['cluster/servers', 'cluster/control', 'node/process', 'verify/history', ...model],
+    packages: ['jsonata', 'valibot'],
   },
-  'cluster/engines': {
+  'cluster/servers': {
     from: ['cluster/control', 'node/process', 'node/store', ...model],
-    packages: ['pg', 'pg-connection-string', 'mysql2', 'mysql2/promise'],
   },
-  'cluster/control': { from: model },
-  'cluster/proxy': { from: ['node/process', ...model] },
+  'cluster/proxy': { from: ['cluster/control', 'node/process', ...model] },
+  'cluster/control': { from: model, packages: ['execa', 'valibot'] },
   'node/process': { from: ['node/store', ...model] },
   'node/store': { from: model },
   'verify/sim': { from: model },
