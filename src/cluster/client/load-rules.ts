@@ -4,7 +4,7 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import type { OkAnswer } from './node-connection.ts';
 import { someOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { FinalPage } from '../../verify/workloads/workload.ts';
+import type { FinalPage } from '../../verify/history/value.ts';
 
 /** The rules for loads that depend on the mode. */
 export interface LoadRules {
@@ -13,6 +13,8 @@ export interface LoadRules {
   /** For `--repair`. True if all replicas must be equal afterwards. */
   repairAtEnd?(cluster: ClusterConnection, settleMs: number, mustEnd: () => boolean): Promise<boolean>;
   watchWrites?(snapshot: () => Promise<Snapshot>): WriteWatch;
+  /** The events that can end a promise, besides those that `endsPromises` knows for the mode. */
+  readonly endingEvents?: readonly string[];
 }
 
 /** Measures when the replicas have the writes of a load. */

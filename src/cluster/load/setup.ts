@@ -1,8 +1,7 @@
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { isOnRealEngine } from '../client/servers/drivers.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { endsPromises, serverEvents } from '../../verify/checkers/promises.ts';
+import { endsPromises } from '../../verify/checkers/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
@@ -37,14 +36,14 @@ export async function happenedSince(
   after: number,
   { levels }: LoadPlan,
 ): Promise<readonly Happening[]> {
+  const { endingEvents = [] } = (await cluster.kind.rules.importLoadRules?.()) ?? {};
   const happened: Happening[] = [];
   await cluster.request(
     'events',
     { after, follow: false },
     {
       onItem({ name, node, fields }) {
-        const isOfServer = isOnRealEngine(cluster.spec) && serverEvents.includes(name);
-        if (!isOfServer && !endsPromises(cluster.spec.mode, { name, fields })) return;
+        if (!endingEvents.includes(name) && !endsPromises(cluster.spec.mode, { name, fields })) return;
         // The levels of the load count, whatever the settings become.
         happened.push({ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields });
       },

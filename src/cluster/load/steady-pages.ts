@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { FinalPage } from '../../verify/workloads/workload.ts';
 import type { FinalReading } from '../client/load-rules.ts';
+import type { FinalPage } from '../../verify/history/value.ts';
 
 type Pages = readonly (FinalPage | null)[];
 

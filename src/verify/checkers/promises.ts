@@ -12,9 +12,6 @@ const modes: Readonly<Record<string, ModePromises>> = {
   leaderless: leaderlessPromises,
 };
 
-/** After these events, a server of a real engine may lead or hold other data than before. */
-export const serverEvents: readonly string[] = ['promoted', 'stepped-down', 'rewound', 'snapshot-installed'];
-
 function rulesOf(mode: string): ModePromises | null {
   return Object.hasOwn(modes, mode) ? modes[mode]! : null;
 }

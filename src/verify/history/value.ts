@@ -8,6 +8,9 @@ export function isList(value: Value): value is readonly Value[] {
 /** Several values of one register, which were written without knowledge of each other. There are at least two. */
 export type Siblings = { readonly siblings: readonly Value[] };
 
+/** By key: the values that a node has in the end. */
+export type FinalPage = ReadonlyMap<string, string | Siblings>;
+
 export function isSiblings(value: Value): value is Siblings {
   if (value === null || typeof value !== 'object' || isList(value)) return false;
   const { siblings, ...more } = value;

@@ -1,4 +1,4 @@
-import type { Siblings, Value } from '../history/value.ts';
+import type { Siblings, Value, FinalPage } from '../history/value.ts';
 import type { Rng } from '../../lib/rng.ts';
 
 /** A request to a node, or a series of requests. */
@@ -48,9 +48,6 @@ export interface Generator {
   /** Every key that was written or read, as histories name them. */
   keys(): readonly string[];
 }
-
-/** By key: the values that a node has in the end. */
-export type FinalPage = ReadonlyMap<string, string | Siblings>;
 
 /** Operations of one kind, from a seed. One file each; the table is `workloads.ts`. */
 export interface Workload {

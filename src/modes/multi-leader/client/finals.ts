@@ -1,8 +1,7 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import { showKey } from '../../../replication/multi-leader/data/views.ts';
-import { registerValue } from '../../../verify/history/value.ts';
-import type { FinalPage } from '../../../verify/workloads/workload.ts';
+import { registerValue, type FinalPage } from '../../../verify/history/value.ts';
 import { readClusterRows, type NodeRows } from './read-rows.ts';
 import { hasTrouble, readRegionSettings } from './view.ts';
 import { doubtSilentNodes, type FinalPlan } from '../../../cluster/client/load-rules.ts';

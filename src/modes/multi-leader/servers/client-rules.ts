@@ -2,14 +2,14 @@ import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { multiLeaderClient } from '../client/client-rules.ts';
 import { regionConditions } from '../client/conditions.ts';
 import { meshCaughtUp } from './caught-up.ts';
+import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
 
 const regional = multiLeaderClient.regional!;
 
 /** Database servers that all take writes. The snapshot shows each of them as a region of its own. */
 export const meshClient: ClientRules = {
   ...multiLeaderClient,
-  loadDiff: async () => (await import('../../../cluster/client/servers/diff-servers.ts')).diffServers,
-  importLoadRules: async () => ({}),
+  ...serverClientRules,
   lacksPositions: true,
   conditions: { ...regionConditions, 'caught-up': { create: meshCaughtUp, describe: () => 'caught up' } },
   isOverruled: () => false,

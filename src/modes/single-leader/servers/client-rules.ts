@@ -1,13 +1,14 @@
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { singleLeaderClient } from '../client/client-rules.ts';
 import { awaitBranch, compareServerLogs, findUnseen, locateIn, resolvePlace } from './places.ts';
+import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
 
 const writer = singleLeaderClient.writer!;
 
 /** The mode `single-leader` on a real engine. */
 export const leaderServerClient: ClientRules = {
   ...singleLeaderClient,
-  loadDiff: async () => (await import('../../../cluster/client/servers/diff-servers.ts')).diffServers,
+  ...serverClientRules,
   places: {
     resolve: resolvePlace,
     locate: locateIn,
