@@ -12,6 +12,10 @@ export interface EngineRow extends Engine {
   loadAccess(): Promise<EngineAccess>;
 }
 
+const listTables = `select table_name as name from information_schema.tables
+  where table_schema not in ('information_schema', 'pg_catalog', 'mysql', 'performance_schema', 'sys')
+  and left(table_name, 7) <> 'replab_' order by 1`;
+
 /** Makes a row for a database server, from its driver and its recipes. */
 export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngine {
   return {
@@ -20,6 +24,7 @@ export function defineServerEngine(engine: ServerEngine): EngineRow & ServerEngi
     database: engine,
     sendsFrames: false,
     faultMisfits: engineMisfits,
+    sql: { listTables, queriesMayWrite: true, endsWithClient: true, ...engine.sql },
     steering: 'servers',
     loadHosting: async () =>
       (await import('../cluster/supervisor/server-hosting.ts')).createServerHosting(engine),

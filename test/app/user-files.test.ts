@@ -26,6 +26,7 @@ import { isJsonDeeperThan } from '../../src/lib/nesting.ts';
 import { splitWords } from '../../src/lib/shell-words.ts';
 import { listUnusedRegions, parseLatency } from '../../src/model/latency.ts';
 import { tempDir } from '../support/until.ts';
+import { findEngine } from '../../src/engines/engines.ts';
 
 const { signal } = new AbortController();
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
@@ -140,7 +141,7 @@ test.for([
   ['mariadb', 'DELIMITER //', '8 DELIMITER is a command of the mariadb client'],
   ['mariadb', "select 'it\\'s \\n', \\N # \\c", 'accepted'],
 ] as const)('text that is not SQL is named on %s: %j', async ([engine, sql, said]) => {
-  expect(await refusalOf(() => checkSqlScript(sql, engine))).toContain(said);
+  expect(await refusalOf(() => checkSqlScript(sql, findEngine(engine)!.sql))).toContain(said);
 });
 
 describe('past a limit', () => {
@@ -179,8 +180,8 @@ describe('past a limit', () => {
       true,
     ]);
     expect(readAnswerFile(save('a.json', nest('[', ']', 201)))).toMatch(/^It is nested too deeply/);
-    expect(await refusalOf(() => checkSqlScript(nest('(', ')', 1000), 'replab'))).toBe('accepted');
-    expect(await refusalOf(() => checkSqlScript(nest('(', ')', 1001), 'replab'))).toMatch(/^3 .*1000 levels/);
+    expect(await refusalOf(() => checkSqlScript(nest('(', ')', 1000), {}))).toBe('accepted');
+    expect(await refusalOf(() => checkSqlScript(nest('(', ')', 1001), {}))).toMatch(/^3 .*1000 levels/);
   });
 });
 

@@ -1,5 +1,4 @@
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine } from '../../cluster/client/servers/drivers.ts';
 import { openSession } from '../../cluster/client/session.ts';
 import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees, guaranteeWords } from '../../cluster/client/session/guarantees.ts';
@@ -102,7 +101,7 @@ async function runSql(
 ): Promise<SqlDone> {
   requireTables(connection);
   const text = parseSqlText(statements, params);
-  checkSqlScript(statements, connection.spec.engine);
+  checkSqlScript(statements, connection.kind.engine.sql);
   if (!Number.isInteger(holdMs) || holdMs < 0 || holdMs > maxHoldMs)
     throw new ReplabError('usage', { message: `holdMs is a whole number from 0 to ${maxHoldMs}.` });
   const reads = onlyReads(statements);
@@ -121,8 +120,8 @@ function respellPlace(typed: string | null = null): string | null {
 }
 
 /** `lost` reads the disks of the built-in nodes, so it sees all their writes. */
-function noteUnrecordedWrite({ spec, dir }: Connection): void {
-  if (isOnRealEngine(spec)) endClientFact(dir, 'writes-are-recorded');
+function noteUnrecordedWrite({ kind, dir }: Connection): void {
+  if (!kind.engine.logsEntries) endClientFact(dir, 'writes-are-recorded');
 }
 
 function policyFor(text: string, connection: Connection): ReadPolicy {

@@ -4,6 +4,7 @@ import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
 import { errorOfFailure, type Exchange } from './node-connection.ts';
+import type { ClusterKind } from '../servers/kind.ts';
 
 export function errorOfExchange(exchange: Exchange, facts: Facts, withinMs: number): ReplabError {
   switch (exchange.type) {
@@ -49,4 +50,14 @@ export function explainUnread({ code, facts, message }: ReplabError): string {
   const isAway = code === 'node-down' || code === 'node-silent';
   const words = isAway ? facts['serverError'] : (facts['detail'] ?? message);
   return words === undefined ? 'it does not answer' : `it gives an error: ${words}`;
+}
+
+/** The error for a feature that needs an ability which the engine lacks. `what` is the subject of a sentence. */
+export function unsupportedByEngine(
+  { name, kind }: { readonly name: string; readonly kind: ClusterKind },
+  what: string,
+  advice = 'Start a cluster without `--engine`: `replab up -c built-in`.',
+): ReplabError {
+  const detail = `${what} needs the built-in nodes, and ${name} runs ${kind.engine.title}`;
+  return new ReplabError('unsupported', { cluster: name, detail, advice });
 }

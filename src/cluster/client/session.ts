@@ -9,7 +9,6 @@ import { parsePosition, type Position, compareEpochs } from '../../replication/p
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
-import { requireBuiltInNodes } from './servers/drivers.ts';
 import { createKeyValueClient, type Answered, type KeyValueClient, type ReadOptions } from './key-value.ts';
 import type {
   Lost,
@@ -46,6 +45,7 @@ import {
 } from './session/token.ts';
 import { keysOf, shardOfOp, type ClientOp, type ClientRead, type RequestParts } from './node-connection.ts';
 import type { ClientRules } from './client-rules.ts';
+import { unsupportedByEngine } from './exchange-errors.ts';
 
 const defaultWaitMs = 1000;
 
@@ -54,7 +54,8 @@ const silentReadMs = 1000;
 
 /** Opens a session. If data that it has seen is lost, the next operation reports the loss, and the session goes on. */
 export function openSession(cluster: ClusterConnection, options: SessionOptions): Session {
-  if (options.showEpoch === true) requireBuiltInNodes(cluster, 'Fencing by the epoch of a client');
+  if (options.showEpoch === true && !cluster.kind.engine.checksClientEpochs)
+    throw unsupportedByEngine(cluster, 'Fencing by the epoch of a client');
   return new ClusterSession(cluster, options);
 }
 

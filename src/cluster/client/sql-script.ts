@@ -3,32 +3,15 @@ import { inputLimits } from '../../lib/input-limits.ts';
 import { findInvisible } from '../../lib/pasted.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { tooDeep } from '../control/user-files.ts';
+import type { SqlDialect } from '../servers/kind.ts';
 
-interface Dialect {
-  /** Matches the start of a string, a quoted name or a comment in its first group; else a word or a sign. */
-  readonly token: RegExp;
-  /** The openers of strings in which a backslash escapes the next character. */
-  readonly escaping: readonly string[];
-  readonly nestsComments?: true;
-}
-
-const sqlite: Dialect = { token: /(--|\/\*|['"`[])|[\w$\u0080-\uFFFF]+|\S/g, escaping: [] };
-const dialects: Readonly<Record<string, Dialect>> = {
-  postgres: {
-    token: /(--|\/\*|[eE]?'|"|\$(?!\d)[\w\u0080-\uFFFF]*\$)|[\w$\u0080-\uFFFF]+|\S/g,
-    escaping: ["e'", "E'"],
-    nestsComments: true,
-  },
-  // `\N` is NULL.
-  mariadb: { token: /(--(?=\s)|#|\/\*|['"`])|\\N|[\w$\u0080-\uFFFF]+|\S/g, escaping: ["'", '"'] },
-};
+const sqliteToken = /(--|\/\*|['"`[])|[\w$\u0080-\uFFFF]+|\S/g;
 
 const closers: Readonly<Record<string, string>> = { '--': '\n', '#': '\n', '/*': '*/', '[': ']' };
 
 /** Throws `sql-error` for a command of a client such as psql or an invisible space, and `over-limit` for too many open parentheses. */
-export function checkSqlScript(sql: string, engine: string): void {
-  const dialect = dialects[engine] ?? sqlite;
-  const token = new RegExp(dialect.token);
+export function checkSqlScript(sql: string, dialect: SqlDialect): void {
+  const token = new RegExp(dialect.token ?? sqliteToken);
   let depth = 0;
   let previous = ';';
   for (let match = token.exec(sql); match !== null; match = token.exec(sql)) {
@@ -41,7 +24,7 @@ export function checkSqlScript(sql: string, engine: string): void {
     if (depth > inputLimits.sql.depth) throw tooDeep('The SQL', inputLimits.sql);
     const detail =
       (text === '\\' || previous === ';'
-        ? describeClientCommand(sql.slice(match.index, match.index + 1000), engine)
+        ? describeClientCommand(sql.slice(match.index, match.index + 1000), dialect)
         : null) ?? describeInvisible(text);
     if (detail !== null)
       throw new ReplabError('sql-error', { line: sql.slice(0, match.index).split('\n').length, detail });
@@ -58,14 +41,14 @@ function describeInvisible(word: string): string | null {
 }
 
 /** `text` begins with a statement or a backslash. */
-function describeClientCommand(text: string, engine: string): string | null {
+function describeClientCommand(text: string, { backslashClients = 'psql' }: SqlDialect): string | null {
   if (/^copy\s[^;']*\sfrom\s+stdin\b/i.test(text))
     return 'COPY FROM stdin needs psql, which sends the rows that follow it. `pg_dump --inserts` writes them as SQL';
   const [command] =
     /^(?:\\(?:[a-z]+\+?|[.!?])|\.[a-z]+|(?:delimiter|source)(?=[ \t]+[^\s:]))/i.exec(text) ?? [];
   if (command === undefined) return null;
   const mariadb = 'the mariadb client';
-  const backslash = engine === 'mariadb' || command === '\\G' ? `psql or ${mariadb}` : 'psql';
+  const backslash = command === '\\G' ? `psql or ${mariadb}` : backslashClients;
   const client = command.startsWith('\\')
     ? backslash
     : command.startsWith('.')
@@ -75,7 +58,12 @@ function describeClientCommand(text: string, engine: string): string | null {
 }
 
 /** Returns the index after the string or comment whose text begins at `from`. */
-function skipQuoted(sql: string, from: number, opener: string, { escaping, nestsComments }: Dialect): number {
+function skipQuoted(
+  sql: string,
+  from: number,
+  opener: string,
+  { escaping = [], nestsComments }: SqlDialect,
+): number {
   const hasEscapes = escaping.includes(opener);
   const closer = hasEscapes ? opener.at(-1)! : (closers[opener] ?? opener);
   let open = 1;

@@ -1,13 +1,11 @@
 import type { ColumnValue, Row } from '../../replication/entry.ts';
-import { replicationModes } from '../../replication/modes.ts';
 import { isKeyword, tokenizeSql } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { findModeOf, findRealEngine } from '../../engines/engines.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
-import { hasOneWriter } from './client-rules.ts';
+import type { EngineMode } from '../servers/kind.ts';
 
 /** The result of a transaction, in the form that scripts and expectations use. */
 export interface SqlAnswer extends Omit<SqlResult, 'kind'> {
@@ -74,17 +72,18 @@ export function onlyReadsAtServer(sql: string): boolean {
 }
 
 /** Throws `unsupported` in a mode that has only keys. `what`: the feature, as the subject of a sentence. */
-export function requireTables({ name, spec }: Pick<ClusterConnection, 'name' | 'spec'>, what = 'SQL'): void {
-  if (findModeOf(spec)!.accepted.operations.includes('sql')) return;
-  const engine = findRealEngine(spec.engine);
-  if (engine !== null) {
+export function requireTables({ name, kind }: ClusterConnection, what = 'SQL'): void {
+  const { engine, face } = kind;
+  const hasSql = (mode: EngineMode): boolean => mode.face.accepted.operations.includes('sql');
+  if (hasSql(kind)) return;
+  const neededMode = Object.values(engine.modes).find(hasSql)?.face.name;
+  if (neededMode === undefined) {
     const advice = `Use keys: \`replab put -c ${name} x 1\`.`;
     throw new ReplabError('unsupported', { cluster: name, detail: `${engine.title} has no SQL`, advice });
   }
-  const neededMode = replicationModes.find((mode) => hasOneWriter(mode.name))!.name;
   throw new ReplabError('unsupported', {
     cluster: name,
-    detail: `${what} needs the mode ${neededMode}, and ${name} has the mode ${spec.mode}`,
+    detail: `${what} needs the mode ${neededMode}, and ${name} has the mode ${face.name}`,
     neededMode,
   });
 }

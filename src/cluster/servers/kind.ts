@@ -39,6 +39,11 @@ export interface Engine {
   readonly faultMisfits: FaultMisfits;
   /** Its clients understand an error of RESP, so a cluster address can tell them that no node takes writes. */
   readonly speaksResp?: true;
+  /** Its log consists of replab's entries, so replab can read the rows and the client of each write there. */
+  readonly logsEntries?: true;
+  /** A request can name the newest epoch that its client has seen, which fences an older leader. */
+  readonly checksClientEpochs?: true;
+  readonly sql: SqlDialect;
   /** The nodes that say which other nodes they miss. */
   readonly namesSuspects: 'all' | 'followers' | 'none';
 }
@@ -60,6 +65,23 @@ export interface Database extends Pick<Engine, 'title'> {
    * package begins at `from`, or else in the working directory.
    */
   find(env: Readonly<Record<string, string | undefined>>, from?: string): Promise<Installation | null>;
+}
+
+/** The ways in which the SQL of an engine differs from that of SQLite. */
+export interface SqlDialect {
+  /** Matches the start of a string, a quoted name or a comment in its first group; else a word or a sign. */
+  readonly token?: RegExp;
+  /** The openers of strings in which a backslash escapes the next character. */
+  readonly escaping?: readonly string[];
+  readonly nestsComments?: true;
+  /** The clients from which a command with a backslash may come. The default is psql. */
+  readonly backslashClients?: string;
+  /** The query that lists the tables of users. */
+  readonly listTables?: string;
+  /** A SELECT can write, through a function, a sequence or a lock. */
+  readonly queriesMayWrite?: true;
+  /** An open transaction is rolled back when its client disconnects. */
+  readonly endsWithClient?: true;
 }
 
 export interface Installation {

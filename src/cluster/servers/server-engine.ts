@@ -30,6 +30,7 @@ export interface ServerEngine
   /** The user and the database with which clients log in to a cluster of replab. */
   readonly login: Pick<Endpoint, 'user' | 'database'>;
   readonly modes: Readonly<Partial<Record<ModeName, ServerMode>>>;
+  readonly sql?: Engine['sql'];
   loadDriver(): Promise<OpenDriver>;
 }
 

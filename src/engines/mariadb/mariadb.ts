@@ -13,6 +13,12 @@ export const mariadbEngine = defineServerEngine({
   schemes: ['mysql', 'mariadb'],
   login: { user: 'replab', database: 'replab' },
   isLoginRefusal: ({ errno }) => errno === 1045,
+  sql: {
+    // `\N` is NULL.
+    token: /(--(?=\s)|#|\/\*|['"`])|\\N|[\w$\u0080-\uFFFF]+|\S/g,
+    escaping: ["'", '"'],
+    backslashClients: 'psql or the mariadb client',
+  },
   modes: {
     'single-leader': defineMariaLeader(sqlEngineOperations),
     'multi-leader': defineMariaMesh(sqlEngineOperations),

@@ -12,6 +12,11 @@ export const postgresEngine = defineServerEngine({
   attaching: { loadUrlReader: async () => (await import('./url/url.ts')).readPostgresUrl },
   login: { user: 'postgres', database: 'postgres' },
   isLoginRefusal: ({ code }) => code === '28000' || code === '28P01',
+  sql: {
+    token: /(--|\/\*|[eE]?'|"|\$(?!\d)[\w\u0080-\uFFFF]*\$)|[\w$\u0080-\uFFFF]+|\S/g,
+    escaping: ["e'", "E'"],
+    nestsComments: true,
+  },
   modes: { 'single-leader': pgLeaderMode, 'multi-leader': pgMeshMode },
   find: findPostgres,
   loadDriver: async () => (await import('./driver.ts')).openPostgresDriver,

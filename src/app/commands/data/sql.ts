@@ -1,4 +1,3 @@
-import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
@@ -10,7 +9,12 @@ import { exactDuration } from '../../../lib/duration.ts';
 import { inputLimits, describeSize } from '../../../lib/input-limits.ts';
 import { count, exceedsJsonBytes } from '../../../lib/text.ts';
 import { maxHoldMs } from '../../../replication/limits.ts';
-import { changesSchema, onlyReads, splitStatements } from '../../../replication/sql/statements.ts';
+import {
+  changesSchema,
+  onlyReads,
+  splitStatements,
+  abridgeSql,
+} from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
 import { completesRead, files, nodeWords } from '../shared/completes.ts';
@@ -28,12 +32,15 @@ import {
 import { completing, flag, lasting, optional, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
-import { leaveOpen } from './sql-background.ts';
 import { formatResults } from '../shared/sql-text.ts';
 import type { Style } from '../style.ts';
 import { checkWord, countedMore } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../cluster/control/advice.ts';
+import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';
+import type { ClusterEvent } from '../../../model/event.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 
 const schema = 'replab.sql/1';
 
@@ -86,17 +93,17 @@ export const sqlCommand = defineCommand({
     if (onlyReads(sql) === onlyReadsAtServer(sql)) checkOptions(input.options, onlyReads(sql));
     return withUser(context, input.options, (user) => {
       requireTables(user.cluster);
-      checkSqlScript(sql, user.cluster.spec.engine);
-      if (input.options.background)
-        requireBuiltInNodes(
+      const dialect = user.cluster.kind.engine.sql;
+      checkSqlScript(sql, dialect);
+      if (input.options.background && dialect.endsWithClient)
+        throw unsupportedByEngine(
           user.cluster,
           '--background',
           'Leave out `--background`, and run the command in another terminal.',
         );
-      const isReal = isOnRealEngine(user.cluster.spec);
-      const reads = (isReal ? onlyReadsAtServer : onlyReads)(sql);
+      const reads = (dialect.queriesMayWrite ? onlyReadsAtServer : onlyReads)(sql);
       checkOptions(input.options, reads);
-      const own = isReal && sql === listTables ? { sql: listServerTables } : asked;
+      const own = sql === listTables && dialect.listTables ? { sql: dialect.listTables } : asked;
       return (reads ? query : write)(context, user, own, input.options);
     });
   },
@@ -104,10 +111,6 @@ export const sqlCommand = defineCommand({
 
 const listTables = `select name, sql from sqlite_schema
   where type in ('table', 'view') and name not glob 'replab_*' and name not glob 'sqlite_*' order by name`;
-
-const listServerTables = `select table_name as name from information_schema.tables
-  where table_schema not in ('information_schema', 'pg_catalog', 'mysql', 'performance_schema', 'sys')
-  and left(table_name, 7) <> 'replab_' order by 1`;
 
 async function readStatements(context: Context, word: string | null, file: string | null): Promise<string> {
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
@@ -253,4 +256,36 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
 
 function formatWarnings(warnings: readonly string[], style: Style): readonly string[] {
   return warnings.map((warning) => `${style.caution('warning:')} ${escapeControls(warning)}`);
+}
+
+interface OpenTransaction {
+  readonly node: NodeId;
+  /** The number of the event `transaction-open`. */
+  readonly event: number;
+}
+
+/**
+ * Sends a held transaction, and ends the session as soon as a node reports that it is open. A node finishes a request
+ * that it has begun, even if the client is gone. If the transaction ends first, the result is its answer.
+ */
+async function leaveOpen(
+  { session, cluster }: User,
+  op: SqlWriteOp,
+  how: SessionWriteOptions,
+): Promise<OpenTransaction | SessionWrite> {
+  const { events: after } = await cluster.freshSnapshot();
+  const opened = Promise.withResolvers<OpenTransaction>();
+  const sql = abridgeSql(op.sql);
+  const onItem = ({ name, node, seq, fields }: ClusterEvent): void => {
+    if (name === 'transaction-open' && fields['sql'] === sql && fields['forMs'] === op.holdMs)
+      opened.resolve({ node: node!, event: seq });
+  };
+  cluster.request('events', { after, follow: true }, { onItem }).catch(opened.reject);
+  const written = session.write(op, how);
+  try {
+    return await Promise.race([opened.promise, written]);
+  } finally {
+    session.close();
+    await written.catch(() => {});
+  }
 }

@@ -6,7 +6,7 @@ import {
   hasTrouble,
   readHave,
   readRegionSettings,
-  withOwnLeaders,
+  readRegionsWith,
   withRegions,
 } from '../../../modes/multi-leader/client/view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
@@ -50,7 +50,7 @@ export const homeCommand = defineCommand({
   ],
   run: (context, { args: { key, region }, options: { drain } }) =>
     withCluster(context, async (cluster): Promise<DocumentResult> => {
-      const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'homes');
+      const snapshot = await readRegionsWith(cluster, 'homes');
       const settings = readRegionSettings(snapshot);
       if (drain && region === null) throw usage('--drain needs a key and its new region.');
       const result =

@@ -1,6 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { withRegions } from '../../../modes/multi-leader/client/view.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { RegionReplicaReport } from '../../../replication/multi-leader/observer/observer.ts';
@@ -45,7 +44,7 @@ export const topologyCommand = defineCommand({
       const snapshot = changed ? withRegions(await cluster.freshSnapshot()) : before;
       const { regions } = snapshot;
       // Real engines do not count their traffic.
-      const traffic = snapshot.engine === builtInEngine ? snapshot.traffic : null;
+      const traffic = 'traffic' in snapshot ? snapshot.traffic : null;
       const columns = traffic === null ? 4 : 6;
       const active = regions.filter(isActiveRegion);
       const pairs = {

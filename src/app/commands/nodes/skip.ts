@@ -1,7 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, required } from '../params.ts';
@@ -23,8 +22,9 @@ export const skipCommand = defineCommand({
   examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
   run: (context, { args }) =>
     withCluster(context, async (cluster) => {
-      const isBuiltIn = cluster.spec.engine === builtInEngine;
-      if (isBuiltIn) requireTables(cluster, '`skip`');
+      const { logsEntries } = cluster.kind.engine;
+      // Without tables, a node can apply every entry.
+      if (logsEntries) requireTables(cluster, '`skip`');
       const node = selectNode(args.node, await cluster.freshSnapshot(), context);
       const answer = await cluster.request('skip', { node });
       const { skipped, reason, halted, event } = answer;
@@ -36,8 +36,8 @@ export const skipCommand = defineCommand({
         json,
         text: (style) =>
           [
-            `${node} left out ${isBuiltIn ? 'the entry' : 'a transaction'} ${skipped}: ${escapeControls(reason!)}`,
-            ...(isBuiltIn
+            `${node} left out ${logsEntries ? 'the entry' : 'a transaction'} ${skipped}: ${escapeControls(reason!)}`,
+            ...(logsEntries
               ? [
                   style.caution(
                     `${node} lacks the changes of this entry, so its data can differ from the leader's; if ${node} becomes the leader, they are lost`,

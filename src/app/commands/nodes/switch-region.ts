@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { readHave, withOwnLeaders } from '../../../modes/multi-leader/client/view.ts';
+import { readHave, readRegionsWith } from '../../../modes/multi-leader/client/view.ts';
 import { count } from '../../../lib/text.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';
@@ -18,7 +18,7 @@ export function switchRegion(
   state: 'offline' | 'online',
 ): Promise<DocumentResult> {
   return withCluster(context, async (cluster) => {
-    const snapshot = withOwnLeaders(await cluster.freshSnapshot(), 'offline nodes');
+    const snapshot = await readRegionsWith(cluster, 'offline', 'offline nodes');
     const region = selectRegion(word, snapshot, context);
     const isOwn = (item: string): boolean => item === region.name || region.nodes.includes(item);
     const answer = await changeList(

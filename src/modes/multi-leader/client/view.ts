@@ -12,7 +12,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { findRealEngine } from '../../../engines/engines.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;
 
@@ -27,14 +27,18 @@ export function withRegions(snapshot: Snapshot, subject = 'leaders in regions'):
   });
 }
 
-/** Like `withRegions`, for a thing that real engines lack. */
-export function withOwnLeaders(snapshot: Snapshot, subject: string): RegionsSnapshot {
-  const regions = withRegions(snapshot, subject);
-  const real = findRealEngine(snapshot.engine);
-  if (real === null) return regions;
+/** Like `withRegions`, for a subject that needs a setting which an engine may lack. */
+export async function readRegionsWith(
+  cluster: ClusterConnection,
+  setting: string,
+  subject = setting,
+): Promise<RegionsSnapshot> {
+  const snapshot = withRegions(await cluster.freshSnapshot(), subject);
+  const { engine, face } = cluster.kind;
+  if (face.options.some(({ name }) => name === setting)) return snapshot;
   throw new ReplabError('unsupported', {
     cluster: snapshot.cluster,
-    detail: `${real.title} has no ${subject}; only the built-in nodes have them`,
+    detail: `${engine.title} has no ${subject}; only the built-in nodes have them`,
     advice: 'Start a cluster of those: `replab up -c regions --mode multi-leader`.',
   });
 }

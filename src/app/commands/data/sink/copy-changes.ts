@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import { requireBuiltInNodes } from '../../../../cluster/client/servers/drivers.ts';
 import { openNodeReader } from '../../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../../cluster/client/selectors.ts';
 import { readLogHistory, requireRows } from '../../../../modes/single-leader/client/change-stream.ts';
@@ -20,6 +19,7 @@ import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
 import { openClusterOf } from '../../shared/with-cluster.ts';
+import { unsupportedByEngine } from '../../../../cluster/client/exchange-errors.ts';
 
 /** Without a terminal, each report is a line of its own. */
 const entriesPerProgress = 1000;
@@ -43,7 +43,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
   };
   let isStreaming = false;
   try {
-    requireBuiltInNodes(cluster, '`sink`');
+    if (!cluster.kind.engine.logsEntries) throw unsupportedByEngine(cluster, '`sink`');
     const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
     requireRows(cluster);
     const shard = checkedShard(asked.shard ?? 0, snapshot);
