@@ -2,8 +2,8 @@ import type { Place } from '../model/place.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { builtInEngine } from '../model/spec.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { ActiveFault, FaultKindName, Flow } from './fault.ts';
-import { faultKinds, parseFault, judgeFlow, type Judgement } from './faults.ts';
+import type { ActiveFault, Flow } from './fault.ts';
+import { judgeFlow, type Judgement, decodeFault } from './faults.ts';
 import { isFor, type ShapePart } from './shape.ts';
 
 /** Which nodes can reach each other under the faults in force. */
@@ -40,9 +40,8 @@ export function connectivityAmong(
   faults: Snapshot['faults'],
   engine: string = builtInEngine,
 ): Connectivity {
-  const active = faults.flatMap(({ id, kind, text, sinceMs }) => {
-    if (!Object.hasOwn(faultKinds, kind)) return [];
-    const params = parseFault(kind as FaultKindName, text.split(' ').slice(1), ids, regions);
+  const active = faults.flatMap(({ id, text, sinceMs }) => {
+    const params = decodeFault(text, ids, regions);
     return typeof params === 'string' ? [] : [{ id, since: sinceMs, params }];
   });
   if (active.length === 0)

@@ -100,6 +100,18 @@ export function formatFault(params: FaultParams): string {
   return kindOf(params).format(params as never);
 }
 
+/** The reverse of `formatFault`, or the reason why `text` is no fault. Snapshots and events hold a fault only as text. */
+export function decodeFault(
+  text: string,
+  nodes: readonly NodeId[],
+  regions: readonly string[] = [],
+): FaultParams | string {
+  const [kind = '', ...args] = text.split(' ');
+  return Object.hasOwn(faultKinds, kind)
+    ? parseFault(kind as FaultKindName, args, nodes, regions)
+    : 'There is no such kind';
+}
+
 export interface Added {
   /** All faults in force now. */
   readonly faults: readonly ActiveFault[];

@@ -1,7 +1,7 @@
 import { isClientPlace, type Place } from '../model/place.ts';
 import type { NodeId } from '../replication/node-id.ts';
 import type { FaultParams } from './fault.ts';
-import { formatFault, parseFault } from './faults.ts';
+import { formatFault, decodeFault } from './faults.ts';
 import type { Named } from './places.ts';
 
 /**
@@ -13,8 +13,8 @@ export function fitFaultToNodes(
   named: Named,
   beside: NodeId | null,
 ): FaultParams | null {
-  const words = formatFault(replacePlaces(params, named.nodes, beside)).split(' ');
-  const fitted = parseFault(params.kind, words.slice(1), named.nodes, named.regions);
+  const text = formatFault(replacePlaces(params, named.nodes, beside));
+  const fitted = decodeFault(text, named.nodes, named.regions);
   return typeof fitted === 'string' ? null : fitted;
 }
 

@@ -3,6 +3,7 @@ import { describeSilence, type NodeView, type Snapshot } from '../../model/snaps
 import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
+import { decodeFault } from '../../faults/faults.ts';
 
 /** The reason why a node does not do its part, and the command that ends it. */
 export interface Trouble {
@@ -84,8 +85,8 @@ export function diskTrouble(id: NodeId, snapshot: Snapshot): Trouble | null {
 
 function faultsOn(id: NodeId, { faults }: Snapshot, kinds: readonly string[]): Snapshot['faults'] {
   return faults.filter(({ text }) => {
-    const [kind = '', target] = text.split(' ');
-    return target === id && kinds.includes(kind);
+    const fault = decodeFault(text, [id]);
+    return typeof fault !== 'string' && 'node' in fault && fault.node === id && kinds.includes(fault.kind);
   });
 }
 

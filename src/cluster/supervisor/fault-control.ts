@@ -10,7 +10,7 @@ import {
   faultKinds,
   formatFault,
   nodeOf,
-  parseFault,
+  decodeFault,
 } from '../../faults/faults.ts';
 import { fitFaultToNodes } from '../../faults/fit-to-nodes.ts';
 import { findEngineMisfit } from '../../faults/on-engines.ts';
@@ -252,7 +252,7 @@ function checked(given: FaultParams, nodes: readonly NodeId[], regions: readonly
   } catch {
     throw bad(JSON.stringify(given), 'Its parameters are not those of its kind');
   }
-  const parsed = parseFault(given.kind, text.split(' ').slice(1), nodes, regions);
+  const parsed = decodeFault(text, nodes, regions);
   if (typeof parsed === 'string') throw bad(text, parsed);
   return parsed;
 }

@@ -16,6 +16,7 @@ import {
   type ClusterReport,
   type ShardReport,
 } from '../../replication/observer.ts';
+import { formatFault } from '../../faults/faults.ts';
 
 /** The state of the processes and of the network, which every mode has. */
 export interface Surroundings {
@@ -130,7 +131,9 @@ function processTrouble(node: NodeView, shard: number): string | null {
  * otherwise.
  */
 function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): readonly HealthFinding[] {
-  const full = writers.flatMap((id) => faults.find(({ text }) => text === `disk ${id} full`) ?? []);
+  const full = writers.flatMap(
+    (node) => faults.find(({ text }) => text === formatFault({ kind: 'disk', node, trouble: 'full' })) ?? [],
+  );
   const [first] = full;
   if (first === undefined || full.length < writers.length) return [];
   const { id, text } = first;

@@ -11,13 +11,16 @@ import { table, type TableCell } from './table.ts';
  * the messages had data, the text says so, because such a fault proves nothing.
  */
 export function hitText(hit: HitView): string {
+  return listHits(hit).join(', ') || 'nothing yet';
+}
+
+function listHits(hit: HitView): readonly string[] {
   const frames = Object.values(hit.byClass).reduce((sum, number) => sum + number, 0);
   const counts = Object.entries(hit.counts).filter(([, number]) => number > 0);
-  const parts = [
+  return [
     ...(frames + hit.bytes > 0 ? [describeTraffic(hit, frames)] : []),
     ...counts.map(([what, number]) => countText(what, number)),
   ];
-  return parts.length === 0 ? 'nothing yet' : parts.join(', ');
 }
 
 /** The proxy does not know the protocol of a real engine, so it cannot tell data from heartbeats there. */
@@ -49,12 +52,11 @@ const holding = ['partition', 'cut', 'isolate'];
 
 /** The effects of a fault (`text`, as it was typed) until its end. */
 export function effectText(hit: HitView, text: string): string {
-  const what = hitText(hit);
-  if (what === 'nothing yet') return 'it affected nothing';
+  if (listHits(hit).length === 0) return 'it affected nothing';
   const { refused = 0, reset = 0 } = hit.counts;
   if (isOnNode(hit) && refused > 0) return `it refused ${count(refused, 'write')}`;
   if (reset > 0) return `it reset ${count(reset, 'connection')}`;
-  return `it ${holding.includes(text.split(' ')[0]!) ? 'held back' : 'affected'} ${what}`;
+  return `it ${holding.includes(text.split(' ')[0]!) ? 'held back' : 'affected'} ${hitText(hit)}`;
 }
 
 /** True for a fault on a node: it has no effects on links. */
