@@ -1,10 +1,12 @@
 /** A broken invariant: a bug in replab itself, never an operator's mistake. */
 export class InvariantError extends Error {
   override name = 'InvariantError';
+  readonly invariant: string;
   readonly facts: Readonly<Record<string, unknown>>;
 
   constructor(invariant: string, facts: Readonly<Record<string, unknown>> = {}) {
     super(Object.keys(facts).length === 0 ? invariant : `${invariant} ${JSON.stringify(facts)}`);
+    this.invariant = invariant;
     this.facts = facts;
   }
 }

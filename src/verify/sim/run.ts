@@ -109,9 +109,7 @@ class Run {
       this.#healedPart();
       return null;
     } catch (error) {
-      const { message, facts } = error instanceof InvariantError ? error : accident(error);
-      const end = message.indexOf(' {');
-      const invariant = end < 0 ? message : message.slice(0, end);
+      const { invariant, facts } = error instanceof InvariantError ? error : accident(error);
       return { invariant, facts, step: this.host.steps, tail: this.recorder.tail() };
     }
   }
