@@ -6,6 +6,7 @@ import type {
   InvokeOptions,
   LabRequest,
   CommandResult,
+  PrintedError,
 } from '../commands/command.ts';
 import { hideTypedPasswords } from '../../lib/url-password.ts';
 import { commands, type CommandName } from '../commands/commands.ts';
@@ -252,7 +253,7 @@ class Line {
       error = toReplabError(unsaved);
     }
     const document = errorDocumentOf(error);
-    printError(error, this.output);
+    printError(error, this.output, this.host.onError);
     printNote(notePasted(this.words, true), this.output);
     if (error.code === 'internal' && process.env['REPLAB_DEBUG'] === '1' && thrown instanceof Error) {
       this.host.err(`${thrown.stack}\n`);
@@ -294,7 +295,7 @@ class Line {
     signal: AbortSignal,
     { unattended = this.host.unattended ?? false, elsewhere, signal: other }: InvokeOptions = {},
   ): Promise<Invoked> {
-    const caught = { out: '', err: '' };
+    const caught: { out: string; err: string; error?: PrintedError } = { out: '', err: '' };
     let document: ResultDocument | null = null;
     const interrupts: Interrupts = { onFirst: () => {} };
     const ending = other === undefined ? signal : AbortSignal.any([signal, other]);
@@ -311,6 +312,7 @@ class Line {
       err: (text) => void (caught.err += text),
       inherited: elsewhere === undefined ? this.inheritedGlobals() : onlyTimeout(this.globals),
       onDocument: (result) => (document = result),
+      onError: (error) => (caught.error = error),
     });
     ending.removeEventListener('abort', onAbort);
     return { exit, ...caught, document };

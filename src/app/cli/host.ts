@@ -1,4 +1,11 @@
-import type { Context, LabRequest, ReplayResult, ScreenResult, ShellResult } from '../commands/command.ts';
+import type {
+  Context,
+  LabRequest,
+  ReplayResult,
+  ScreenResult,
+  ShellResult,
+  PrintedError,
+} from '../commands/command.ts';
 import type { ResultDocument } from './document.ts';
 import type { Output } from './output.ts';
 import type { ParsedCommand } from './parse.ts';
@@ -49,4 +56,6 @@ export interface Host {
   readonly inherited: Globals;
   /** Called with the result as one document, also without `--json`. */
   onDocument?(document: ResultDocument): void;
+  /** Called with an error that was printed as text. */
+  onError?(error: PrintedError): void;
 }

@@ -1,4 +1,4 @@
-import type { DocumentResult, StreamResult } from '../commands/command.ts';
+import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
 import { plain, type Style } from '../commands/style.ts';
 import { describeError, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand } from './called-as.ts';
@@ -110,7 +110,11 @@ function choicesJson({ chance }: Output): object {
  * Prints what happened, why, how to fix it, and the log if there is one. With `--json`, prints one document on
  * standard output instead.
  */
-export function printError(error: ReplabError, output: Output): void {
+export function printError(
+  error: ReplabError,
+  output: Output,
+  onPrinted?: (error: PrintedError) => void,
+): void {
   const { what, why, fix } = describeError(error);
   if (output.json) {
     output.out(encodeLine({ ...errorDocumentOf(error), ...choicesJson(output) }));
@@ -121,10 +125,16 @@ export function printError(error: ReplabError, output: Output): void {
   const { log } = error.facts;
   const folded = (text: string, indent: number): string =>
     foldError(output, escapeControls(adaptCommands(text, output)), indent);
+  const printed = {
+    what: folded(what, 'replab: '.length),
+    why: folded(why, '  why: '.length),
+    fix: folded(fix, '  fix: '.length),
+  };
+  onPrinted?.(printed);
   const lines = [
-    `${style.bad('replab:')} ${folded(what, 'replab: '.length)}`,
-    `  why: ${folded(why, '  why: '.length)}`,
-    `  fix: ${folded(fix, '  fix: '.length)}`,
+    `${style.bad('replab:')} ${printed.what}`,
+    `  why: ${printed.why}`,
+    `  fix: ${printed.fix}`,
     ...(typeof log === 'string' ? [`  log: ${escapeControls(log)}`] : []),
   ];
   output.err(`${lines.join('\n')}\n`);

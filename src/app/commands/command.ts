@@ -145,7 +145,11 @@ export interface Invoked {
   readonly err: string;
   /** The document of the result; null for a stream or for help. */
   readonly document: object | null;
+  /** The parts of the error in `err`, if there is one. */
+  readonly error?: PrintedError;
 }
+
+export type PrintedError = Readonly<Record<'what' | 'why' | 'fix', string>>;
 
 /** A JSON document. `schema` contains its type and version. */
 export interface JsonDocument {

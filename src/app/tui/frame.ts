@@ -26,6 +26,7 @@ import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
+import { decodeAdvice, formatAdviceFor } from '../../cluster/control/advice.ts';
 
 export interface ScreenFrame {
   readonly lines: readonly Line[];
@@ -176,10 +177,11 @@ function adviceOf({ snapshot, health, state, called }: Scene): Line {
   const findings = health.shards.flatMap((shard) => shard.findings);
   const next = findings.find((one) => one.level === 'bad' && one.next !== null)?.next ?? null;
   if (snapshot.phase !== 'ready' || next === null) return [];
-  // The key `m` cannot name a shard, so it is suggested only if the command names none.
-  const [, node] = /^promote (\S+)$/.exec(next) ?? [];
+  const advice = decodeAdvice(next, null);
+  // The key `m` cannot give an option such as `--shard`.
+  const [node] = advice.command === 'promote' && Object.keys(advice.flags).length === 0 ? advice.words : [];
   const key = node === undefined ? '' : node === state.selected ? ' (m)' : ` (m on ${node})`;
-  return [['caution', ` next: ${called} ${next}${key}`]];
+  return [['caution', ` next: ${formatAdviceFor(advice, called)}${key}`]];
 }
 
 /**

@@ -146,7 +146,13 @@ async function invoked(
   words: readonly string[],
 ): Promise<CommandEnd> {
   const globals = ['-c', cluster.name, '--timeout', longest, '-q'];
-  const { exit, out, err, document } = await invoke([...globals, ...words], { unattended: true });
+  const {
+    exit,
+    out,
+    err,
+    document,
+    error: printed,
+  } = await invoke([...globals, ...words], { unattended: true });
   const { error, found } = (document ?? {}) as {
     readonly error?: Extract<CommandEnd, { ok: false }>['error'];
     readonly found?: boolean;
@@ -154,10 +160,9 @@ async function invoked(
   // The screen takes commands without the word replab.
   if (error !== undefined)
     return { ok: false, error: { ...error, fix: error.fix.replaceAll('`replab ', '`') } };
-  // A command line that is not valid has no document. The first line of its output says what is wrong, and the others
-  // how to correct it.
-  if (document === null && exit !== exitCodes.ok && out === '') {
-    const [what = '', ...fix] = linesOf(err.replace(/^replab: /, ''));
+  // A command line that is not valid has no document.
+  if (printed !== undefined && document === null && out === '') {
+    const [what = '', ...fix] = linesOf(`${printed.what}\nwhy: ${printed.why}\nfix: ${printed.fix}`);
     return { ok: false, error: { code: 'usage', what, fix: fix.join('  ') } };
   }
   return {

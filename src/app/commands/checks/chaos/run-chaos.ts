@@ -111,11 +111,11 @@ async function runSteps(
       }
       await waitUntil(step.atMs);
       context.progress(`${formatStepTime(step)}  ${step.line}`);
-      const { exit, err } = await context.invoke(
+      const { exit, error } = await context.invoke(
         [...step.line.split(' '), '-c', cluster, '--timeout', '10s'],
         { unattended: true },
       );
-      if (exit !== 0) errors.set(step, /^replab: (.*)/m.exec(err)?.[1] ?? `exit ${exit}`);
+      if (exit !== 0) errors.set(step, error?.what.split('\n')[0] ?? `exit ${exit}`);
     }
   };
   await Promise.all([
