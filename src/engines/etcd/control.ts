@@ -4,10 +4,9 @@ import type { ServerStatus } from '../../replication/single-leader/servers/statu
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
-import { EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
+import { EtcdGateway, isEtcdDenial, withEtcdGateway, readEtcdPlace, type EtcdStatus } from './gateway.ts';
 import { rangeEtcdKeys, readEtcdPages, type EtcdRange } from './keys.ts';
 import { enrollEtcdMember, findEtcdMember, findPeerUrl } from './members.ts';
-import { readEtcdPlace, type EtcdStatus } from './place.ts';
 
 const probeMs = 5000;
 const changeMs = 20_000;

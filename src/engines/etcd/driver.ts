@@ -11,7 +11,14 @@ import type {
 } from '../../cluster/servers/driver.ts';
 import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
-import { EtcdError, EtcdGateway, isEtcdDenial, withEtcdGateway } from './gateway.ts';
+import {
+  EtcdError,
+  EtcdGateway,
+  isEtcdDenial,
+  withEtcdGateway,
+  readEtcdPlace,
+  type EtcdStatus,
+} from './gateway.ts';
 import {
   decodeEtcdText,
   encodeEtcdText,
@@ -21,7 +28,6 @@ import {
   type EtcdRange,
 } from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
-import { readEtcdPlace, type EtcdStatus } from './place.ts';
 
 /** The server gives these errors before a request enters the log. After any other one, a write may still happen. */
 const refusals: readonly (readonly [RegExp, RefusedCode])[] = [

@@ -6,6 +6,8 @@ import { once } from 'node:events';
 import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
+import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
+import type { LogPlace } from '../../replication/single-leader/servers/status.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
 export interface EtcdReply {
@@ -192,4 +194,14 @@ export async function withEtcdGateway<T>(
     signal.removeEventListener('abort', close);
     close();
   }
+}
+
+export interface EtcdStatus extends EtcdReply {
+  /** The id of the member that this server regards as the leader. */
+  readonly leader?: string;
+}
+
+export function readEtcdPlace({ header }: EtcdReply): LogPlace {
+  const branch = nameTermBranch(header.cluster_id, Number(header.raft_term ?? 0));
+  return { branch, offset: Number(header.revision ?? 0) };
 }
