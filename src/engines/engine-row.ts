@@ -6,6 +6,7 @@ import { engineMisfits } from '../faults/on-engines.ts';
 
 /** A row of the table of engines. It loads code on demand, because a process needs one side of one engine. */
 export interface EngineRow extends Engine {
+  readonly database: ServerEngine | null;
   /** The contract through which a mode steers the nodes: commands to replicas, or the `ServerControl` of a server. */
   readonly steering: 'replicas' | 'servers';
   loadHosting(): Promise<EngineHosting>;

@@ -41,11 +41,12 @@ export function requireKind(names: EngineAndMode): ClusterKind & { readonly engi
   throw usageError('up', `There is no ${missing} ${JSON.stringify(names[missing])}.`);
 }
 
-export const realEngines: readonly ServerEngine[] = [postgresEngine, redisEngine, mariadbEngine, etcdEngine];
+/** The products that the machine must have. `attach` and `sink` find them by their URLs. */
+export const databases: readonly ServerEngine[] = engines.flatMap(({ database }) => database ?? []);
 
 /** Null for the built-in engine. */
 export function findRealEngine(name: string): ServerEngine | null {
-  return realEngines.find((engine) => engine.name === name) ?? null;
+  return databases.find((engine) => engine.name === name) ?? null;
 }
 
 export function findRealMode({ engine, mode }: EngineAndMode): ServerMode | null {

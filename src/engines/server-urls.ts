@@ -1,7 +1,7 @@
 import { maxNodes } from '../model/spec.ts';
 import { usageError } from '../cluster/control/errors/errors.ts';
 import { formatServerAddress } from '../cluster/servers/attached/attachment.ts';
-import { realEngines } from './engines.ts';
+import { databases } from './engines.ts';
 import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import { splitUrl, UrlError, type UrlContext, type UrlServer } from '../cluster/servers/urls/url-parts.ts';
 
@@ -52,9 +52,9 @@ export async function readServerUrl(text: string, name: string, context: UrlCont
 function findUrlEngine(text: string): ServerEngine {
   // Only etcdctl takes HOST:PORT.
   const scheme = /^[^/@=]+:\d+$/.test(text) ? 'etcd' : (/^(\w+):\/\//.exec(text)?.[1]?.toLowerCase() ?? '');
-  const engine = realEngines.find(({ schemes }) => schemes.includes(scheme));
+  const engine = databases.find(({ schemes }) => schemes.includes(scheme));
   if (engine?.attaching !== undefined) return engine;
   if (engine !== undefined) throw new UrlError(`names ${engine.title}, which replab cannot attach`);
-  const known = realEngines.flatMap(({ attaching, schemes }) => (attaching === undefined ? [] : schemes));
+  const known = databases.flatMap(({ attaching, schemes }) => (attaching === undefined ? [] : schemes));
   throw new UrlError(`begins with none of ${known.map((one) => `${one}://`).join(', ')}`);
 }

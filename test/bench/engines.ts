@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { realEngines } from '../../src/engines/engines.ts';
+import { databases } from '../../src/engines/engines.ts';
 import { reservePorts } from '../../src/cluster/servers/reserve-ports.ts';
 import { chooseServerUser } from '../../src/cluster/servers/server-user.ts';
 import type { Bench } from './cluster.ts';
@@ -12,7 +12,7 @@ import { repeat, timed, type Figure } from './measure.ts';
 /** `up --engine` of 3 nodes beside a script with the engine's own tools, in turn, so that a noisy machine hits both. */
 export async function engineStarts(bench: Bench, runs: number): Promise<readonly Figure[]> {
   const figures: Figure[] = [];
-  for (const engine of realEngines) {
+  for (const engine of databases) {
     const installation = await engine.find(process.env);
     if (installation === null) {
       console.error(`  no ${engine.title} here: it is skipped`);

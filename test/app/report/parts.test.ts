@@ -4,9 +4,8 @@ import { plotGauge } from '../../../src/app/report/plots.ts';
 import { writeRepeatScript } from '../../../src/app/report/script.ts';
 import { createGauge } from '../../../src/replication/mode-page.ts';
 import { behind } from '../tui/story.ts';
-import { realEngines } from '../../../src/engines/engines.ts';
+import { engines } from '../../../src/engines/engines.ts';
 import { objectShape, scalar, type ValueShape } from '../../../src/lib/shape.ts';
-import { replicationModes } from '../../../src/replication/modes.ts';
 
 test('a diagram that is too large keeps the first rank, and then what is near to a moment of interest', () => {
   const times = Array.from({ length: 100 }, (_, i) => i);
@@ -37,10 +36,7 @@ test('the script of a run keeps its pauses, and commands that ran at the same ti
   ]);
 });
 
-const faces = [
-  ...replicationModes,
-  ...realEngines.flatMap(({ modes }) => Object.values(modes).map(({ face }) => face)),
-];
+const faces = engines.flatMap(({ modes }) => Object.values(modes).map(({ face }) => face));
 
 test.for(faces)('each gauge of $name reads a number that its replicas have', ({ fields }) => {
   const own = Object.fromEntries(fields.replica.map(({ name, shape }) => [name, shape]));

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { expect, test, vi } from 'vitest';
-import { realEngines } from '../../../src/engines/engines.ts';
+import { databases } from '../../../src/engines/engines.ts';
 import { findProgram } from '../../../src/cluster/servers/find-program.ts';
 import { buildSupervisorEnv } from '../../../src/cluster/supervisor/supervisor-env.ts';
 import { atEnd, tempDir } from '../../support/until.ts';
@@ -28,7 +28,7 @@ test('REPLAB_ENGINE_PATH may be relative', () => {
   expect(findProgram(['node'], { REPLAB_ENGINE_PATH })).toBe(process.execPath);
 });
 
-test.for(realEngines)("the user's settings do not hide $title", async (engine, { skip }) => {
+test.for(databases)("the user's settings do not hide $title", async (engine, { skip }) => {
   const found = await engine.find(process.env);
   if (found === null) skip(`${engine.title} is not installed`);
   const home = tempDir();

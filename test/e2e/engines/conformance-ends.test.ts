@@ -6,13 +6,13 @@ import { describe, expect, test } from 'vitest';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';
 import { waitGone } from '../../../src/cluster/control/process-identity.ts';
-import { realEngines } from '../../../src/engines/engines.ts';
-import type { ServerEngine } from '../../../src/cluster/servers/server-engine.ts';
+import { databases, engines } from '../../../src/engines/engines.ts';
 import { copyPackage } from '../../support/copy-package.ts';
 import { atEnd, tempDir, until } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { noteFootprint, showsFootprints } from './footprint.ts';
 import { isEngineInstalled } from './installed.ts';
+import type { Engine } from '../../../src/cluster/servers/kind.ts';
 
 const long = { timeout: 120_000 };
 const asUser =
@@ -46,7 +46,7 @@ function openUserShell() {
   return { run, stateHome: env.XDG_STATE_HOME };
 }
 
-async function expectCleanDeath({ name }: ServerEngine): Promise<void> {
+async function expectCleanDeath({ name }: Engine): Promise<void> {
   const { run, stateHome } = openUserShell();
   await run('up', '--engine', name, '--nodes', '2');
   await run('pause', 'n2');
@@ -60,9 +60,9 @@ async function expectCleanDeath({ name }: ServerEngine): Promise<void> {
   });
 }
 
-async function expectCleanInterrupt(engine: ServerEngine): Promise<void> {
+async function expectCleanInterrupt(engine: Engine): Promise<void> {
   const stateHome = tempDir();
-  const server = realpathSync((await engine.find(process.env))!.server);
+  const server = realpathSync((await engine.database?.find(process.env))?.server ?? process.execPath);
   // With `--foreground`, the signal also ends a cluster that gets ready before it.
   const up = shell(stateHome).start(['up', '--engine', engine.name, '--nodes', '2', '--foreground']);
   const readProgram = (): string => readlinkSync(`/proc/${findRecord(stateHome).nodes[0]!.process!.pid}/exe`);
@@ -95,7 +95,8 @@ test.skipIf(!(showsFootprints && (await isEngineInstalled('postgres'))))(
   },
 );
 
-for (const engine of realEngines) {
+// An engine that replab brings along cannot be missing.
+for (const engine of databases) {
   test(`without ${engine.name}, up exits with 7, and up and engines print the command that installs it`, async () => {
     const { run } = shell();
     const env = { REPLAB_ENGINE_PATH: tempDir() };
@@ -108,7 +109,9 @@ for (const engine of realEngines) {
     expect(up).toMatchObject({ exit: 7, stderr: command });
     expect(listed).toMatchObject({ exit: 0, stdout: command });
   });
+}
 
+for (const engine of engines) {
   describe.skipIf(!(showsFootprints && (await isEngineInstalled(engine.name))))(`on ${engine.name}`, () => {
     test.skipIf(!hasUser)(
       'it runs without root, and SIGKILL of the supervisor leaves nothing, even of a paused node',

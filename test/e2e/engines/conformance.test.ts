@@ -1,13 +1,21 @@
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { processStateOf } from '../../../src/cluster/control/process-identity.ts';
-import { realEngines } from '../../../src/engines/engines.ts';
+import { engines } from '../../../src/engines/engines.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { until } from '../../support/until.ts';
+import { until, atEnd } from '../../support/until.ts';
 import { shell, type Shell } from '../replab.ts';
 import { listProcessTree, noteFootprint } from './footprint.ts';
 import { isEngineInstalled } from './installed.ts';
+import type { Engine } from '../../../src/cluster/servers/kind.ts';
+import { openCluster } from '../../../src/modes/open-cluster.ts';
 
 const long = { timeout: 120_000 };
+const optionalFaults = {
+  skew: 'skew n1 --offset 1s',
+  'link --duplicate': 'link n1:n2 --duplicate 5%',
+  'disk full': 'disk n1 full',
+};
 
 async function readRoles({ json }: Shell) {
   const { nodes } = await json<Snapshot>('status');
@@ -22,13 +30,34 @@ async function expectEverywhere({ ok, json }: Shell, key: string, value: string)
     expect(await json('get', key, '--read', id), id).toMatchObject({ value });
 }
 
-async function expectVerifiedStart({ json }: Shell, flags: readonly string[]): Promise<void> {
+async function expectVerifiedStart(
+  { json }: Shell,
+  { database }: Engine,
+  flags: readonly string[],
+): Promise<void> {
   const { verified } = await json<{ verified: { links: number; direct: number | null } }>('up', ...flags);
+  // `up` looks for connections past the links only in a program that replab did not write.
+  if (database === null) return expect(verified).toBeNull();
   expect(verified.direct).toBe(0);
   expect(verified.links).toBeGreaterThanOrEqual(2);
 }
 
-async function expectFaultsToCount(own: Shell): Promise<void> {
+async function expectKeysOfEachNode({ ok, env }: Shell): Promise<void> {
+  const pairs = { a: '1', 'b/x': '2', c: '3' };
+  for (const pair of Object.entries(pairs)) await ok('put', ...pair);
+  await ok('wait', 'caught-up');
+  const cluster = await openCluster({ name: null, root: join(env['XDG_STATE_HOME']!, 'replab') });
+  atEnd(() => cluster.close());
+  const snapshot = await cluster.freshSnapshot();
+  for (const view of snapshot.nodes) {
+    const read = async (prefix: string) =>
+      Object.fromEntries(await cluster.kind.access.readKeys(cluster, snapshot, view, prefix));
+    expect(await read(''), view.id).toMatchObject(pairs);
+    expect(await read('b/'), view.id).toEqual({ 'b/x': '2' });
+  }
+}
+
+async function expectFaultsToCount(own: Shell, { faultMisfits }: Engine): Promise<void> {
   const { ok, json, say } = own;
   const { leader, follower } = await readRoles(own);
   const readHit = async () => (await json<Snapshot>('status')).faults[0]!.hit;
@@ -44,8 +73,15 @@ async function expectFaultsToCount(own: Shell): Promise<void> {
   expect((await json<Snapshot>('status')).nodes.find(({ id }) => id === follower.id)!.behind).not.toBe(0);
   await ok('heal');
   await expectEverywhere(own, 'fault', value);
-  for (const line of ['skew n1 --offset 1s', 'link n1:n2 --duplicate 5%', 'disk n1 full'])
-    expect((await say(line.split(' '))).stderr).toContain('does not work on');
+  for (const [name, line] of Object.entries(optionalFaults)) {
+    if (name in faultMisfits) {
+      expect((await say(line.split(' '))).stderr).toContain('does not work on');
+    } else {
+      await ok(...line.split(' '));
+      expect((await json<Snapshot>('status')).faults).toHaveLength(1);
+      await ok('heal');
+    }
+  }
   expect((await json<Snapshot>('status')).faults).toEqual([]);
 }
 
@@ -99,7 +135,8 @@ async function expectCleanDown({ ok, json }: Shell): Promise<void> {
   await until('the end of the supervisor', () => listLeft().length === 0, { show: listLeft });
 }
 
-for (const { name, modes } of realEngines) {
+for (const engine of engines) {
+  const { name, modes } = engine;
   const { options, accepted } = modes['single-leader']!.face;
   const sync = options.find((option) => option.name === 'sync')?.check('1', ['n1', 'n2', 'n3']) === null;
   const flags = ['--engine', name, '--nodes', '3', ...(sync ? ['--sync', '1'] : [])];
@@ -107,9 +144,10 @@ for (const { name, modes } of realEngines) {
   // The tests of an engine share one cluster, because its start takes seconds. Each leaves it healthy.
   describe.skipIf(!(await isEngineInstalled(name)))(`on ${name}`, () => {
     const own = shell();
-    beforeAll(() => expectVerifiedStart(own, flags), long.timeout);
+    beforeAll(() => expectVerifiedStart(own, engine, flags), long.timeout);
+    test('each node shows all its keys, or those with a prefix', long, () => expectKeysOfEachNode(own));
     test('faults hit the traffic between servers and count it, or are refused', long, () =>
-      expectFaultsToCount(own),
+      expectFaultsToCount(own, engine),
     );
     test('pause and kill reach every process of a node', long, () => expectSignalsToReachAll(own));
     test('a write survives the death of the leader, which then follows', long, () =>

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findRealEngine } from '../../../src/engines/engines.ts';
+import { findEngine } from '../../../src/engines/engines.ts';
 import { tempDir } from '../../support/until.ts';
 import { shell } from '../replab.ts';
 import { isEngineInstalled } from './installed.ts';
@@ -9,7 +9,7 @@ import { isEngineInstalled } from './installed.ts';
 /** Runs etcd with one more socket: each server after the first one connects to the real port of the first one. */
 async function plantConnection(): Promise<string> {
   const dir = tempDir();
-  const { server } = (await findRealEngine('etcd')!.find(process.env))!;
+  const { server } = (await findEngine('etcd')!.database!.find(process.env))!;
   const script = `#!/usr/bin/env bash
 [ "$1" = --config-file ] && port=$(grep listen-client-urls "$2" | tr -d '", ' | cut -d: -f4)
 if [ -n "$port" ] && ! ln -s "$port" '${dir}/port'; then

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { findRealEngine } from '../../../src/engines/engines.ts';
+import { findEngine } from '../../../src/engines/engines.ts';
 import { withEtcdGateway } from '../../../src/engines/etcd/gateway.ts';
 import { reservePorts } from '../../../src/cluster/servers/reserve-ports.ts';
 import { chooseServerUser } from '../../../src/cluster/servers/server-user.ts';
@@ -46,7 +46,7 @@ export function serve(command: readonly string[], signal: NodeJS.Signals = 'SIGK
 }
 
 export async function findServer(engine: string): Promise<string> {
-  return (await findRealEngine(engine)!.find(process.env))!.server;
+  return (await findEngine(engine)!.database!.find(process.env))!.server;
 }
 
 export async function startOutsidePostgres(): Promise<Outside> {

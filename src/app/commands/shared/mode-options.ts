@@ -8,7 +8,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
-import { realEngines } from '../../../engines/engines.ts';
+import { engines } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
@@ -20,7 +20,7 @@ const builtInOptions: readonly OptionSpec[] = [
 ].map(togetherAs);
 
 /** The options that only real engines have. The others keep the description of the built-in nodes. */
-const engineOptions: readonly OptionSpec[] = realEngines.flatMap(({ name: engine, modes }) =>
+const engineOptions: readonly OptionSpec[] = engines.flatMap(({ name: engine, modes }) =>
   Object.values(modes)
     .flatMap(({ face }) => face.options)
     .filter(({ name }) => !builtInOptions.some((one) => one.name === name))
