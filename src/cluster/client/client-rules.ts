@@ -1,4 +1,4 @@
-import type { Snapshot } from '../../model/snapshot.ts';
+import type { Snapshot, NodeView } from '../../model/snapshot.ts';
 import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
 import type { ModeName } from '../../replication/modes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
@@ -23,6 +23,9 @@ import type { WriterSearch } from '../../modes/single-leader/client/find-leader.
 import type { PlaceRules } from './servers/place-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 import type { LoadRules } from './load-rules.ts';
+import type { VersionConflicts, HaltConflicts } from './listed-conflict.ts';
+import type { Entry } from '../../replication/entry.ts';
+import type { LostReport } from '../../model/lost-report.ts';
 
 /** One mode on one engine, as a client needs it. */
 export interface ClientKind extends ClusterKind {
@@ -52,6 +55,13 @@ export interface ClientRules {
   readonly losses: LossRules | null;
   /** The condition that is true once nodes that were down or cut off take part again. */
   readonly back: 'caught-up' | 'suspects';
+  /** For modes in which only some nodes keep a key. */
+  locateKey?(
+    snapshot: Snapshot,
+    key: string,
+  ): { partition: number; homes: readonly NodeId[]; others: readonly NodeId[] };
+  /** For nodes that keep a log: the named node, or else the best one to read. The snapshot shows one shard. */
+  chooseLog?(snapshot: Snapshot, named: NodeId | null): NodeView;
   /** The commands of an operator that `chaos` mixes with its faults. */
   readonly chaosCommands: readonly string[];
   loadDiff(): Promise<DiffNodes>;
@@ -93,6 +103,12 @@ interface RegionalRules {
   explain(snapshot: Snapshot, error: ReplabError): Facts | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
+  /** The conflicts of one key, or of all keys if `key` is null. */
+  readConflicts(
+    snapshot: Snapshot,
+    key: string | null,
+    kind: ClusterKind,
+  ): Promise<VersionConflicts | HaltConflicts>;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
   /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */
@@ -103,7 +119,15 @@ interface RegionalRules {
   expectsMessages(snapshot: Snapshot, node: NodeId, from: NodeId): boolean;
 }
 
+export interface LossSearch {
+  progress(line: string): void;
+  /** The text for a lost entry that names no keys. */
+  describeBody(entry: Entry): string;
+}
+
 export interface LossRules {
+  /** Finds all lost writes, with their values. */
+  find(cluster: ClusterConnection, search: LossSearch): Promise<LostReport>;
   /** Finds the losses since `before`, the snapshot from when a command began. */
   since(cluster: ClusterConnection, before: Snapshot): Promise<Losses>;
   /** The command line that lists lost writes with their values. */

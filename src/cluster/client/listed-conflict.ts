@@ -28,3 +28,21 @@ export interface ConflictVersion {
   /** The write was acknowledged, but the result does not show it. */
   readonly lost: boolean;
 }
+
+/** The conflicts of nodes that keep versions. */
+export interface VersionConflicts {
+  readonly kind: 'versions';
+  readonly conflicts: readonly ListedConflict[];
+  /** The reasons why there may be more, as clauses. */
+  readonly doubts: readonly string[];
+}
+
+/** Nodes without versions show only their halts and their own counters. */
+export interface HaltConflicts {
+  readonly kind: 'halts';
+  readonly halts: readonly { readonly node: NodeId; readonly from: NodeId; readonly reason: string }[];
+  /** Null if the engine has no counters. */
+  readonly counted:
+    | readonly { readonly node: NodeId; readonly kind: string; readonly count: number }[]
+    | null;
+}

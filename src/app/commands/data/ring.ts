@@ -1,7 +1,4 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { leaderless } from '../../../replication/leaderless/mode.ts';
-import { partitionOf } from '../../../replication/leaderless/ring.ts';
-import { readPlacement } from '../../../modes/leaderless/client/view.ts';
 import { defineCommand } from '../command.ts';
 import { checkWord } from './values.ts';
 import { required } from '../params.ts';
@@ -18,17 +15,14 @@ export const ringCommand = defineCommand({
   options: {},
   examples: [{ run: 'replab ring x', does: 'show the nodes that keep x' }],
   run: (context, { args: { key } }) =>
-    withCluster(context, async ({ name: cluster, spec, freshSnapshot }) => {
-      const isPlaced = spec.mode === leaderless.name;
-      const placement = isPlaced ? readPlacement(await freshSnapshot()).ring.placeKey(key) : null;
-      const partition = isPlaced ? partitionOf(key) : null;
-      const homes = placement?.writers ?? spec.nodes;
-      const others = placement?.standIns ?? [];
+    withCluster(context, async ({ name: cluster, spec, kind, freshSnapshot }) => {
+      const located = kind.rules.locateKey?.(await freshSnapshot(), key);
+      const { partition = null, homes = spec.nodes, others = [] } = located ?? {};
       const list = (nodes: readonly string[]): string =>
         nodes
           .map((node) => (spec.regions === undefined ? node : `${node}@${spec.regions.of[node]}`))
           .join(' ');
-      const why = isPlaced ? `partition ${partition}` : `${spec.mode}: every node keeps every key`;
+      const why = located ? `partition ${partition}` : `${spec.mode}: every node keeps every key`;
       return {
         kind: 'document',
         json: { schema: 'replab.ring/1', cluster, key, partition, homes, others },

@@ -32,6 +32,7 @@ const removableWords: Completes = {
 };
 import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../cluster/control/advice.ts';
+import { describeBody } from '../shared/entry-line.ts';
 
 export const nodeCommand = defineCommand({
   name: 'node',
@@ -211,8 +212,10 @@ async function findKeptOnlyBy(
   context: Context,
 ): Promise<readonly LostChange[]> {
   if (lost === undefined || (lost.acknowledged ?? 0) + (lost.perhaps ?? 0) === 0) return [];
-  const { findLostWrites } = await import('../../../modes/single-leader/lost/find-lost.ts');
-  const { writes } = await findLostWrites(cluster, (line) => context.progress(line));
+  const { engine, rules } = cluster.kind;
+  if (!engine.logsEntries) return [];
+  const progress = (line: string): void => context.progress(line);
+  const { writes } = await rules.losses!.find(cluster, { progress, describeBody });
   return writes.filter((write) => isRestorable(write) && write.nodes.join() === node);
 }
 

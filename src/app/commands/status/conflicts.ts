@@ -1,13 +1,13 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
-import type { MeshSnapshot } from '../../../modes/multi-leader/servers/view.ts';
-import { listConflicts } from '../../../modes/multi-leader/client/list-conflicts.ts';
-import { readClusterRows } from '../../../modes/multi-leader/client/read-rows.ts';
-import { readRegionSettings, withRegions } from '../../../modes/multi-leader/client/view.ts';
+import type {
+  ListedConflict,
+  VersionConflicts,
+  HaltConflicts,
+} from '../../../cluster/client/listed-conflict.ts';
+import { withRegions } from '../../../modes/multi-leader/client/view.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
-import { builtInEngine } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
-import type { Snapshot } from '../../../model/snapshot.ts';
+import { type Snapshot, listProbeErrors } from '../../../model/snapshot.ts';
 import { keptConflicts } from '../../../replication/multi-leader/data/conflicts.ts';
 import { conflictPolicies } from '../../../replication/multi-leader/data/policies.ts';
 import { policyIn } from '../../../replication/multi-leader/settings.ts';
@@ -18,7 +18,6 @@ import { flag, integerOr, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from '../shared/table.ts';
-import { showEngineConflicts } from '../../../modes/multi-leader/servers/conflicts.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../cluster/control/advice.ts';
 
@@ -56,64 +55,63 @@ export const conflictsCommand = defineCommand({
   run: (context, { args: { key }, options }) =>
     withCluster(context, async (cluster) => {
       const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
-      if (snapshot.engine !== builtInEngine)
-        return showEngineConflicts(snapshot as Snapshot as MeshSnapshot, { key, ...options });
       context.progress('reading the conflicts of all nodes');
-      const { read, silent } = await readClusterRows(snapshot, key ?? '');
-      const all = listConflicts(read, readRegionSettings(snapshot)).filter(
-        (one) => (key ?? one.key) === one.key && (!options.open || needsWrite(one)),
-      );
-      const conflicts = all.slice(0, options.limit);
-      const lost = new Set(
-        all.flatMap(({ versions }) => versions.flatMap((one) => (one.lost ? [one.at] : []))),
-      ).size;
-      const open = all.filter(needsWrite).length;
-      const doubts = [
-        ...(silent.length > 0
-          ? [`${nodeList(silent.map(({ node }) => node))} did not answer, and may have more`]
-          : []),
-        ...(snapshot.nodes.some(({ behind }) => (behind ?? 0) > 0)
-          ? ['some changes have not reached all nodes, so more conflicts may appear']
-          : []),
-        ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
-          ? ['there were more, which the regions no longer remember']
-          : []),
-        ...(read.some(({ totals }) => totals.hasMerged)
-          ? ['leaders have merged whole states, which shows only conflicts between the last versions']
-          : []),
-      ];
-      const none = `no ${options.open ? 'open ' : ''}conflict found`;
-      return {
-        kind: 'document',
-        json: {
-          schema: 'replab.conflicts/1',
-          cluster: cluster.name,
-          policy: policyIn(snapshot.options),
-          total: all.length,
-          open,
-          lost,
-          complete: doubts.length === 0,
-          conflicts,
-        },
-        ...adviseOn(all, cluster.name, all.length === 0 && key === null && !options.open),
-        text: (style) =>
-          [
-            [
-              all.length === 0
-                ? none
-                : `${count(all.length, 'conflict')}: ${open} open, ${count(lost, 'write')} lost`,
-              ...doubts.map((line) => style.caution(line)),
-            ].join('\n'),
-            ...conflicts.map((one) =>
-              tabulateConflict(one, style, key === null ? quoted : (value) => JSON.stringify(value)),
-            ),
-            ...(all.length > conflicts.length
-              ? [style.dim(`and ${all.length - conflicts.length} more; see --limit`)]
-              : []),
-          ].join('\n\n'),
-      };
+      const { kind } = cluster;
+      const found = await kind.rules.regional!.readConflicts(snapshot, key, kind);
+      return found.kind === 'versions'
+        ? showVersions(found, snapshot, key, options)
+        : showHalts(found, snapshot, kind.engine.title, options);
     }),
 });
+
+interface Shown {
+  readonly open: boolean;
+  readonly limit: number;
+}
+
+function showVersions(
+  { conflicts: found, doubts }: VersionConflicts,
+  snapshot: Snapshot,
+  key: string | null,
+  options: Shown,
+): DocumentResult {
+  const all = options.open ? found.filter(needsWrite) : found;
+  const conflicts = all.slice(0, options.limit);
+  const lost = new Set(all.flatMap(({ versions }) => versions.flatMap((one) => (one.lost ? [one.at] : []))))
+    .size;
+  const open = all.filter(needsWrite).length;
+  const none = `no ${options.open ? 'open ' : ''}conflict found`;
+  const json = {
+    schema: 'replab.conflicts/1',
+    cluster: snapshot.cluster,
+    policy: policyIn(snapshot.options),
+    total: all.length,
+    open,
+    lost,
+    complete: doubts.length === 0,
+    conflicts,
+  };
+  return {
+    kind: 'document',
+    json,
+    ...adviseOn(all, snapshot.cluster, all.length === 0 && key === null && !options.open),
+    text: (style) =>
+      [
+        [
+          all.length === 0
+            ? none
+            : `${count(all.length, 'conflict')}: ${open} open, ${count(lost, 'write')} lost`,
+          ...doubts.map((line) => style.caution(line)),
+        ].join('\n'),
+        ...conflicts.map((one) =>
+          tabulateConflict(one, style, key === null ? quoted : (value) => JSON.stringify(value)),
+        ),
+        ...(all.length > conflicts.length
+          ? [style.dim(`and ${all.length - conflicts.length} more; see --limit`)]
+          : []),
+      ].join('\n\n'),
+  };
+}
 
 function adviseOn(
   conflicts: readonly ListedConflict[],
@@ -156,4 +154,59 @@ function tabulateConflict(
     `  ${state === 'replaced' ? 'result before that write' : 'result'}: ${result.map((value) => quote(value)).join(', ') || 'deleted'}`,
     ...(error === null ? [] : [style.caution(`  ${escapeControls(error)}`)]),
   ].join('\n');
+}
+
+function showHalts(
+  { halts, counted: counts }: HaltConflicts,
+  { cluster, engine, nodes }: Snapshot,
+  title: string,
+  { open, limit }: Shown,
+): DocumentResult {
+  const counted = open ? [] : (counts ?? []);
+  const silent = nodes.filter(({ role }) => role === null).map(({ id }) => id);
+  const shown = halts.slice(0, limit);
+  const blind = counts
+    ? `${title} keeps no list of conflicts, and its counters also count some writes that were not concurrent; \`replab logs\` has the rows`
+    : `${title} reports only the conflicts at which a node halts; a concurrent update overwrites the row in silence`;
+  const json = {
+    schema: 'replab.engine-conflicts/1',
+    cluster,
+    engine,
+    open: halts.length,
+    complete: false,
+    halts: shown,
+    counted: counts ? counted : null,
+  };
+  return {
+    kind: 'document',
+    json,
+    text: (style) =>
+      [
+        [
+          `${count(halts.length, 'open conflict')}${halts.length === 0 ? '' : ', at which nodes have halted'}`,
+          ...shown.map(
+            ({ node, from, reason }) => `  ${node}, from ${from}: ${style.bad(escapeControls(reason))}`,
+          ),
+          ...(silent.length > 0
+            ? [style.caution(`${nodeList(silent)} did not answer, and may have more`)]
+            : []),
+          ...listProbeErrors(nodes),
+        ].join('\n'),
+        ...(counted.length === 0
+          ? []
+          : [
+              table(
+                ['NODE', 'KIND', 'COUNT'],
+                counted.map((one) => [one.node, one.kind, String(one.count)]),
+                style,
+                [2],
+              ),
+            ]),
+      ].join('\n\n'),
+    note: () => blind,
+    next: [
+      ...halts.slice(0, 1).map(({ node }) => `replab skip -c ${cluster} ${node}`),
+      `replab diff -c ${cluster}`,
+    ],
+  };
 }

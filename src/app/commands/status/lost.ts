@@ -1,5 +1,4 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
@@ -9,6 +8,11 @@ import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts'
 import { formatLost } from './lost/lost-text.ts';
 import { restoreKept } from './lost/restore.ts';
 import { advise } from '../../../cluster/control/advice.ts';
+import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
+import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/snapshot.ts';
+import { describeBody } from '../shared/entry-line.ts';
+
+const lacked = 'log that shows lost writes; `replab check` finds them in a history';
 
 export const lostCommand = defineCommand({
   name: 'lost',
@@ -39,15 +43,14 @@ export const lostCommand = defineCommand({
   run: (context, { options }) =>
     withCluster(context, async (cluster) => {
       if (options.force && !options.restore) throw usageError('lost', '--force needs --restore.');
-      // Help and completion load this command too, and should not have to load SQLite.
-      const { findLostWrites } = await import('../../../modes/single-leader/lost/find-lost.ts');
-      const { findServerLosses } = await import('../../../modes/single-leader/lost/server-losses.ts');
-      if (options.restore)
-        requireBuiltInNodes(cluster, '--restore', 'Write the lost values again with `replab put`.');
-      const find = () =>
-        isOnRealEngine(cluster.spec)
-          ? findServerLosses(cluster)
-          : findLostWrites(cluster, (line) => context.progress(line));
+      const {
+        engine,
+        rules: { losses },
+      } = cluster.kind;
+      if (options.restore && !engine.logsEntries)
+        throw unsupportedByEngine(cluster, '--restore', 'Write the lost values again with `replab put`.');
+      if (losses === null) throw unsupportedWithoutLeader(await cluster.freshSnapshot(), lacked);
+      const find = () => losses.find(cluster, { progress: (line) => context.progress(line), describeBody });
       const report = await find();
       if (options.restore) return await restoreKept(context, report, find, options.force);
       return {

@@ -8,6 +8,8 @@ import { versionRules } from '../../../replication/leaderless/version-rules.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
+import { readPlacement } from './view.ts';
+import { partitionOf } from '../../../replication/leaderless/ring.ts';
 
 export const leaderlessClient: ClientRules = {
   hasCommonLog: false,
@@ -18,6 +20,10 @@ export const leaderlessClient: ClientRules = {
   chaosCommands: ['repair'],
   loadDiff: async () => (await import('./diff-versions.ts')).diffVersions,
   importLoadRules: async () => (await import('./finals.ts')).leaderlessLoads,
+  locateKey(snapshot, key) {
+    const { writers, standIns } = readPlacement(snapshot).ring.placeKey(key);
+    return { partition: partitionOf(key), homes: writers, others: standIns };
+  },
   whyNotKept,
   isOverruled,
   leavesValues,

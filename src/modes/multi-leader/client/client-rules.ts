@@ -30,6 +30,8 @@ export const multiLeaderClient: ClientRules = {
   regional: {
     refusals: ['no-leader', 'fenced'],
     explain: explainRegions,
+    readConflicts: async (snapshot, key) =>
+      (await import('./list-conflicts.ts')).readRegionConflicts(snapshot, key),
     describeOutage(snapshot, word) {
       const region = withRegions(snapshot).regions.find(
         ({ name, nodes }) => name === word || nodes.includes(word),

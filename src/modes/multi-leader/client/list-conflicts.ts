@@ -8,6 +8,7 @@ import {
   recordConflict,
   shorten,
   type ConflictRecord,
+  keptConflicts,
 } from '../../../replication/multi-leader/data/conflicts.ts';
 import { rowOfPolicy, type ConflictRules } from '../../../replication/multi-leader/data/policies.ts';
 import {
@@ -18,15 +19,37 @@ import {
 import { collectionTypes } from '../../../replication/multi-leader/data/types.ts';
 import { showKey, versionsOfType, viewKey } from '../../../replication/multi-leader/data/views.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
+import { type NodeId, nodeList } from '../../../replication/node-id.ts';
 import { formatDot, sameDot } from '../../../replication/version-vector.ts';
-import type { ListedConflict } from '../../../cluster/client/listed-conflict.ts';
+import type { ListedConflict, VersionConflicts } from '../../../cluster/client/listed-conflict.ts';
 import { userOfClient } from '../../../cluster/client/session/state.ts';
-import type { NodeRows } from './read-rows.ts';
+import { type NodeRows, readClusterRows } from './read-rows.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import { readRegionSettings } from './view.ts';
 
 interface Sighting {
   readonly node: NodeId;
   readonly record: ConflictRecord;
+}
+
+export async function readRegionConflicts(snapshot: Snapshot, key: string | null): Promise<VersionConflicts> {
+  const { read, silent } = await readClusterRows(snapshot, key ?? '');
+  const all = listConflicts(read, readRegionSettings(snapshot));
+  const doubts = [
+    ...(silent.length > 0
+      ? [`${nodeList(silent.map(({ node }) => node))} did not answer, and may have more`]
+      : []),
+    ...(snapshot.nodes.some(({ behind }) => (behind ?? 0) > 0)
+      ? ['some changes have not reached all nodes, so more conflicts may appear']
+      : []),
+    ...(read.some(({ totals }) => totals.conflicts > keptConflicts)
+      ? ['there were more, which the regions no longer remember']
+      : []),
+    ...(read.some(({ totals }) => totals.hasMerged)
+      ? ['leaders have merged whole states, which shows only conflicts between the last versions']
+      : []),
+  ];
+  return { kind: 'versions', conflicts: all.filter((one) => (key ?? one.key) === one.key), doubts };
 }
 
 /** Joins the conflicts that the regions have found, the newest first. */

@@ -12,11 +12,14 @@ export const meshClient: ClientRules = {
   ...serverClientRules,
   lacksPositions: true,
   conditions: { ...regionConditions, 'caught-up': { create: meshCaughtUp, describe: () => 'caught up' } },
+  chooseLog: ({ nodes }, named) =>
+    nodes.find(({ id, role }) => (named === null ? role !== null : id === named)) ?? nodes[0]!,
   isOverruled: () => false,
   leavesValues: () => false,
   regional: {
     ...regional,
     explain: () => null,
+    readConflicts: async (...asked) => (await import('./conflicts.ts')).readMeshConflicts(...asked),
     describeOutage: () => null,
     listGroups: ({ nodes }) => nodes.map((node) => [node]),
     expectsMessages: (snapshot, node, from) => regional.sendsTo(snapshot, from, node),

@@ -8,6 +8,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { comparePositions, parsePosition } from '../../../replication/position.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
 import { withLeaders } from './snapshot.ts';
+import { chooseLog } from './choose-log.ts';
 
 export const singleLeaderClient: ClientRules = {
   hasCommonLog: true,
@@ -23,7 +24,12 @@ export const singleLeaderClient: ClientRules = {
     },
     ahead: writerAhead,
   },
-  losses: { since: lossesSince, list: listLost },
+  chooseLog: (snapshot, named) => chooseLog(withLeaders(snapshot, 'log'), named),
+  losses: {
+    find: async (...asked) => (await import('../lost/find-lost.ts')).findLostWrites(...asked),
+    since: lossesSince,
+    list: listLost,
+  },
   chaosCommands: ['switchover'],
   back: 'caught-up',
   loadDiff: async () => (await import('./diff-logs.ts')).diffLogs,

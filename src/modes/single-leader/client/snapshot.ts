@@ -8,13 +8,16 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
  */
 export function withLeaders(snapshot: Snapshot, what: string): SingleLeaderSnapshot {
   if (hasSingleLeader(snapshot)) return snapshot;
-  const { cluster, mode } = snapshot;
+  throw unsupportedWithoutLeader(snapshot, what);
+}
+
+export function unsupportedWithoutLeader({ cluster, mode }: Snapshot, what: string): ReplabError {
   if (mode === 'multi-leader')
-    throw new ReplabError('unsupported', {
+    return new ReplabError('unsupported', {
       cluster,
       detail:
         'This command needs a single leader. With several, only `load` with `check` finds the writes that a disk has lost',
       advice: `List the writes that lost a conflict: \`replab conflicts -c ${cluster}\`.`,
     });
-  throw new ReplabError('unsupported', { cluster, detail: `A cluster of the mode ${mode} has no ${what}` });
+  return new ReplabError('unsupported', { cluster, detail: `A cluster of the mode ${mode} has no ${what}` });
 }

@@ -12,24 +12,20 @@ import {
 } from '../../../replication/position.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { joinCopies, type GivenUp } from './discarded.ts';
-import { describeBody } from '../../../app/commands/shared/entry-line.ts';
 import { readKeyWrites } from '../client/key-writes.ts';
-import { markLaterWrites } from './later-writes.ts';
+import { markLaterWrites, listDeletions, mayDelete, type Deletion } from './later-writes.ts';
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';
-import { listSkippedByLeaders } from './skipped-entries.ts';
-import { listDeletions, mayDelete, type Deletion } from './unlogged-deletions.ts';
+import type { LossSearch } from '../../../cluster/client/client-rules.ts';
 
 type ShardLosses = Pick<LostReport, 'writes' | 'unlisted' | 'unknown'>;
-
-const lacked = 'log that shows lost writes; `replab check` finds them in a history';
 
 /** Combines three sources: the disks, the histories of clients, and the positions that the supervisor has seen. */
 export async function findLostWrites(
   cluster: ClusterConnection,
-  progress: (line: string) => void,
+  { progress, describeBody }: LossSearch,
 ): Promise<LostReport> {
-  const snapshot = withLeaders(await cluster.freshSnapshot(), lacked);
+  const snapshot = withLeaders(await cluster.freshSnapshot(), 'log');
   progress('reading the disks');
   const disks = await Promise.all(
     shardsOf(cluster.spec.shards).map((shard) => readDisks(cluster, snapshot.nodes, shard)),
@@ -44,7 +40,7 @@ export async function findLostWrites(
   const deleting = hasKept ? (await findRecordedWrites(cluster, () => true, mayDelete)).found : [];
   const shards = disks.map((found, shard) =>
     judgeShard(
-      snapshot,
+      { snapshot, describeBody },
       shard,
       found,
       recorded.filter((one) => one.shard === shard),
@@ -77,7 +73,7 @@ async function readEventsSinceReset(cluster: ClusterConnection): Promise<readonl
 }
 
 function judgeShard(
-  snapshot: SingleLeaderSnapshot,
+  { snapshot, describeBody }: { readonly snapshot: SingleLeaderSnapshot } & Pick<LossSearch, 'describeBody'>,
   shard: number,
   found: DiskFindings,
   recorded: readonly RecordedWrite[],
@@ -101,7 +97,7 @@ function judgeShard(
     writes: markLaterWrites(
       [
         ...gone.map(describeRecord),
-        ...[...entries].flatMap(([at, one]) => describeEntry(one, records.get(at))),
+        ...[...entries].flatMap(([at, one]) => describeEntry(one, records.get(at), describeBody)),
       ],
       found,
       deletions,
@@ -140,6 +136,7 @@ function findUnlisted(
 function describeEntry(
   { entry, shard, nodes, copies, acknowledged }: GivenUp,
   record: RecordedWrite | undefined,
+  describeBody: LossSearch['describeBody'],
 ): readonly LostChange[] {
   if (acknowledged === false || !isWriteEntry(entry)) return [];
   const unkept = copies.some(({ isInLog }) => isInLog) ? 'stranded' : 'discarded';
@@ -176,4 +173,23 @@ function describeRecord(record: RecordedWrite): LostChange {
     since: null,
     nodes: [],
   };
+}
+
+/**
+ * A skipped entry stays in the log, so positions do not show that its changes are gone. They are gone from the cluster
+ * once that node leads, unless it has copied a snapshot in between. Returns a sentence for each such entry.
+ */
+function listSkippedByLeaders(events: readonly ClusterEvent[]): readonly string[] {
+  return events.flatMap(({ name, node, fields }, i) => {
+    if (name !== 'skipped') return [];
+    const next = events
+      .slice(i)
+      .filter((later) => later.node === node && later.fields['shard'] === fields['shard'])
+      .find((later) => later.name === 'promoted' || later.name === 'snapshot-installed');
+    return next?.name === 'promoted'
+      ? [
+          `${node} skipped the entry ${fields['at']} and then became the leader, without the changes of that entry`,
+        ]
+      : [];
+  });
 }

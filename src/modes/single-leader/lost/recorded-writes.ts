@@ -51,18 +51,20 @@ export async function findRecordedWrites(
       if (line.type !== 'ok') continue;
       const [shard, [at] = []] = Object.entries(parseShards(line.at ?? '') ?? {})[0] ?? [];
       if (at === undefined || !isChosen(Number(shard), at)) continue;
-      const { session, process, f = '', key = null, value = null } = line;
-      found.push({
-        shard: Number(shard),
-        at,
-        client: session ?? (history === manualHistory ? history : `${history}/${process}`),
-        operation: f,
-        key,
-        value: value === null || typeof value === 'string' ? value : JSON.stringify(value),
-      });
+      found.push({ shard: Number(shard), at, ...readWrite(history, line) });
     }
   }
   return { found, damage: [...damage] };
+}
+
+export function readWrite(history: string, line: RecordedLine): Omit<RecordedWrite, 'shard' | 'at'> {
+  const { session, process, f = '', key = null, value = null } = line;
+  return {
+    client: session ?? (history === manualHistory ? history : `${history}/${process}`),
+    operation: f,
+    key,
+    value: value === null || typeof value === 'string' ? value : JSON.stringify(value),
+  };
 }
 
 /** Yields nothing for a history of other data. `isWanted` saves the time to parse a line. */

@@ -20,7 +20,7 @@ import {
 import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { historiesOf } from '../../../app/commands/shared/histories.ts';
-import { describeDamagedHistory, readHistoryLines, type RecordedLine } from './recorded-writes.ts';
+import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
 
 /** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
 interface Attempted {
@@ -108,19 +108,17 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
   };
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
   const writes = acknowledged.flatMap((write): LostChange[] => {
-    const { session, process, f = '', key = null, value = null, at = '' } = write.line;
+    const { key, value, operation, client } = readWrite(history, write.line);
     let fate = judgeByPlace(write, leader);
     if (fate === 'unknown' && key !== null)
       fate = judgeByValue(write, valueOf(key), [...byKey.get(key)!, ...(byKey.get(null) ?? [])]);
     if (fate === 'kept') return [];
-    const client = session ?? (history === manualHistory ? history : `${history}/${process}`);
-    const text = value === null || typeof value === 'string' ? value : JSON.stringify(value);
     const state = fate === 'lost' ? 'missing' : 'undecided';
-    const { time: sinceNs } = write.line;
+    const { time: sinceNs, at = '' } = write.line;
     const time =
       beganMs === null || sinceNs === undefined ? null : new Date(beganMs + sinceNs / 1e6).toISOString();
     const unread = { was: null, wasKnown: false, entry: null, time, since: null };
-    const own = { shard: 0, at, key, value: text, operation: f, client };
+    const own = { shard: 0, at, key, value, operation, client };
     return [{ ...own, ...unread, acknowledged: true, state, nodes: [leader.id] }];
   });
   return { writes, damage: isDamaged ? [describeDamagedHistory(history)] : [] };

@@ -8,6 +8,10 @@ const writer = singleLeaderClient.writer!;
 /** The mode `single-leader` on a real engine. */
 export const leaderServerClient: ClientRules = {
   ...singleLeaderClient,
+  losses: {
+    ...singleLeaderClient.losses!,
+    find: async (cluster) => (await import('../lost/server-losses.ts')).findServerLosses(cluster),
+  },
   ...serverClientRules,
   places: {
     resolve: resolvePlace,
