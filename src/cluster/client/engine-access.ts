@@ -2,17 +2,24 @@ import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { NodeConnection } from './node-connection.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
-import type { Epoch } from '../../replication/position.ts';
+import type { Epoch, Position } from '../../replication/position.ts';
 import type { ReplabError } from '../control/errors/errors.ts';
-import type { Driver } from '../servers/driver.ts';
+import type { Driver, EngineLogRecord } from '../servers/driver.ts';
 import type { LogRecord } from '../../verify/history/operation.ts';
 import type { Result } from '../../replication/request.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { Entry } from '../../replication/entry.ts';
+import type { Checkpoint } from '../../replication/store.ts';
 
 /** The way in which clients talk to the nodes of an engine. */
 export interface EngineAccess {
   /** The connection opens with its first operation. */
   connect(cluster: ClusterConnection, target: ClientTarget): NodeConnection;
+  /** Reads the log of a node past the proxy. Rejects with `unsupported` if the engine cannot show it. */
+  readLog(cluster: ClusterConnection, view: NodeView, asked: AskedLog): Promise<AsyncIterable<LogItem>>;
+  /** For nodes whose database is one file. A text says why the node has made no checkpoint. */
+  readonly checkpoint?: (cluster: ClusterConnection, view: NodeView) => Promise<Checkpoint | string>;
+  readonly needsPassword: boolean;
   /** The round trips until a new connection has its first answer, with those of a login. */
   readonly roundTrips: number;
   /** The epoch in which a node leads. Null: it does not lead, or is silent. An error: it has refused to answer. */
@@ -80,3 +87,20 @@ export async function scanPrefix(
     after = last;
   }
 }
+
+export interface AskedLog {
+  readonly shard: number;
+  readonly after: number | 'end';
+  /** Only so many of the newest items; null: all. */
+  readonly limit: number | null;
+  readonly follow: boolean;
+  readonly signal: AbortSignal;
+}
+
+export type LogItem =
+  | { readonly kind: 'entry'; readonly entry: Entry }
+  | { readonly kind: 'record'; readonly record: EngineLogRecord }
+  /** The log begins after `base`, so entries up to there are left out. */
+  | { readonly kind: 'trimmed'; readonly base: Position }
+  /** The node has discarded entries that it had shown. Those after `index` no longer count. */
+  | { readonly kind: 'rewound'; readonly index: number };

@@ -284,3 +284,15 @@ export function removeTree(path: string): void {
   }
   throw new Error(`${path} still exists after its removal`);
 }
+
+/** The names of all histories of a cluster, in the order in which they began. */
+export function historiesOf(dir: string): readonly string[] {
+  try {
+    return readdirSync(paths.histories(dir))
+      .flatMap((name) => (name.endsWith('.ndjson') ? [name.slice(0, -'.ndjson'.length)] : []))
+      .toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw error;
+  }
+}

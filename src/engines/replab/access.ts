@@ -1,12 +1,15 @@
 import { type EngineAccess, scanPrefix } from '../../cluster/client/engine-access.ts';
 import { openReplabConnection } from './connection.ts';
 import { parseEpoch } from '../../replication/position.ts';
-import { openNodeReader } from './node-reader.ts';
+import { openNodeReader, tryReading } from './node-reader.ts';
 
 const pageKeys = 1000;
 
 export const replabAccess: EngineAccess = {
   connect: (_cluster, { address }) => openReplabConnection(address),
+  readLog: async (...asked) => (await import('./read-log.ts')).readNodeLog(...asked),
+  checkpoint: ({ name }, view) => tryReading(view, name, (reader) => reader.checkpoint()),
+  needsPassword: false,
   roundTrips: 1,
   async askLedEpoch(_cluster, { address }, shard, withinMs) {
     const connection = openReplabConnection(address);

@@ -1,17 +1,28 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Entry } from '../../replication/entry.ts';
-import { samePosition, type Position } from '../../replication/position.ts';
-import { catchTrimmed, type NodeReader } from './node-reader.ts';
-
-export type LogItem =
-  | { readonly kind: 'entry'; readonly entry: Entry }
-  /** The log begins after `base`, so entries up to there are left out. */
-  | { readonly kind: 'trimmed'; readonly base: Position }
-  /** The node has discarded entries that it had shown. Those after `index` no longer count. */
-  | { readonly kind: 'rewound'; readonly index: number };
+import { samePosition } from '../../replication/position.ts';
+import { catchTrimmed, type NodeReader, openNodeReader } from './node-reader.ts';
+import type { AskedLog, LogItem } from '../../cluster/client/engine-access.ts';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import type { NodeView } from '../../model/snapshot.ts';
 
 const pollMs = 50;
 const readBytes = 256 * 1024;
+
+export async function* readNodeLog(
+  cluster: ClusterConnection,
+  view: NodeView & { readonly received?: { readonly index: number } | null },
+  { shard, after, limit, follow, signal }: AskedLog,
+): AsyncGenerator<LogItem> {
+  const last = view.received?.index ?? 0;
+  const from = after === 'end' ? last : Math.max(after, last - (limit ?? last));
+  const reader = openNodeReader(view, { cluster: cluster.name, shard });
+  try {
+    yield* follow ? followLog(reader, from, signal) : listLog(reader, from, last);
+  } finally {
+    reader.close();
+  }
+}
 
 /**
  * Follows a node's log after `index` as it grows. Each read begins at the last entry that was shown and compares its

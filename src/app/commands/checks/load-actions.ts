@@ -1,11 +1,11 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { paths } from '../../../cluster/control/state-dir.ts';
+import { paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import type { LoadDocument } from '../../../cluster/load/announced.ts';
 import { readLoadReport } from '../../../cluster/load/stored-report.ts';
 import type { Context, DocumentResult } from '../command.ts';
-import { historiesOf, isLoadId } from '../shared/histories.ts';
+import { isLoadId } from '../shared/histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
 import { table, type TableCell } from '../shared/table.ts';

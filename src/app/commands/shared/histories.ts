@@ -1,7 +1,6 @@
-import { readdirSync } from 'node:fs';
 import { onlyCluster } from '../../../cluster/control/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { clusterDir, manualHistory, paths } from '../../../cluster/control/state-dir.ts';
+import { clusterDir, manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import type { Completes } from './completes.ts';
 import type { Context } from '../command.ts';
 
@@ -36,18 +35,6 @@ export function historyFile(
   if (second !== undefined)
     throw new ReplabError('several-histories', { cluster, names, first: loads.at(-1) ?? first });
   return paths.history(dir, first);
-}
-
-/** The names of all histories of a cluster, in the order in which they began. */
-export function historiesOf(dir: string): readonly string[] {
-  try {
-    return readdirSync(paths.histories(dir))
-      .flatMap((name) => (name.endsWith('.ndjson') ? [name.slice(0, -'.ndjson'.length)] : []))
-      .toSorted((a, b) => a.length - b.length || (a < b ? -1 : 1));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }
 
 /** Completion offers only the ids of histories, because the shell does not know them. */

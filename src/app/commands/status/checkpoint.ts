@@ -1,6 +1,4 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
-import { tryReading } from '../../../engines/replab/node-reader.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
@@ -13,6 +11,7 @@ import { nodeWords } from '../shared/completes.ts';
 import { completing, several } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
+import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 
 /** A text says why the node has made no checkpoint. */
 type NodeFile = readonly [NodeId, Checkpoint | string];
@@ -38,17 +37,15 @@ export const checkpointCommand = defineCommand({
   ],
   run: (context, { args }) =>
     withCluster(context, async (cluster) => {
-      requireBuiltInNodes(cluster, '`checkpoint`');
+      const { checkpoint } = cluster.kind.access;
+      if (checkpoint === undefined) throw unsupportedByEngine(cluster, '`checkpoint`');
       requireTables(cluster, '`checkpoint`');
       const snapshot = await cluster.freshSnapshot();
       const ids = selectNodes(args.nodes.length === 0 ? ['@all'] : args.nodes, snapshot, context);
       const files = await Promise.all(
         snapshot.nodes
           .filter(({ id }) => ids.includes(id))
-          .map(async (view): Promise<NodeFile> => [
-            view.id,
-            await tryReading(view, cluster.name, (reader) => reader.checkpoint()),
-          ]),
+          .map(async (view): Promise<NodeFile> => [view.id, await checkpoint(cluster, view)]),
       );
       const verdict = compareFiles(files);
       const isComplete = files.every(([, file]) => typeof file !== 'string');

@@ -5,13 +5,13 @@ import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { labPlaces, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
 import { listLabPlaces } from '../../../cluster/control/lab-places.ts';
-import { clusterDir } from '../../../cluster/control/state-dir.ts';
+import { clusterDir, historiesOf } from '../../../cluster/control/state-dir.ts';
 import { hasRecording, readRecording } from '../../../cluster/recording/read-recording.ts';
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import { clusterNamePattern } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
 import type { Candidate, Completes } from '../shared/completes.ts';
-import { historiesOf, historyFile, isLoadId } from '../shared/histories.ts';
+import { historyFile, isLoadId } from '../shared/histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';
 
 export const runSummary =

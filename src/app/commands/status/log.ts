@@ -1,25 +1,20 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { isOnRealEngine, requireBuiltInNodes } from '../../../cluster/client/servers/drivers.ts';
-import { openNodeReader } from '../../../engines/replab/node-reader.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { chooseLog } from '../../../modes/single-leader/client/choose-log.ts';
-import { followLog, listLog } from '../../../engines/replab/read-log.ts';
-import { withLeaders } from '../../../modes/single-leader/client/snapshot.ts';
+import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-leader/client/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
-import { type SingleLeaderSnapshot, hasSingleLeader } from '../../../modes/single-leader/client/view.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';
-import type { NodeId } from '../../../replication/node-id.ts';
-import { type CommandResult, defineCommand, type Context } from '../command.ts';
+import { type CommandResult, defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, flag, integer, optional } from '../params.ts';
 import { checkedShard, shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
 import { afterOption, type Cursor } from './log/cursor.ts';
 import { describeItems, listDiscarded } from './log/entry-items.ts';
-import { openServerLog } from '../../../cluster/client/servers/server-log.ts';
 import { sumUpLog } from './log/totals.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
+import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
+import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 
 const shownAtFirst = 20;
 
@@ -83,16 +78,22 @@ export const logCommand = defineCommand({
     checkOptions(options);
     const cluster = await openClusterOf(context);
     try {
-      if (isOnRealEngine(cluster.spec)) return await readEngineLog(context, cluster, args.node, options);
-      const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
+      const { engine, face, rules } = cluster.kind;
+      for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
+        if (options[name] && !engine.logsEntries)
+          throw unsupportedByEngine(cluster, `--${name}`, `Leave out \`--${name}\`.`);
+      const snapshot = await cluster.freshSnapshot();
+      if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'replication log');
       const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
-      const shard = chooseShard(options, snapshot);
+      const shard = face.hasShards
+        ? chooseShard(options, snapshot)
+        : checkedShard(options.shard ?? 0, snapshot);
       const asked = { ...options, node, shard, signal: context.signal };
       if (options.discarded) {
-        const items = closing(listDiscarded(snapshot, { ...asked, shard: options.shard }), cluster);
-        return { kind: 'stream', items, empty: 'No node has discarded an entry.' };
+        const items = listDiscarded(withLeaders(snapshot, 'log'), { ...asked, shard: options.shard });
+        return { kind: 'stream', items: closing(items, cluster), empty: 'No node has discarded an entry.' };
       }
-      if (!options.cdc) return await readLog(cluster, snapshot, asked);
+      if (!options.cdc) return await showLog(cluster, rules.chooseLog(ofShard(snapshot, shard), node), asked);
       return { kind: 'stream', items: closing(listChanges(cluster, asked), cluster), paced: options.follow };
     } catch (error) {
       cluster.close();
@@ -117,7 +118,7 @@ function checkOptions(options: LogOptions): void {
     throw new ReplabError('usage', { message: 'A cursor inside a transaction needs --cdc.' });
 }
 
-function chooseShard({ after, shard, cdc }: LogOptions, snapshot: SingleLeaderSnapshot): number {
+function chooseShard({ after, shard, cdc }: LogOptions, snapshot: Snapshot): number {
   const named = after?.shard ?? shard;
   if (shard !== null && named !== shard)
     throw new ReplabError('usage', {
@@ -131,63 +132,35 @@ function chooseShard({ after, shard, cdc }: LogOptions, snapshot: SingleLeaderSn
   return checkedShard(named ?? 0, snapshot);
 }
 
-async function readEngineLog(
-  { chance, signal }: Context,
+async function showLog(
   cluster: ClusterConnection,
-  selector: string | null,
-  options: LogOptions,
+  view: NodeView,
+  asked: LogOptions & { readonly shard: number; readonly signal: AbortSignal },
 ): Promise<CommandResult> {
-  for (const name of ['cdc', 'discarded', 'totals', 'sizes'] as const)
-    if (options[name]) requireBuiltInNodes(cluster, `--${name}`, `Leave out \`--${name}\`.`);
-  const snapshot = await cluster.freshSnapshot();
-  checkedShard(options.shard ?? 0, snapshot);
-  const named = selector === null ? null : selectNode(selector, snapshot, { chance });
-  const view = hasSingleLeader(snapshot)
-    ? chooseLog(snapshot, named)
-    : (snapshot.nodes.find(({ id, role }) => (named === null ? role !== null : id === named)) ??
-      snapshot.nodes[0]!);
-  const limit = options.limit ?? (options.after === null ? shownAtFirst : null);
-  const items = closing(await openServerLog(cluster, view, { ...options, limit, signal }), cluster);
-  return { kind: 'stream', items, empty: 'There are no entries after this position.', paced: options.follow };
-}
-
-async function readLog(
-  cluster: ClusterConnection,
-  snapshot: SingleLeaderSnapshot,
-  asked: LogOptions & { readonly node: NodeId | null; readonly shard: number; readonly signal: AbortSignal },
-): Promise<CommandResult> {
-  const { after, shard, follow, totals } = asked;
-  const view = chooseLog(ofShard(snapshot, shard), asked.node);
-  const reader = openNodeReader(view, { cluster: cluster.name, shard });
-  const last = view.received?.index ?? 0;
-  const limit = asked.limit ?? (after === null && !totals ? shownAtFirst : last);
-  const at = after?.at ?? 0;
-  const from = at === 'end' ? last : Math.max(typeof at === 'number' ? at : at.index, last - limit);
-  const items = follow ? followLog(reader, from, asked.signal) : listLog(reader, from, last);
+  const { shard, totals } = asked;
+  const limit = asked.limit ?? (asked.after === null && !totals ? shownAtFirst : null);
+  const at = asked.after?.at ?? 0;
+  const after = typeof at === 'object' ? at.index : at;
+  const items = closing(
+    await cluster.kind.access.readLog(cluster, view, { ...asked, after, limit }),
+    cluster,
+  );
   if (totals) {
     const log = readLogFormat(cluster.spec.options, view.id).kind;
-    return await sumUpLog(closing(items, reader, cluster), {
-      cluster: cluster.name,
-      node: view.id,
-      shard,
-      log,
-    });
+    return await sumUpLog(items, { cluster: cluster.name, node: view.id, shard, log });
   }
   return {
     kind: 'stream',
-    items: closing(describeItems(items, view.id, shard, asked.sizes), reader, cluster),
+    items: describeItems(items, view.id, shard, asked.sizes),
     empty: 'There are no entries after this position.',
-    paced: follow,
+    paced: asked.follow,
   };
 }
 
-async function* closing<T>(
-  items: AsyncIterable<T>,
-  ...opened: readonly { close(): void }[]
-): AsyncGenerator<T> {
+async function* closing<T>(items: AsyncIterable<T>, cluster: ClusterConnection): AsyncGenerator<T> {
   try {
     yield* items;
   } finally {
-    for (const one of opened) one.close();
+    cluster.close();
   }
 }

@@ -15,6 +15,8 @@ const pageKeys = 5000;
 export function createServerAccess(engine: ServerEngine): EngineAccess {
   return {
     connect: (cluster, target) => new DriverConnection(engine, cluster, target),
+    readLog: async (...asked) => (await import('./server-log.ts')).openServerLog(...asked),
+    needsPassword: engine.nameHost === undefined,
     roundTrips: 3,
     askLedEpoch: (cluster, target, _shard, withinMs) => askLedEpoch(engine, cluster, target, withinMs),
     readKeys(cluster, snapshot, view, prefix) {

@@ -4,7 +4,6 @@ import { readRecord } from '../../control/cluster-record.ts';
 import { recordOrThrow } from '../../control/attach.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { stateRoot } from '../../control/state-dir.ts';
-import { findRealEngine } from '../../../engines/engines.ts';
 import type { Driver } from '../../servers/driver.ts';
 import { buildEndpoint } from '../../servers/login.ts';
 import type { Endpoint, ServerEngine } from '../../servers/server-engine.ts';
@@ -21,10 +20,6 @@ export function findPatience({ timeoutMs = 30_000 }: ClusterConnection): Patienc
 
 /** A server that is gone must not use up the time for the others, so a login gets only this share of it. */
 const loginShare = 1 / 3;
-
-export function isOnRealEngine({ engine }: { readonly engine: string }): boolean {
-  return findRealEngine(engine) !== null;
-}
 
 /** The login for a server of the cluster. All clients get it here. */
 export function findClientEndpoint(
@@ -116,16 +111,4 @@ export async function askDirectly<T>(
   const done = await tryDriver(engine, cluster, { node: id, address: address.direct, ...limits }, use);
   if ('answer' in done) return done.answer;
   throw new ReplabError(done.code, { ...facts, ...done.facts });
-}
-
-/** Throws `unsupported` on a real engine. `what`: the feature, as the subject of a sentence. */
-export function requireBuiltInNodes(
-  { name, spec }: Pick<ClusterConnection, 'name' | 'spec'>,
-  what: string,
-  advice = 'Start a cluster without `--engine`: `replab up -c built-in`.',
-): void {
-  const engine = findRealEngine(spec.engine);
-  if (engine === null) return;
-  const detail = `${what} needs the built-in nodes, and ${name} runs ${engine.title}`;
-  throw new ReplabError('unsupported', { cluster: name, detail, advice });
 }

@@ -1,10 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
+import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import type { Position } from '../../../replication/position.ts';
 import { parseShards } from '../../../replication/token.ts';
-import { historiesOf } from '../../../app/commands/shared/histories.ts';
 
 /** A write for which one of replab's own clients has recorded `ok`. */
 export interface RecordedWrite {

@@ -6,9 +6,8 @@ import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../servers/places.ts';
 import { withLeaders } from '../client/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
+import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import { explainUnseenClients } from '../../../cluster/control/unseen-clients.ts';
-import { findRealEngine } from '../../../engines/engines.ts';
 import type { LostChange, LostReport } from '../../../model/lost-report.ts';
 import { listProbeErrors } from '../../../model/snapshot.ts';
 import { parsePosition } from '../../../replication/position.ts';
@@ -19,7 +18,6 @@ import {
 } from '../../../replication/single-leader/servers/lineage.ts';
 import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
-import { historiesOf } from '../../../app/commands/shared/histories.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
 
 /** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
@@ -87,11 +85,11 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   return { count, perhaps, complete, writes, unlisted: [], unknown, onlyRecorded: true };
 }
 
-function explainUnseenWrites({ attached, spec, dir }: ClusterConnection): string | null {
+function explainUnseenWrites({ attached, kind, dir }: ClusterConnection): string | null {
   if (attached !== undefined) return 'an attached cluster has other clients';
-  const { title, nameHost } = findRealEngine(spec.engine)!;
-  const needsPassword = nameHost === undefined;
-  return needsPassword ? explainUnseenClients(dir) : `other clients of ${title} need no password`;
+  return kind.access.needsPassword
+    ? explainUnseenClients(dir)
+    : `other clients of ${kind.engine.title} need no password`;
 }
 
 async function judgeHistory(cluster: ClusterConnection, history: string, leader: Leader) {

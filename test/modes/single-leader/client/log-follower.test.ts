@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { followLog, type LogItem } from '../../../../src/engines/replab/read-log.ts';
+import { followLog } from '../../../../src/engines/replab/read-log.ts';
+import type { LogItem } from '../../../../src/cluster/client/engine-access.ts';
 import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
 import type { Entry } from '../../../../src/replication/entry.ts';
 

@@ -1,4 +1,4 @@
-import type { LogItem } from '../../../../engines/replab/read-log.ts';
+import type { LogItem } from '../../../../cluster/client/engine-access.ts';
 import { count } from '../../../../lib/text.ts';
 import type { SingleLeaderSnapshot } from '../../../../modes/single-leader/client/view.ts';
 import { isWriteEntry, showEntry, type Entry } from '../../../../replication/entry.ts';
@@ -15,6 +15,8 @@ import {
 } from '../../../../modes/single-leader/lost/discarded.ts';
 import { entryLine } from '../../shared/entry-line.ts';
 import { measureEntry } from './totals.ts';
+import type { EngineLogRecord } from '../../../../cluster/servers/driver.ts';
+import { escapeControls } from '../../../../lib/controls.ts';
 
 export async function* describeItems(
   items: AsyncIterable<LogItem>,
@@ -26,6 +28,8 @@ export async function* describeItems(
     if (item.kind === 'entry') {
       const json = { ...jsonOf(node, shard, item.entry), discarded: false };
       yield { json, text: (style) => entryLine(item.entry, style, sizes ? json.bytes : null) };
+    } else if (item.kind === 'record') {
+      yield describeServerRecord(node, item.record);
     } else if (item.kind === 'trimmed') {
       yield {
         json: { schema: 'replab.log-trimmed/1', node, shard, base: positionView(item.base) },
@@ -126,5 +130,14 @@ function unreadableItem(
       acknowledged,
     },
     text: (style) => `${places}  ${style.bad(`${count(run.count, 'lost write')}, ${told}`)}: ${why}`,
+  };
+}
+
+function describeServerRecord(node: string, record: EngineLogRecord): StreamItem {
+  const { offset, native, kind, text } = record;
+  const position = native === String(offset) ? native : `${offset} (${native})`;
+  return {
+    json: { schema: 'replab.engine-log/1', node, ...record },
+    text: (style) => `${style.dim(position)}  ${style.bold(escapeControls(kind))}  ${escapeControls(text)}`,
   };
 }

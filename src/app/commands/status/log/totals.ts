@@ -1,4 +1,4 @@
-import type { LogItem } from '../../../../engines/replab/read-log.ts';
+import type { LogItem } from '../../../../cluster/client/engine-access.ts';
 import { count } from '../../../../lib/text.ts';
 import { entryBytes, isWriteEntry, type Entry } from '../../../../replication/entry.ts';
 import { logKinds, type LogKindName } from '../../../../replication/log-kinds.ts';
