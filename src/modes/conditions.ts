@@ -1,16 +1,16 @@
 import { connectivityOf } from '../faults/connectivity.ts';
 import type { NodeView, Snapshot } from '../model/snapshot.ts';
 import type { NodeId } from '../replication/node-id.ts';
-import type { Engine } from '../cluster/servers/kind.ts';
 import { isDown } from '../cluster/client/cluster-view.ts';
 import {
   chosen,
-  describeOutdated,
+  unmetIfOutdated,
   firstMissing,
   inEveryShard,
   type Condition,
   type ConditionRow,
-  type Missing,
+  unmet,
+  type Unmet,
 } from '../cluster/client/condition.ts';
 import { leaderlessConditions } from './leaderless/client/conditions.ts';
 import type { ClientKind } from '../cluster/client/client-rules.ts';
@@ -22,7 +22,7 @@ export const conditions = {
   running: { summary: 'every node runs and answers', create: running },
   converged: {
     summary: 'all nodes that are not down have the same data, and no messages are in flight between them',
-    create: (_nodes, { engine }) => inEveryShard(() => converged(engine)),
+    create: (_nodes, kind) => inEveryShard(() => converged(kind)),
   },
   suspects: {
     summary: 'every node that others cannot hear is suspected by them, and no other node is',
@@ -51,22 +51,22 @@ function running(nodes: readonly NodeId[]): Condition {
  * Bytes in flight could still change the data. So the cluster does not count as converged while a link holds bytes
  * back, or before two checks in a row have shown the same.
  */
-function converged(engine: Engine): Condition {
+function converged(kind: ClientKind): Condition {
   let before: string | null = null;
   return (snapshot) => {
-    const missing = notEqual(snapshot, engine);
+    const missing = notEqual(snapshot, kind);
     const now = missing === null ? snapshot.health.shards[0]!.fingerprint : null;
     const twice = now !== null && now === before;
     before = now;
-    return missing ?? (twice ? null : 'the nodes were equal in one check, but not in two');
+    return missing ?? (twice ? null : unmet(null, 'the nodes were equal in one check, but not in two'));
   };
 }
 
-function notEqual(snapshot: Snapshot, { sendsFrames }: Engine): Missing {
+function notEqual(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | null {
   const up = snapshot.nodes.filter((node) => !isDown(node));
-  if (up.length === 0) return 'all nodes are down';
+  if (up.length === 0) return unmet(null, 'all nodes are down');
   // In a stream, the proxy cannot tell heartbeats from data, and a slow link always has some in flight.
-  const links = snapshot.links.filter(({ state }) => sendsFrames || state === 'held');
+  const links = snapshot.links.filter(({ state }) => engine.sendsFrames || state === 'held');
   const held = links
     .filter(({ from, to }) => isUp(up, from) && isUp(up, to))
     .flatMap(({ from, to, held: { forward, back } }) => [
@@ -74,15 +74,19 @@ function notEqual(snapshot: Snapshot, { sendsFrames }: Engine): Missing {
       { from: to, to: from, bytes: back },
     ])
     .find(({ bytes }) => bytes > 0);
-  if (held !== undefined) return `${held.bytes} bytes from ${held.from} to ${held.to} are held back`;
+  if (held !== undefined)
+    return unmet(null, `${held.bytes} bytes from ${held.from} to ${held.to} are held back`);
   const silent = firstMissing(up, ({ role, state }) =>
     role !== null ? null : state === 'running' ? 'does not answer' : `is ${state}`,
   );
   if (silent !== null) return silent;
   const { difference } = snapshot.health.shards[0]!;
   if (difference === null)
-    return `the mode ${snapshot.mode} does not say whether the nodes have the same data`;
-  return difference === '' ? describeOutdated(snapshot) : difference;
+    return unmet(null, `the mode ${snapshot.mode} does not say whether the nodes have the same data`);
+  if (difference === '') return unmetIfOutdated(snapshot);
+  // A snapshot has no field for this node, but the format of `difference` puts it first.
+  const node = snapshot.nodes.find(({ id }) => difference.startsWith(`${id} `))?.id ?? null;
+  return { text: difference, node, needsRepair: rules.needsRepair?.(snapshot) === true };
 }
 
 function isUp(up: readonly NodeView[], place: string): boolean {
@@ -93,7 +97,7 @@ function isUp(up: readonly NodeView[], place: string): boolean {
  * Checks only pairs with a node that takes writes. Such a node exchanges messages with all others, so a silence between
  * the two is noticed.
  */
-function suspects(snapshot: Snapshot, { engine, rules }: ClientKind): Missing {
+function suspects(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | null {
   const { losesHeartbeats } = connectivityOf(snapshot);
   const { writers } = snapshot.health.shards[0]!;
   const { regional } = rules;

@@ -5,7 +5,7 @@ import { growingPause } from '../../src/cluster/control/growing-pause.ts';
 import type { NodeObservation } from '../../src/cluster/supervisor/snapshot.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { epochOf, statusOf } from '../replication/single-leader/statuses.ts';
-import { at, node, sample, silent, type ClusterSample } from '../cluster/client/sample.ts';
+import { at, node, sample, silent, type ClusterSample, inWords } from '../cluster/client/sample.ts';
 import { kindOf } from '../support/kinds.ts';
 
 const nodeAt = (id: string, index: number): NodeObservation =>
@@ -16,7 +16,7 @@ const headless = sample({ nodes: ['n1', 'n2', 'n3'].map((id) => node(id, { repli
 
 describe('caught-up', () => {
   const judge = (snapshot: Snapshot, nodes: readonly string[] = []): string | null =>
-    conditions['caught-up'].create(nodes)(snapshot);
+    inWords(conditions['caught-up'].create(nodes))(snapshot);
 
   test('every node has what the leader has', () => {
     expect(judge(sample())).toBeNull();
@@ -50,7 +50,7 @@ describe('caught-up', () => {
   });
 
   test('the mark is where the leader was at first: writes that go on do not keep it from ending', () => {
-    const condition = conditions['caught-up'].create([]);
+    const condition = inWords(conditions['caught-up'].create([]));
     expect(condition(withN3(nodeAt('n3', 9)))).not.toBeNull();
     const later = sample({
       nodes: [nodeAt('n1', 500), nodeAt('n2', 499), nodeAt('n3', 10)],
@@ -59,7 +59,7 @@ describe('caught-up', () => {
   });
 
   test('a new leader sets a new mark', () => {
-    const condition = conditions['caught-up'].create([]);
+    const condition = inWords(conditions['caught-up'].create([]));
     expect(condition(withN3(nodeAt('n3', 9)))).not.toBeNull();
     const log = [
       [epochOf(1, 'n1'), 10],
@@ -73,35 +73,35 @@ describe('caught-up', () => {
 
 describe('leader, no-leader, running', () => {
   test('leader', () => {
-    expect(conditions.leader.create([])(sample())).toBeNull();
-    expect(conditions.leader.create(['n2'])(sample())).toBe('n1 leads, and not n2');
-    expect(conditions.leader.create([])(headless)).toBe('there is no leader');
+    expect(inWords(conditions.leader.create([]))(sample())).toBeNull();
+    expect(inWords(conditions.leader.create(['n2']))(sample())).toBe('n1 leads, and not n2');
+    expect(inWords(conditions.leader.create([]))(headless)).toBe('there is no leader');
   });
 
   test('no-leader', () => {
-    expect(conditions['no-leader'].create()(headless)).toBeNull();
-    expect(conditions['no-leader'].create()(sample())).toBe('n1 leads');
+    expect(inWords(conditions['no-leader'].create())(headless)).toBeNull();
+    expect(inWords(conditions['no-leader'].create())(sample())).toBe('n1 leads');
   });
 
   test('running means that it answers', () => {
-    expect(conditions.running.create([])(sample())).toBeNull();
-    expect(conditions.running.create([])(withN3(node('n3', { ...silent, state: 'stopped' })))).toBe(
+    expect(inWords(conditions.running.create([]))(sample())).toBeNull();
+    expect(inWords(conditions.running.create([]))(withN3(node('n3', { ...silent, state: 'stopped' })))).toBe(
       'n3 is stopped',
     );
-    expect(conditions.running.create([])(withN3(node('n3', silent)))).toBe('n3 does not answer');
-    expect(conditions.running.create(['n2'])(withN3(node('n3', silent)))).toBeNull();
+    expect(inWords(conditions.running.create([]))(withN3(node('n3', silent)))).toBe('n3 does not answer');
+    expect(inWords(conditions.running.create(['n2']))(withN3(node('n3', silent)))).toBeNull();
   });
 });
 
 describe('converged', () => {
   test('takes two equal rounds in a row', () => {
-    const condition = conditions.converged.create([], kindOf());
+    const condition = inWords(conditions.converged.create([], kindOf()));
     expect(condition(sample())).toBe('the nodes were equal in one check, but not in two');
     expect(condition(sample())).toBeNull();
   });
 
   test('a round that moved on begins anew', () => {
-    const condition = conditions.converged.create([], kindOf());
+    const condition = inWords(conditions.converged.create([], kindOf()));
     condition(sample());
     const moved = sample({ nodes: ['n1', 'n2', 'n3'].map((id) => nodeAt(id, 11)) });
     expect(condition(moved)).not.toBeNull();
@@ -109,7 +109,7 @@ describe('converged', () => {
   });
 
   test('another position is behind, another digest at the same one is divergence, bytes held back are neither', () => {
-    const condition = conditions.converged.create([], kindOf());
+    const condition = inWords(conditions.converged.create([], kindOf()));
     expect(condition(withN3(nodeAt('n3', 9)))).toBe('n3 is at 1@n1/9, n1 at 1@n1/10');
     const digest = { ...at(10).digest, value: 43 };
     expect(condition(withN3(node('n3', { replicas: [at(10, { digest })] })))).toBe(
@@ -135,7 +135,7 @@ describe('converged', () => {
   });
 
   test('a mode that does not know whether nodes differ keeps it from being true', () => {
-    const condition = conditions.converged.create([], kindOf());
+    const condition = inWords(conditions.converged.create([], kindOf()));
     const { health, ...known } = sample();
     const shards = health.shards.map((shard) => ({ ...shard, difference: null }));
     const unknown = { ...known, health: { ...health, shards } };
@@ -172,7 +172,9 @@ describe('waitFor', () => {
 test('suspects: nodes that are paused or cut off are suspected, and no others', () => {
   const judge = (n3: NodeObservation, suspects: readonly string[]): string | null => {
     const leader = node('n1', { replicas: [at(10, { role: 'leader', suspects })] });
-    return conditions.suspects.create([], kindOf())(sample({ nodes: [leader, nodeAt('n2', 10), n3] }));
+    return inWords(conditions.suspects.create([], kindOf()))(
+      sample({ nodes: [leader, nodeAt('n2', 10), n3] }),
+    );
   };
   const paused = node('n3', { ...silent, state: 'paused' });
   expect(judge(paused, [])).toBe('n1 does not suspect n3 yet');
@@ -196,7 +198,7 @@ describe('while only a node that is down has the newest epoch', () => {
     });
 
   test.for(['caught-up', 'leader', 'converged'] as const)('a deposed leader does not meet %s', (name) => {
-    expect(conditions[name].create([], kindOf())(alone(node('n1')))).toBe(
+    expect(inWords(conditions[name].create([], kindOf()))(alone(node('n1')))).toBe(
       'n1 leads the old epoch 1@n1, but n2 has reached 2@n2',
     );
   });
@@ -210,6 +212,8 @@ describe('while only a node that is down has the newest epoch', () => {
 
   test('followers have not converged', () => {
     const snapshot = alone(node('n1', { replicas: [at(10)] }));
-    expect(conditions.converged.create([], kindOf())(snapshot)).toContain('n1 has only the old epoch');
+    expect(inWords(conditions.converged.create([], kindOf()))(snapshot)).toContain(
+      'n1 has only the old epoch',
+    );
   });
 });

@@ -3,6 +3,7 @@ import { exitCodeOf, ReplabError } from '../../cluster/control/errors/errors.ts'
 import type { Facts } from '../../cluster/control/message.ts';
 import { formatDuration, longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';
+import { advise, formatAdvice } from '../../cluster/control/advice.ts';
 
 export interface CommandRunOptions {
   readonly command: Command;
@@ -70,11 +71,10 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
 function lookFacts({ command, input, cluster }: CommandRunOptions): Facts {
   const look = command.look?.(input);
   if (look === undefined) return {};
-  const [name, ...rest] = look.split(' ');
-  const words = ['replab', name, ...(cluster === null ? [] : ['-c', cluster]), ...rest];
+  const [name, ...args] = look;
   return {
     command: command.name,
-    look: words.join(' '),
+    look: formatAdvice(advise(name, cluster, args)),
     ...(command.goesOn !== undefined && { goesOn: command.goesOn }),
   };
 }

@@ -34,10 +34,10 @@ export interface Command {
   /** The time that the command gets to undo its work after an interruption. */
   readonly unwindMs?: number;
   /**
-   * The command line, without the word replab, that shows whether the command took effect. The user needs it after an
+   * The command, with its arguments, that shows whether this one took effect. The user needs it after an
    * interruption or a timeout. Commands that change nothing have none, and `cli/log-line.ts` does not log them.
    */
-  look?(input: AnyInput): string;
+  look?(input: AnyInput): CommandWords;
   /** A sentence about what goes on after an interruption, if there is more to say than that it may take effect. */
   readonly goesOn?: string;
   /** Throws ReplabError. */
@@ -148,6 +148,8 @@ export interface Invoked {
   /** The parts of the error in `err`, if there is one. */
   readonly error?: PrintedError;
 }
+
+export type CommandWords = readonly [name: string, ...args: string[]];
 
 export type PrintedError = Readonly<Record<'what' | 'why' | 'fix', string>>;
 
@@ -299,7 +301,7 @@ export function defineCommand<const A extends Args, const O extends Options>(
     endless?(input: InputOf<A, O>): boolean;
     waitMs?(input: InputOf<A, O>): number;
     removesCluster?(input: InputOf<A, O>): boolean;
-    look?(input: InputOf<A, O>): string;
+    look?(input: InputOf<A, O>): CommandWords;
     run(context: Context, input: InputOf<A, O>): Promise<CommandResult>;
   },
 ): Command {

@@ -26,6 +26,7 @@ import type { LoadRules } from './load-rules.ts';
 import type { VersionConflicts, HaltConflicts } from './listed-conflict.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
+import type { Advice } from '../control/advice.ts';
 
 /** One mode on one engine, as a client needs it. */
 export interface ClientKind extends ClusterKind {
@@ -39,8 +40,8 @@ export interface ClientRules {
   readonly hasCommonLog: boolean;
   /** Answers name no position, because each node counts in a log of its own. */
   readonly lacksPositions?: true;
-  /** For modes whose nodes do not catch up by themselves: true if `repair` ends this difference between them. */
-  needsRepair?(difference: string): boolean;
+  /** For modes whose nodes do not catch up by themselves: true if `repair` ends the difference between them. */
+  needsRepair?(snapshot: Snapshot): boolean;
   /**
    * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
    */
@@ -131,7 +132,7 @@ export interface LossRules {
   /** Finds the losses since `before`, the snapshot from when a command began. */
   since(cluster: ClusterConnection, before: Snapshot): Promise<Losses>;
   /** The command line that lists lost writes with their values. */
-  list(cluster: string): string;
+  list(cluster: string): Advice;
 }
 
 export interface Losses {
@@ -139,7 +140,7 @@ export interface Losses {
   readonly lost: object | null;
   /** The losses that the command caused or brought to light; empty when nothing changed. */
   readonly lines: readonly string[];
-  readonly next: readonly string[];
+  readonly next: readonly Advice[];
 }
 
 /** One row for each mode. */

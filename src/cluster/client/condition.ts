@@ -3,12 +3,27 @@ import { eachShard } from '../../model/shard-view.ts';
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClientKind } from './client-rules.ts';
+import type { HealthFinding } from '../../replication/observer.ts';
 
-/** Null if a snapshot meets the condition. Otherwise a text for people that says what is missing. */
+/** A text for people that says what is missing; null if nothing is. */
 export type Missing = string | null;
 
-/** Judges one snapshot after another. It may remember earlier ones. */
-export type Condition = (snapshot: Snapshot) => Missing;
+/** Why a snapshot does not meet a condition. */
+export interface Unmet {
+  readonly text: string;
+  /** The node that the wait is for. */
+  readonly node: NodeId | null;
+  /** The supervisor's finding, if that is the reason. */
+  readonly finding?: HealthFinding;
+  readonly needsRepair?: boolean;
+}
+
+export function unmet(node: NodeId | null, clause: string): Unmet {
+  return { node, text: node === null ? clause : `${node} ${clause}` };
+}
+
+/** Judges one snapshot after another; null if it meets the condition. It may remember earlier ones. */
+export type Condition = (snapshot: Snapshot) => Unmet | null;
 
 export interface ConditionRow {
   readonly summary: string;
@@ -34,14 +49,14 @@ export function chosen<N extends Pick<NodeView, 'id' | 'state'>>(
   return all.filter((node) => (named.length === 0 ? !isDown(node) : named.includes(node.id)));
 }
 
-/** The text about the first node that lacks something, or null. */
+/** The first node that lacks something, or null. */
 export function firstMissing<N extends Pick<NodeView, 'id'>>(
   nodes: readonly N[],
   missing: (node: N) => Missing,
-): Missing {
+): Unmet | null {
   for (const node of nodes) {
     const found = missing(node);
-    if (found !== null) return `${node.id} ${found}`;
+    if (found !== null) return unmet(node.id, found);
   }
   return null;
 }
@@ -53,15 +68,17 @@ export function inEveryShard(create: () => Condition): Condition {
     const shards = eachShard(snapshot);
     const all = shards.map((one, shard) => (made[shard] ??= create())(one));
     const first = all.findIndex((missing) => missing !== null);
-    if (first < 0) return null;
-    return shards.length === 1 ? all[0]! : `${all[first]} (shard ${first})`;
+    const found = all[first] ?? null;
+    return found === null || shards.length === 1
+      ? found
+      : { ...found, text: `${found.text} (shard ${first})` };
   };
 }
 
 /** Nodes that agree prove nothing while another node has reached a later epoch. `only` limits this to some nodes. */
-export function describeOutdated({ health }: Snapshot, only: readonly NodeId[] = []): Missing {
+export function unmetIfOutdated({ health }: Snapshot, only: readonly NodeId[] = []): Unmet | null {
   const finding = health.shards
     .flatMap(({ findings }) => findings)
     .find(({ kind, node }) => kind === 'outdated' && (only.length === 0 || only.includes(node!)));
-  return finding?.text ?? null;
+  return finding === undefined ? null : { text: finding.text, node: finding.node, finding };
 }

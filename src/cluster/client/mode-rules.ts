@@ -2,6 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Losses } from './client-rules.ts';
+import { advise, type Advice } from '../control/advice.ts';
 
 /** How a cluster keeps a key. That depends on its mode and on its options. */
 export interface KeyRules {
@@ -32,8 +33,8 @@ export function readPlaces(mode: string, readsAt: Readonly<Record<string, number
 }
 
 /** The command line that waits until nodes that were down or cut off take part again. */
-export function waitUntilBack({ name, kind }: Pick<ClusterConnection, 'name' | 'kind'>): string {
-  return `replab wait -c ${name} ${kind.rules.back}`;
+export function waitUntilBack({ name, kind }: Pick<ClusterConnection, 'name' | 'kind'>): Advice {
+  return advise('wait', name, [kind.rules.back]);
 }
 
 /** Finds the writes that nodes have discarded since `before`, the snapshot from when a command began. */

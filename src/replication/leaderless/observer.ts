@@ -34,9 +34,6 @@ interface HintsView extends HintTotals {
   readonly homes: HintCounts['held'];
 }
 
-/** The end of the one difference that waiting does not end, unless anti-entropy runs. */
-export const differentVersions = 'have different versions of some keys';
-
 /** Judges a cluster by comparing each two nodes on the keys that both keep. No node is the reference for the others. */
 export class LeaderlessObserver implements Observer<LeaderlessStatus> {
   readonly #cluster: ObservedCluster;
@@ -152,7 +149,8 @@ function compareContents(
   }
   const first = [...differing].find(([, others]) => others.length > 0);
   const difference =
-    undelivered ?? (first === undefined ? '' : `${first[0]} and ${first[1][0]} ${differentVersions}`);
+    undelivered ??
+    (first === undefined ? '' : `${first[0]} and ${first[1][0]} have different versions of some keys`);
   if (differing.size < nodes.length)
     return { contents: 'unknown', difference, clause: 'not all of them answer' };
   return difference === ''

@@ -9,6 +9,8 @@ import type { NodeId } from '../../../src/replication/node-id.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';
 import { observations, observed, type Past } from '../supervisor/observed.ts';
+import type { Condition } from '../../../src/cluster/client/condition.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
 
 type Over = Partial<SingleLeaderStatus>;
 
@@ -65,4 +67,9 @@ export function sharded(
 /** The status of a replica of the second shard whose log has these entries. */
 export function ofSecond(index: number, over: Over = {}): SingleLeaderStatus {
   return statusOf([[epochOf(2, 'n2'), index]], { leader: 'n2', ...over });
+}
+
+/** A condition of `wait` that gives only the text of its reason. */
+export function inWords(condition: Condition): (snapshot: Snapshot) => string | null {
+  return (snapshot) => condition(snapshot)?.text ?? null;
 }

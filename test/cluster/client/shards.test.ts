@@ -7,7 +7,7 @@ import { diffsJson, diffsText } from '../../../src/app/commands/status/diff-text
 import { statusText } from '../../../src/app/commands/shared/status-text.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { createChance } from '../../../src/lib/chance.ts';
-import { lagging as behind, ofSecond, sample, sharded, silent } from './sample.ts';
+import { lagging as behind, ofSecond, sample, sharded, silent, inWords } from './sample.ts';
 import { kindOf } from '../../support/kinds.ts';
 
 const chance = { chance: createChance(1) };
@@ -64,7 +64,7 @@ describe('selectors', () => {
 
 describe('wait', () => {
   const judge = (name: keyof typeof conditions, snapshot: Snapshot, nodes: readonly string[] = []) =>
-    conditions[name].create(nodes, kindOf())(snapshot);
+    inWords(conditions[name].create(nodes, kindOf()))(snapshot);
 
   test('caught-up: in every shard, each measured by its leader', () => {
     expect(judge('caught-up', sharded())).toBeNull();
@@ -87,7 +87,7 @@ describe('wait', () => {
   });
 
   test('converged: twice in a row, in every shard at once', () => {
-    const condition = conditions.converged.create([], kindOf());
+    const condition = inWords(conditions.converged.create([], kindOf()));
     const digest = { ...ofSecond(20).digest, value: 43 };
     const moved = sharded({ n1: { digest }, n2: { digest }, n3: { digest } });
     expect(condition(sharded())).toContain('but not in two');

@@ -7,6 +7,7 @@ import { count } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 import { listVisibility } from './visibility-text.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { advise, type Advice } from '../../../cluster/control/advice.ts';
 
 const limitTexts = {
   history: 'the load ended because its history reached the size of --max-history',
@@ -44,8 +45,8 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
 export function afterLoad(
   { name: cluster, kind }: ClusterConnection,
   { id, lostWrites }: LoadReport,
-): readonly string[] {
-  const check = `replab check -c ${cluster} ${id}`;
+): readonly Advice[] {
+  const check = advise('check', cluster, [id]);
   const { losses } = kind.rules;
   return (lostWrites ?? 0) === 0 || losses === null ? [check] : [check, losses.list(cluster)];
 }

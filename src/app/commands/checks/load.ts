@@ -35,7 +35,7 @@ export const loadCommand = defineCommand({
     ...loadOptions,
     background: flag('run in the background; print the id after the first acknowledged operation'),
   },
-  look: () => 'load ls',
+  look: () => ['load', 'ls'],
   examples: [
     { run: 'replab load register --for 2s', does: 'run ten clients with 200 operations per second' },
     {

@@ -2,8 +2,8 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
-import { findingTrouble, listRemedies } from '../../../cluster/client/trouble.ts';
-import { nodeMissing, waitFor } from '../../../cluster/client/wait-for.ts';
+import { findingTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
+import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Facts } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
@@ -16,6 +16,7 @@ import { fixed, nodeWords } from '../shared/completes.ts';
 import { completing, integerOr, notOneOf, required, several } from '../params.ts';
 import { checkedShard, shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
 
 export const waitCommand = defineCommand({
   name: 'wait',
@@ -63,9 +64,9 @@ export const waitCommand = defineCommand({
         (snapshot) => {
           const missing =
             snapshot.events < options.after
-              ? `event ${options.after} has not happened`
+              ? unmet(null, `event ${options.after} has not happened`)
               : condition(seen(snapshot));
-          if (missing !== null) context.progress(`waiting for ${args.condition}: ${missing}`);
+          if (missing !== null) context.progress(`waiting for ${args.condition}: ${missing.text}`);
           return missing;
         },
         context.timeoutMs,
@@ -74,13 +75,13 @@ export const waitCommand = defineCommand({
       if (missing !== null) {
         const asked = { cluster: cluster.name, node: nodes[0] ?? null, shard: options.shard };
         // If only the event is missing, the remedy of the condition would not help.
-        const unmet = snapshot.events < options.after ? condition(seen(snapshot)) : missing;
+        const isMet = snapshot.events < options.after && condition(seen(snapshot)) === null;
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           what: `Waiting for ${args.condition}`,
           within: formatDuration(context.timeoutMs),
-          detail: missing,
-          ...(unmet === null ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
+          detail: missing.text,
+          ...(isMet ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
         });
       }
       return {
@@ -146,21 +147,16 @@ function wayOut(
   name: ConditionName,
   asked: { readonly cluster: string; readonly node: NodeId | null; readonly shard: number | null },
   snapshot: Snapshot,
-  missing: string,
+  { node: awaited, finding: cause, needsRepair }: Unmet,
 ): Facts {
-  const [bringBack] = listRemedies(
-    snapshot,
-    ({ kind, text }) => kind === 'outdated' && missing.includes(text),
-  );
+  const bringBack = cause && troubleIn(cause, snapshot)?.remedy;
   if (bringBack !== undefined) return { remedy: bringBack };
   const condition = conditionIn(kind, name);
   if (condition.remedy !== undefined) {
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
-  if (name === 'converged' && kind.rules.needsRepair?.(missing) === true)
-    return { remedy: `replab repair -c ${asked.cluster}` };
-  const awaited = nodeMissing(missing, snapshot);
+  if (needsRepair === true) return { remedy: `replab repair -c ${asked.cluster}` };
   const alternative =
     findingTrouble(awaited ?? '', snapshot) === null
       ? (kind.access.adviseOnHalt?.(awaited, snapshot) ?? null)

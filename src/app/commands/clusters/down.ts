@@ -16,7 +16,7 @@ export const downCommand = defineCommand({
   ],
   args: {},
   options: { keep: flag('keep the data; `replab up` with the same name uses them again') },
-  look: () => 'ls',
+  look: () => ['ls'],
   examples: [
     { run: 'replab down --keep', does: 'end the cluster, but keep its data' },
     { run: 'replab down', does: 'end the cluster and remove its data' },

@@ -13,7 +13,7 @@ export const resetCommand = defineCommand({
   ],
   args: {},
   options: {},
-  look: () => 'events',
+  look: () => ['events'],
   examples: [{ run: 'replab reset', does: 'return to the state after `replab up`' }],
   run: (context) =>
     withCluster(context, async (cluster) => {

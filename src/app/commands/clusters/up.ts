@@ -103,7 +103,7 @@ export const upCommand = defineCommand({
       'do not return, but print events as they happen; the cluster ends together with this process (for CI)',
     ),
   }),
-  look: () => 'ls',
+  look: () => ['ls'],
   examples: [
     { run: 'replab up', does: 'start three nodes with asynchronous replication' },
     { run: 'replab up -c t1 --nodes 5 --sync 1', does: 'five nodes; a write waits for one follower' },

@@ -29,7 +29,7 @@ export const repairCommand = defineCommand({
     ),
   },
   options: {},
-  look: () => 'diff',
+  look: () => ['diff'],
   goesOn: 'The keys that were copied stay. You can repeat the repair.',
   waitMs: () => longestRepairMs,
   examples: [

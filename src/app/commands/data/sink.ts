@@ -58,7 +58,7 @@ export const sinkCommand = defineCommand({
   ],
   endless: ({ options }) => options.follow,
   waitMs: () => longestRunMs,
-  look: ({ args }) => `sink ${quoteWord(hidePassword(args.target))} show`,
+  look: ({ args }) => ['sink', quoteWord(hidePassword(args.target)), 'show'],
   run(
     context,
     {

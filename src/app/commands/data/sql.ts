@@ -75,7 +75,7 @@ export const sqlCommand = defineCommand({
   args,
   options,
   waitMs: (input) => input.options.hold ?? 0,
-  look: () => 'log',
+  look: () => ['log'],
   examples: [
     {
       run: `replab sql "CREATE TABLE users (id INTEGER PRIMARY KEY, name); INSERT INTO users VALUES (1, 'ann')"`,

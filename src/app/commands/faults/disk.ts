@@ -59,7 +59,7 @@ export const diskCommand = defineCommand({
     value: completing(copyWords, optional('VALUE', 'a duration for slow, a name for save and restore')),
   },
   options: forOption,
-  look: () => 'events',
+  look: () => ['events'],
   examples: [
     { run: 'replab disk n1 slow 20ms', does: 'each commit of n1 takes 20 ms longer' },
     { run: 'replab disk @follower.0 full', does: 'the first follower cannot write any more' },

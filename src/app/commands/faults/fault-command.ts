@@ -44,7 +44,7 @@ export function faultCommand(spec: FaultCommand): Command {
     notes: spec.notes,
     args: { target: { completes: placeWords, ...spec.target } },
     options: { ...words, ...add, for: lasting('end the fault by itself after this time') },
-    look: () => 'faults',
+    look: () => ['faults'],
     examples: spec.examples,
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {

@@ -19,7 +19,7 @@ export const healCommand = defineCommand({
     ),
   },
   options: {},
-  look: () => 'faults',
+  look: () => ['faults'],
   examples: [
     { run: 'replab heal', does: 'end all faults' },
     { run: 'replab heal f1', does: 'end one fault' },

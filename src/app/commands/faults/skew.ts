@@ -20,7 +20,7 @@ export const skewCommand = defineCommand({
     'monotonic-drift': text('PERCENT', 'how much too fast the timers run'),
     ...forOption,
   },
-  look: () => 'faults',
+  look: () => ['faults'],
   examples: [
     { run: 'replab skew n1 --offset 5s', does: 'the clock of n1 is 5 s ahead' },
     {

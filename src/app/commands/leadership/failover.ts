@@ -25,7 +25,7 @@ export const failoverCommand = defineCommand({
     'kill-old': flag('kill the old leader first'),
     shard: shardOption('the shard whose leader is replaced (default 0)'),
   },
-  look: () => 'status',
+  look: () => ['status'],
   examples: [
     { run: 'replab failover', does: 'make the best follower the leader' },
     { run: 'replab failover --to n3 --kill-old', does: 'kill the leader, and make n3 the leader' },

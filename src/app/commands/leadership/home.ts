@@ -40,7 +40,7 @@ export const homeCommand = defineCommand({
     region: completing(regionOrNodeWords, optional('REGION', 'the new home: a region, or one of its nodes')),
   },
   options: { drain: flag('let writes wait until the new home has all writes of the old one') },
-  look: () => 'home',
+  look: () => ['home'],
   goesOn:
     'A drain needs the leaders of both homes, and a path between them. If it does not finish, the home stays.',
   unwindMs: 6000,

@@ -19,7 +19,7 @@ export const promoteCommand = defineCommand({
     shard: shardOption('the shard that the node shall lead (default 0)'),
     force: flag('promote the node at once, even if entries are lost'),
   },
-  look: () => 'status',
+  look: () => ['status'],
   examples: [
     { run: 'replab promote n2', does: 'make n2 the leader' },
     { run: 'replab promote n3 --shard 1', does: 'make n3 the leader of shard 1 only' },

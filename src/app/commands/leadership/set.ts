@@ -30,7 +30,7 @@ export const setCommand = defineCommand({
     ),
   },
   options: { preset: presetOption },
-  look: () => 'events',
+  look: () => ['events'],
   examples: [
     { run: 'replab set', does: 'list the settings in force' },
     { run: 'replab set sync=all', does: 'acknowledge a write when every follower has it' },

@@ -19,7 +19,7 @@ export const switchoverCommand = defineCommand({
     ),
   },
   options: { shard: shardOption('the shard whose leader hands over (default 0)') },
-  look: () => 'status',
+  look: () => ['status'],
   examples: [
     { run: 'replab switchover', does: 'hand over to the best follower' },
     { run: 'replab switchover n3', does: 'hand over to n3' },

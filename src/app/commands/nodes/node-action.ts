@@ -71,7 +71,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
       ),
     },
     options: spec.options ?? {},
-    look: () => 'status',
+    look: () => ['status'],
     examples: spec.examples,
     run: (context, { args, options }) =>
       withCluster(context, async (cluster) => {

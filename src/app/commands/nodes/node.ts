@@ -62,7 +62,7 @@ export const nodeCommand = defineCommand({
     force: flag('rm: remove a node of a leaderless cluster although it is down'),
     background: flag('add: return as soon as the node runs'),
   },
-  look: () => 'status',
+  look: () => ['status'],
   goesOn: 'A new node that has started goes on joining. A removal may have taken effect.',
   waitMs: () => longestCopyMs,
   examples: [

@@ -10,7 +10,7 @@ export const offlineCommand = defineCommand({
   ],
   args: regionArgs,
   options: {},
-  look: () => 'status',
+  look: () => ['status'],
   examples: [{ run: 'replab offline n3', does: 'take n3 offline (multi-leader)' }],
   run: (context, input) => switchRegion(context, input.args.region, 'offline'),
 });

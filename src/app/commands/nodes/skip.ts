@@ -18,7 +18,7 @@ export const skipCommand = defineCommand({
   ],
   args: { node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
   options: {},
-  look: () => 'status',
+  look: () => ['status'],
   examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],
   run: (context, { args }) =>
     withCluster(context, async (cluster) => {

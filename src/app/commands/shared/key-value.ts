@@ -17,13 +17,12 @@ import { explained } from '../../../modes/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
 import { ReplabError, toReplabError } from '../../../cluster/control/errors/errors.ts';
-import { quoteWord } from '../../../lib/shell-words.ts';
 import { regionOf } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import { formatPlace } from '../../../replication/token.ts';
 import { count } from '../../../lib/text.ts';
-import type { Context } from '../command.ts';
+import type { Context, CommandWords } from '../command.ts';
 import { describeHolders, holderFields, type HolderFields } from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { nodeWords, regionWords } from './completes.ts';
@@ -31,6 +30,7 @@ import { completing, text } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import type { Style } from '../style.ts';
 import { openClusterOf } from './with-cluster.ts';
+import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = completing(
@@ -290,9 +290,9 @@ export async function nodeNamed(
   return selectNode(selector, shardFor(selector, snapshot, shard), { chance });
 }
 
-/** The command line that shows a key. */
-export function lookAt(key: string): string {
-  return `get ${key.startsWith('-') ? '-- ' : ''}${quoteWord(key)}`;
+/** The command that shows a key. */
+export function lookAt(key: string): CommandWords {
+  return ['get', wordOf(key)];
 }
 
 export function writtenText(place: string, style: Style): string {

@@ -1,4 +1,3 @@
-import { differentVersions } from '../../../replication/leaderless/observer.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
@@ -8,12 +7,13 @@ import { versionRules } from '../../../replication/leaderless/version-rules.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
-import { readPlacement } from './view.ts';
+import { readPlacement, readReplicaReport } from './view.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
 
 export const leaderlessClient: ClientRules = {
   hasCommonLog: false,
-  needsRepair: (difference) => difference.endsWith(differentVersions),
+  needsRepair,
   writer: null,
   losses: null,
   back: 'suspects',
@@ -28,6 +28,17 @@ export const leaderlessClient: ClientRules = {
   isOverruled,
   leavesValues,
 };
+
+/** True if nodes have different versions, and neither a hint nor a move of keys is about to change that. */
+function needsRepair({ nodes, divergence }: Snapshot): boolean {
+  const answering = nodes.filter(({ role }) => role !== null);
+  const reports = answering.map((node) => readReplicaReport(node)!);
+  const isUnaudited = divergence.state === 'unknown' && answering.length === nodes.length;
+  const isMoving = reports.some(
+    ({ hints, leftover }) => leftover > 0 || answering.some(({ id }) => id in hints.homes),
+  );
+  return !isUnaudited && !isMoving && reports.some(({ differsFrom }) => differsFrom.length > 0);
+}
 
 /**
  * The reason why a cluster without a leader cannot give this guarantee to a session, as a clause; null: it can. A

@@ -1,5 +1,5 @@
 import { count } from '../../../lib/text.ts';
-import { chosen, firstMissing, type ConditionRow } from '../../../cluster/client/condition.ts';
+import { chosen, firstMissing, type ConditionRow, unmet } from '../../../cluster/client/condition.ts';
 import { readPlacement, readReplicaReport } from './view.ts';
 
 export const leaderlessConditions = {
@@ -10,10 +10,10 @@ export const leaderlessConditions = {
       readPlacement(snapshot, 'hints');
       for (const node of chosen(snapshot.nodes, named)) {
         const report = readReplicaReport(node);
-        if (report === null) return `${node.id} does not answer`;
+        if (report === null) return unmet(node.id, 'does not answer');
         const [first] = Object.entries(report.hints.homes);
         if (first !== undefined)
-          return `${first[0]} has yet to get ${count(first[1], 'hint')} from ${node.id}`;
+          return unmet(first[0], `has yet to get ${count(first[1], 'hint')} from ${node.id}`);
       }
       return null;
     },

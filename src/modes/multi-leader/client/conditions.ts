@@ -3,7 +3,13 @@ import type { NodeView } from '../../../model/snapshot.ts';
 import { nodeList, type NodeId } from '../../../replication/node-id.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
-import { chosen, describeOutdated, firstMissing, type Condition } from '../../../cluster/client/condition.ts';
+import {
+  chosen,
+  unmetIfOutdated,
+  firstMissing,
+  type Condition,
+  unmet,
+} from '../../../cluster/client/condition.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { hasTrouble, readHave, regionOfNode, withRegions } from './view.ts';
 
@@ -14,9 +20,11 @@ export const regionConditions: NonNullable<ClientRules['conditions']> = {
     create: (named) => (snapshot) => {
       const unled = withRegions(snapshot).regions.find(({ leader }) => leader === null);
       if (named.length === 0)
-        return unled === undefined ? describeOutdated(snapshot) : `the region ${unled.name} has no leader`;
+        return unled === undefined
+          ? unmetIfOutdated(snapshot)
+          : unmet(null, `the region ${unled.name} has no leader`);
       return (
-        describeOutdated(snapshot, named) ??
+        unmetIfOutdated(snapshot, named) ??
         firstMissing(chosen(snapshot.nodes, named), ({ id }) =>
           regionOfNode(snapshot, id).leader === id ? null : 'does not lead its region',
         )
@@ -44,10 +52,10 @@ function caughtUp(named: readonly NodeId[]): Condition {
     const unseen = snapshot.nodes.find(
       ({ id, state, role }) => state === 'running' && role === null && !marks.has(id),
     );
-    if (unseen !== undefined) return `${unseen.id} does not answer`;
-    if (snapshot.nodes.every(isDown)) return 'all nodes are down';
+    if (unseen !== undefined) return unmet(unseen.id, 'does not answer');
+    if (snapshot.nodes.every(isDown)) return unmet(null, 'all nodes are down');
     return (
-      describeOutdated(snapshot) ??
+      unmetIfOutdated(snapshot) ??
       firstMissing(chosen(snapshot.nodes, named), (node) => {
         if (node.role === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
         if (!isReady(node)) return `is still ${node.troubles!.join(' and ')}`;

@@ -2,7 +2,7 @@ import { count } from '../../../lib/text.ts';
 import { measureLack } from '../../../replication/multi-leader/servers/round.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
-import { chosen, firstMissing, type Condition } from '../../../cluster/client/condition.ts';
+import { chosen, firstMissing, type Condition, unmet } from '../../../cluster/client/condition.ts';
 import type { MeshSnapshot } from './view.ts';
 
 /** Each origin adds to the mark once, when it first answers. So the wait can end while writes go on. */
@@ -12,8 +12,8 @@ export function meshCaughtUp(named: readonly NodeId[]): Condition {
     const { nodes, origins, unit } = snapshot as MeshSnapshot;
     for (const { id, role } of nodes) if (role !== null) marks[id] ??= origins[id] ?? 0;
     const unseen = nodes.find(({ id, state }) => state === 'running' && marks[id] === undefined);
-    if (unseen !== undefined) return `${unseen.id} does not answer`;
-    if (nodes.every(isDown)) return 'all nodes are down';
+    if (unseen !== undefined) return unmet(unseen.id, 'does not answer');
+    if (nodes.every(isDown)) return unmet(null, 'all nodes are down');
     return firstMissing(chosen(nodes, named), ({ id, state, have, sources }) => {
       if (have === null) return state === 'running' ? 'does not answer' : `is ${state}`;
       const lacks = measureLack(id, have, { ...origins, ...marks });

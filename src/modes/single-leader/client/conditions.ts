@@ -6,12 +6,14 @@ import { whyNotServing } from '../../../replication/single-leader/observer/leade
 import { describeJoin } from '../../../replication/single-leader/observer/join-view.ts';
 import {
   chosen,
-  describeOutdated,
+  unmetIfOutdated,
   firstMissing,
   inEveryShard,
   type Condition,
   type ConditionRow,
   type Missing,
+  unmet,
+  type Unmet,
 } from '../../../cluster/client/condition.ts';
 import { withLeaders } from './snapshot.ts';
 
@@ -65,11 +67,11 @@ function caughtUp(nodes: readonly NodeId[]): Condition {
   return ofLeaders((snapshot) => {
     const newest = snapshot.leaders.find((one) => one.newest);
     const last = snapshot.nodes.find(({ id }) => id === newest?.id)?.received ?? null;
-    if (newest === undefined || last === null) return 'there is no leader to catch up with';
+    if (newest === undefined || last === null) return unmet(null, 'there is no leader to catch up with');
     if (mark?.epoch !== newest.epoch.text) mark = { epoch: newest.epoch.text, last };
     const { last: from } = mark;
     return (
-      describeOutdated(snapshot) ??
+      unmetIfOutdated(snapshot) ??
       firstMissing(chosen(snapshot.nodes, nodes), (node) => behindMark(node, from))
     );
   });
@@ -93,20 +95,21 @@ function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
 function leader(nodes: readonly NodeId[]): Condition {
   const oneLeads = ofLeaders((snapshot) => {
     const leading = snapshot.leaders.filter(({ newest }) => newest);
-    if (leading.length === 0) return 'there is no leader';
+    if (leading.length === 0) return unmet(null, 'there is no leader');
     const meant = leading.find(({ id }) => nodes.length === 0 || nodes.includes(id));
-    if (meant === undefined)
-      return `${leading.map(({ id }) => id).join(' and ')} leads, and not ${nodes.join(' or ')}`;
+    if (meant === undefined) return unmetBy(leading, `leads, and not ${nodes.join(' or ')}`);
     const why = whyNotServing(snapshot.nodes.find(({ id }) => id === meant.id)!.replicas[meant.shard]!);
-    return why === null ? describeOutdated(snapshot, [meant.id]) : `${meant.id} ${why}`;
+    return why === null ? unmetIfOutdated(snapshot, [meant.id]) : unmet(meant.id, why);
   });
   return nodes.length === 0 ? inEveryShard(() => oneLeads) : oneLeads;
 }
 
-const noLeader = ofLeaders(({ leaders }) =>
-  leaders.length === 0 ? null : `${leaders.map(({ id }) => id).join(' and ')} leads`,
-);
+const noLeader = ofLeaders(({ leaders }) => (leaders.length === 0 ? null : unmetBy(leaders, 'leads')));
 
-function ofLeaders(judge: (snapshot: SingleLeaderSnapshot) => Missing): Condition {
+function unmetBy(nodes: readonly { readonly id: NodeId }[], clause: string): Unmet {
+  return { node: nodes[0]!.id, text: `${nodes.map(({ id }) => id).join(' and ')} ${clause}` };
+}
+
+function ofLeaders(judge: (snapshot: SingleLeaderSnapshot) => Unmet | null): Condition {
   return (snapshot) => judge(withLeaders(snapshot, 'leader; use `wait converged`'));
 }

@@ -49,8 +49,8 @@ export async function awaitJoin(
       const view = nodes.find(({ id }) => id === node);
       if (view === undefined)
         throw new ReplabError('no-such-node', { ...facts, nodes: nodes.map(({ id }) => id).join(', ') });
-      const missing = isDown(view) ? `${node} is ${view.state}` : findMissing(snapshot);
-      if (missing === null) return null;
+      const missing = isDown(view) ? `${node} is ${view.state}` : findMissing(snapshot)?.text;
+      if (missing === undefined) return null;
       progress(missing);
       const reached = view.replicas.map(({ copy, applied }) => `${copy?.bytes} ${applied?.index}`).join();
       if (reached !== last.reached) last = { reached, atMs: performance.now() };

@@ -7,10 +7,11 @@ import { lossLines } from '../../../replication/single-leader/observer/loss-line
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { count } from '../../../lib/text.ts';
 import { beginPauses } from '../../../cluster/control/growing-pause.ts';
+import { advise, type Advice } from '../../../cluster/control/advice.ts';
 
 /** The command that lists lost writes with their values. */
-export function listLost(cluster: string): string {
-  return `replab lost -c ${cluster}`;
+export function listLost(cluster: string): Advice {
+  return advise('lost', cluster);
 }
 
 const patienceMs = 2000;

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { describeOutdated } from '../../../cluster/client/condition.ts';
+import { unmetIfOutdated } from '../../../cluster/client/condition.ts';
 import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../servers/places.ts';
@@ -45,8 +45,8 @@ type Fate = 'kept' | 'lost' | 'unknown';
 export async function findServerLosses(cluster: ClusterConnection): Promise<LostReport> {
   const snapshot = withLeaders(await cluster.freshSnapshot(), 'log that shows lost writes');
   const none = { count: 0, perhaps: 0, writes: [], unlisted: [] };
-  const outdated = describeOutdated(snapshot);
-  if (outdated !== null) return { ...none, complete: false, unknown: [outdated] };
+  const outdated = unmetIfOutdated(snapshot);
+  if (outdated !== null) return { ...none, complete: false, unknown: [outdated.text] };
   const view = snapshot.nodes.find(({ id }) => id === snapshot.leaders.find(({ newest }) => newest)?.id);
   let leader: Leader | null = null;
   let cause = '';
