@@ -1,10 +1,8 @@
-import { builtInEngine } from '../model/spec.ts';
-import type { ModeFace } from '../replication/mode.ts';
-import { findMode, type ModeName } from '../replication/modes.ts';
+import type { ModeName } from '../replication/modes.ts';
 import { etcdEngine } from './etcd/etcd.ts';
 import { mariadbEngine } from './mariadb/mariadb.ts';
 import { postgresEngine } from './postgres/postgres.ts';
-import type { ServerEngine, ServerMode } from '../cluster/servers/server-engine.ts';
+import type { ServerEngine } from '../cluster/servers/server-engine.ts';
 import { redisEngine } from './redis/redis.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from './engine-row.ts';
@@ -43,18 +41,3 @@ export function requireKind(names: EngineAndMode): ClusterKind & { readonly engi
 
 /** The products that the machine must have. `attach` and `sink` find them by their URLs. */
 export const databases: readonly ServerEngine[] = engines.flatMap(({ database }) => database ?? []);
-
-/** Null for the built-in engine. */
-export function findRealEngine(name: string): ServerEngine | null {
-  return databases.find((engine) => engine.name === name) ?? null;
-}
-
-export function findRealMode({ engine, mode }: EngineAndMode): ServerMode | null {
-  const modes = findRealEngine(engine)?.modes ?? {};
-  return Object.hasOwn(modes, mode) ? modes[mode as ModeName]! : null;
-}
-
-/** A mode as an engine has it: with the options, operations and fields of that engine. Null: it has no such mode. */
-export function findModeOf(cluster: EngineAndMode): ModeFace | null {
-  return cluster.engine === builtInEngine ? findMode(cluster.mode) : (findRealMode(cluster)?.face ?? null);
-}
