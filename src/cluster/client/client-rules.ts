@@ -23,7 +23,7 @@ import type { WriterSearch } from '../../modes/single-leader/client/find-leader.
 import type { PlaceRules } from './servers/place-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 import type { LoadRules } from './load-rules.ts';
-import type { VersionConflicts, HaltConflicts } from './listed-conflict.ts';
+import type { VersionConflicts, HaltConflicts, ConflictSearch } from './listed-conflict.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../control/advice.ts';
@@ -104,12 +104,7 @@ interface RegionalRules {
   explain(snapshot: Snapshot, error: ReplabError): Facts | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
-  /** The conflicts of one key, or of all keys if `key` is null. */
-  readConflicts(
-    snapshot: Snapshot,
-    key: string | null,
-    kind: ClusterKind,
-  ): Promise<VersionConflicts | HaltConflicts>;
+  readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<VersionConflicts | HaltConflicts>;
   /** The nodes of each region. */
   listGroups(spec: ClusterSpec): readonly (readonly NodeId[])[];
   /** The nodes of the one region that takes the writes of this key. Empty if all regions do. */

@@ -29,6 +29,13 @@ export interface ConflictVersion {
   readonly lost: boolean;
 }
 
+export interface ConflictSearch {
+  /** Null: all keys. */
+  readonly key: string | null;
+  readonly engine: { readonly title: string };
+  progress(line: string): void;
+}
+
 /** The conflicts of nodes that keep versions. */
 export interface VersionConflicts {
   readonly kind: 'versions';

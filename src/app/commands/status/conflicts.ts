@@ -55,12 +55,12 @@ export const conflictsCommand = defineCommand({
   run: (context, { args: { key }, options }) =>
     withCluster(context, async (cluster) => {
       const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
-      context.progress('reading the conflicts of all nodes');
-      const { kind } = cluster;
-      const found = await kind.rules.regional!.readConflicts(snapshot, key, kind);
+      const { engine, rules } = cluster.kind;
+      const progress = (line: string): void => context.progress(line);
+      const found = await rules.regional!.readConflicts(snapshot, { key, engine, progress });
       return found.kind === 'versions'
         ? showVersions(found, snapshot, key, options)
-        : showHalts(found, snapshot, kind.engine.title, options);
+        : showHalts(found, snapshot, engine.title, options);
     }),
 });
 

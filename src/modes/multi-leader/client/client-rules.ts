@@ -30,8 +30,7 @@ export const multiLeaderClient: ClientRules = {
   regional: {
     refusals: ['no-leader', 'fenced'],
     explain: explainRegions,
-    readConflicts: async (snapshot, key) =>
-      (await import('./list-conflicts.ts')).readRegionConflicts(snapshot, key),
+    readConflicts: async (...asked) => (await import('./list-conflicts.ts')).readRegionConflicts(...asked),
     describeOutage(snapshot, word) {
       const region = withRegions(snapshot).regions.find(
         ({ name, nodes }) => name === word || nodes.includes(word),

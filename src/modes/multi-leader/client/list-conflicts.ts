@@ -21,7 +21,11 @@ import { showKey, versionsOfType, viewKey } from '../../../replication/multi-lea
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { type NodeId, nodeList } from '../../../replication/node-id.ts';
 import { formatDot, sameDot } from '../../../replication/version-vector.ts';
-import type { ListedConflict, VersionConflicts } from '../../../cluster/client/listed-conflict.ts';
+import type {
+  ListedConflict,
+  VersionConflicts,
+  ConflictSearch,
+} from '../../../cluster/client/listed-conflict.ts';
 import { userOfClient } from '../../../cluster/client/session/state.ts';
 import { type NodeRows, readClusterRows } from './read-rows.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -32,7 +36,11 @@ interface Sighting {
   readonly record: ConflictRecord;
 }
 
-export async function readRegionConflicts(snapshot: Snapshot, key: string | null): Promise<VersionConflicts> {
+export async function readRegionConflicts(
+  snapshot: Snapshot,
+  { key, progress }: ConflictSearch,
+): Promise<VersionConflicts> {
+  progress('reading the conflicts of all nodes');
   const { read, silent } = await readClusterRows(snapshot, key ?? '');
   const all = listConflicts(read, readRegionSettings(snapshot));
   const doubts = [

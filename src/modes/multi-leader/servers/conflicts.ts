@@ -1,14 +1,9 @@
 import type { MeshSnapshot } from './view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { HaltConflicts } from '../../../cluster/client/listed-conflict.ts';
-import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import type { HaltConflicts, ConflictSearch } from '../../../cluster/client/listed-conflict.ts';
 
-export function readMeshConflicts(
-  snapshot: Snapshot,
-  key: string | null,
-  { engine }: ClusterKind,
-): HaltConflicts {
+export function readMeshConflicts(snapshot: Snapshot, { key, engine }: ConflictSearch): HaltConflicts {
   const { cluster, nodes } = snapshot as MeshSnapshot;
   if (key !== null)
     throw new ReplabError('unsupported', {
