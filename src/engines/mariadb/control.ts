@@ -247,6 +247,7 @@ async function readMariaStatus(admin: MariaAdmin, leads: boolean): Promise<Serve
       halt === null
         ? null
         : `halted at the transaction after ${last === null ? 'none' : formatGtids([last])}: ${halt}`,
+    haltReason: halt ?? undefined,
     pending: Number(counter('wait_sessions') ?? 0),
   };
 }

@@ -39,6 +39,7 @@ export const publicationRecipe = defineLogicalRecipe<LeaderControl>(planPublicat
       hearsSource: isHeard,
       suspects: source === null || isHeard || halt !== null ? [] : [source],
       stopped: halt === null ? null : `halted at a transaction from ${source}: ${halt.reason}`,
+      haltReason: halt?.reason,
       needsSkip: halt?.lacksSchema === false,
       cannotLead: true,
       keys,

@@ -59,13 +59,13 @@ export function skipAtFollower(
   dependencies: OperatorDependencies,
   id: NodeId,
 ): Promise<Methods['skip']['result']> {
-  return skipTransaction<ServerStatus, LeaderControl>(dependencies, id, ({ stopped, source }) => {
+  return skipTransaction<ServerStatus, LeaderControl>(dependencies, id, ({ stopped, haltReason, source }) => {
     if (stopped === null || source === null) return [];
     const skip = (control: LeaderControl): Promise<void> =>
       control.skip?.() ??
       Promise.reject(
         new ReplabError('not-skippable', { cluster: dependencies.spec.name, node: id, detail: stopped }),
       );
-    return [{ source, reason: stopped.replace(/^halted[^:]*: /, ''), skip }];
+    return [{ source, reason: haltReason ?? stopped, skip }];
   });
 }

@@ -30,6 +30,8 @@ export interface ServerStatus extends ReplicaStatus {
   readonly degraded: boolean;
   /** The engine cannot turn this follower into a leader. */
   readonly cannotLead?: true;
+  /** The server's own part of `stopped`, if it has halted at a transaction. */
+  readonly haltReason?: string | undefined;
   /** Whether `skip` is the remedy for `stopped`. False: its text names another one. Absent: the node needs a new disk. */
   readonly needsSkip?: boolean;
   /** Changes whenever the data change. An engine whose log grows without writes has it, so that its digest stays valid. */
