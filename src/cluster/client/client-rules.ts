@@ -1,25 +1,18 @@
 import type { Snapshot, NodeView } from '../../model/snapshot.ts';
-import { type ClusterSpec, builtInEngine } from '../../model/spec.ts';
-import type { ModeName } from '../../replication/modes.ts';
+import type { ClusterSpec } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import type { ErrorCode } from '../control/errors/error-table.ts';
-import { ReplabError } from '../control/errors/errors.ts';
+import type { ReplabError } from '../control/errors/errors.ts';
 import type { Facts } from '../control/message.ts';
-import type { EngineAndMode, ClusterKind } from '../servers/kind.ts';
+import type { ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
 import type { ConditionRow } from './condition.ts';
 import type { DiffNodes } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
-import { leaderlessClient } from '../../modes/leaderless/client/client-rules.ts';
-import { multiLeaderClient } from '../../modes/multi-leader/client/client-rules.ts';
-import { meshClient } from '../../modes/multi-leader/servers/client-rules.ts';
 import type { Guarantee } from './session/guarantees.ts';
-import { singleLeaderClient } from '../../modes/single-leader/client/client-rules.ts';
-import { leaderServerClient } from '../../modes/single-leader/servers/client-rules.ts';
-import type { WriterSearch } from '../../modes/single-leader/client/find-leader.ts';
 import type { PlaceRules } from './servers/place-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 import type { LoadRules } from './load-rules.ts';
@@ -27,6 +20,7 @@ import type { VersionConflicts, HaltConflicts, ConflictSearch } from './listed-c
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../control/advice.ts';
+import type { ClientPlace } from '../../model/place.ts';
 
 /** One mode on one engine, as a client needs it. */
 export interface ClientKind extends ClusterKind {
@@ -76,6 +70,12 @@ export interface ClientRules {
   isOverruled(spec: ClusterSpec, op: WriteOp, answered: Answered): boolean;
   /** For modes with siblings: true if a deletion left values that its client has not seen. */
   leavesValues?(op: WriteOp, answered: Answered): boolean;
+}
+
+export interface WriterSearch {
+  readonly shard: number;
+  readonly place: ClientPlace;
+  readonly withinMs: number;
 }
 
 export interface WriterRules {
@@ -136,32 +136,4 @@ export interface Losses {
   /** The losses that the command caused or brought to light; empty when nothing changed. */
   readonly lines: readonly string[];
   readonly next: readonly Advice[];
-}
-
-/** One row for each mode. */
-const modes: Readonly<Record<ModeName, ClientRules>> = {
-  'single-leader': singleLeaderClient,
-  'multi-leader': multiLeaderClient,
-  leaderless: leaderlessClient,
-};
-
-/** The rules that differ on a real engine. */
-const onRealEngines: Readonly<Partial<Record<ModeName, ClientRules>>> = {
-  'single-leader': leaderServerClient,
-  'multi-leader': meshClient,
-};
-
-export function clientRules({ engine, mode }: EngineAndMode): ClientRules {
-  const rules = findRules(mode);
-  return engine === builtInEngine ? rules : (onRealEngines[mode as ModeName] ?? rules);
-}
-
-function findRules(mode: string): ClientRules {
-  if (Object.hasOwn(modes, mode)) return modes[mode as ModeName];
-  throw new ReplabError('internal', { message: `there is no mode ${JSON.stringify(mode)}` });
-}
-
-/** One node takes the writes of a shard, and the others follow it. */
-export function hasOneWriter(mode: string): boolean {
-  return findRules(mode).writer !== null;
 }

@@ -6,6 +6,7 @@ import { readSteadyPages } from '../../../src/cluster/load/steady-pages.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Generator, Workload } from '../../../src/verify/workloads/workload.ts';
 import { sample } from '../client/sample.ts';
+import { kindOf } from '../../support/kinds.ts';
 
 /** No node of the sample has an address, so none can be read. */
 function doubtOf(
@@ -16,7 +17,7 @@ function doubtOf(
   const options = {
     cluster: {
       name: 't1',
-      spec: { mode: snapshot.mode },
+      kind: kindOf(snapshot),
       freshSnapshot: () => Promise.resolve(snapshot),
     } as ClusterConnection,
     prefix: 'load/1',

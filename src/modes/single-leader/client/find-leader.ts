@@ -1,21 +1,15 @@
-import type { ClientPlace } from '../../../model/place.ts';
 import { longestRoundTripMs } from '../../../model/regions.ts';
 import { compareEpochs } from '../../../replication/position.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
+import type { WriterSearch } from '../../../cluster/client/client-rules.ts';
 
 /**
  * The time that a node has to answer, in addition to the round trip. A node that is paused, or whose messages are held
  * back, is left out.
  */
 const answerMs = 500;
-
-export interface WriterSearch {
-  readonly shard: number;
-  readonly place: ClientPlace;
-  readonly withinMs: number;
-}
 
 /** Asks every node whether it leads a shard, and takes the leader of the highest epoch. Null: there is none. */
 export async function findWriter(
