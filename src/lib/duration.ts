@@ -35,10 +35,16 @@ export function exactDuration(ms: number): string {
 
 /** For people to read: `250ms`, `1.5s`, `1m 38s`, `2h 5m`. */
 export function formatDuration(ms: number): string {
-  if (ms < 1000) return `${Math.round(ms)}ms`;
-  if (ms < 60_000) return `${Math.round(ms / 10) / 100}s`;
+  const shown = roundDuration(ms);
+  if (ms < 60_000) return ms < 1000 ? `${shown}ms` : `${shown / unitMs.s}s`;
+  return shown < unitMs.h ? twoUnits(shown / unitMs.s, 'm', 's') : twoUnits(shown / unitMs.m, 'h', 'm');
+}
+
+/** Rounds to the precision that `formatDuration` shows. */
+export function roundDuration(ms: number): number {
+  if (ms < 60_000) return ms < 1000 ? Math.round(ms) : Math.round(ms / 10) * 10;
   const seconds = Math.round(ms / 1000);
-  return seconds < 3600 ? twoUnits(seconds, 'm', 's') : twoUnits(Math.round(seconds / 60), 'h', 'm');
+  return seconds < 3600 ? seconds * unitMs.s : Math.round(seconds / 60) * unitMs.m;
 }
 
 /** At most three digits, for values that change several times a second: `250ms`, `1.5s`, `98s`, `12m`. */

@@ -1,10 +1,9 @@
 import { clientPlace, type ClientPlace } from '../model/place.ts';
 import { ofShard } from '../model/shard-view.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import type { ErrorCode } from '../cluster/control/errors/error-table.ts';
+import type { ErrorCode, FactsOf } from '../cluster/control/errors/error-table.ts';
 import { ReplabError } from '../cluster/control/errors/errors.ts';
-import type { Facts } from '../cluster/control/message.ts';
-import { errorsWithoutWriter } from '../cluster/control/errors/single-leader-errors.ts';
+import { errorsWithoutWriter, type LeaderFact } from '../cluster/control/errors/single-leader-errors.ts';
 import type { ClusterConnection } from '../cluster/client/cluster-connection.ts';
 import { isDown } from '../cluster/client/cluster-view.ts';
 import {
@@ -12,7 +11,15 @@ import {
   findVoterTrouble,
   offerFailover,
 } from './single-leader/client/election-trouble.ts';
-import { diskTrouble, findingTrouble, troubleOf, type Trouble } from '../cluster/client/trouble.ts';
+import {
+  diskTrouble,
+  findingTrouble,
+  troubleOf,
+  type Trouble,
+  troubleIn,
+} from '../cluster/client/trouble.ts';
+import { advise } from '../cluster/control/advice.ts';
+import type { ErrorFacts, CauseFact } from '../cluster/control/errors/facts.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
 const ofWriter: readonly ErrorCode[] = [...errorsWithoutWriter, 'selector-empty', 'still-joining'];
@@ -55,12 +62,13 @@ export async function explained(
   from: ClientPlace = clientPlace,
 ): Promise<unknown> {
   if (!(thrown instanceof ReplabError)) return thrown;
-  const { code, facts } = thrown;
+  const { code } = thrown;
+  const facts: AnyFacts = thrown.given;
   const find = finderOf(code, facts);
   if (find === null) return thrown;
   try {
     const whole = await (late.includes(code) ? cluster.recentSnapshot() : cluster.freshSnapshot());
-    const shard = typeof facts['shard'] === 'number' ? facts['shard'] : 0;
+    const shard = facts.shard ?? 0;
     const found = cluster.kind.rules.regional?.explain(whole, thrown) ?? find(ofShard(whole, shard), from);
     return new ReplabError(code, { ...facts, ...found }, { cause: thrown });
   } catch {
@@ -69,12 +77,14 @@ export async function explained(
   }
 }
 
-type Find = (snapshot: Snapshot, from: ClientPlace) => Facts;
+type AnyFacts = ErrorFacts<FactsOf<ErrorCode>>;
+type Cause = ErrorFacts<CauseFact | LeaderFact | 'countsVotes'>;
+type Find = (snapshot: Snapshot, from: ClientPlace) => Cause;
 
-function finderOf(code: ErrorCode, facts: Facts): Find | null {
+function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   const { node, selector, remedy, awaited, asker, ahead, holders } = facts;
   // The command has already given the remedy.
-  if (typeof remedy === 'string') return null;
+  if (remedy) return null;
   // Only the mode can explain this one.
   if (code === 'not-home') return () => ({});
   if (code === 'selector-empty' && selector !== '@leader') return null;
@@ -129,7 +139,7 @@ function finderOf(code: ErrorCode, facts: Facts): Find | null {
 /**
  * Facts about the cause if no writer was found. `node`: the node that was asked and knows no writer, if there was one.
  */
-function writerFacts(snapshot: Snapshot, node: Facts[string], from: ClientPlace): Facts {
+function writerFacts(snapshot: Snapshot, node: string | null, from: ClientPlace): Cause {
   const writer = onlyWriter(snapshot);
   if (writer !== null) {
     const trouble = troubleOf(writer, snapshot, typeof node === 'string' ? node : from);
@@ -145,7 +155,7 @@ function writerFacts(snapshot: Snapshot, node: Facts[string], from: ClientPlace)
 
 /** The reason why the node that was asked, if there was one, does not hear replicas of the key. */
 function suspectTrouble(
-  { node, suspects: named }: Facts,
+  { node, suspects: named }: ErrorFacts<'suspects'>,
   snapshot: Snapshot,
   from: ClientPlace,
 ): Trouble | null {
@@ -158,7 +168,7 @@ function suspectTrouble(
     const ids = down.map(({ id }) => id);
     return {
       because: `${ids.slice(0, -1).join(', ')} and ${ids.at(-1)} are down`,
-      remedy: `replab start -c ${snapshot.cluster} ${ids.join(',')}`,
+      remedy: advise('start', snapshot.cluster, [ids]),
     };
   }
   for (const id of suspects ?? []) {
@@ -172,9 +182,9 @@ function suspectTrouble(
 function nobodyTells(snapshot: Snapshot, from: ClientPlace): Trouble | null {
   const { cluster, nodes } = snapshot;
   if (nodes.every(({ state }) => state === 'killed' || state === 'stopped'))
-    return { because: 'No node runs', remedy: `replab start -c ${cluster} all` };
+    return { because: 'No node runs', remedy: advise('start', cluster, ['all']) };
   if (nodes.every(({ state }) => state === 'paused'))
-    return { because: 'All nodes are paused', remedy: `replab resume -c ${cluster} all` };
+    return { because: 'All nodes are paused', remedy: advise('resume', cluster, ['all']) };
   const alive = nodes.find(
     ({ state, probeError }) => state === 'paused' || state === 'starting' || probeError != null,
   );
@@ -204,23 +214,24 @@ function lastWriterOf({ health, nodes }: Snapshot): string | null {
 }
 
 /** The node that can be promoted without a loss, according to the supervisor. */
-function candidateFacts(snapshot: Snapshot): Facts {
-  const next = snapshot.health.shards[0]?.findings.find(
-    (one) => one.next?.startsWith('promote ') === true,
-  )?.next;
-  const [, candidate, ...flags] = next?.split(' ') ?? [];
-  return candidate === undefined ? {} : { candidate, ...offerFailover(snapshot, candidate, flags) };
+function candidateFacts(snapshot: Snapshot): Cause {
+  const promotion = snapshot.health.shards[0]?.findings
+    .map((finding) => troubleIn(finding, snapshot)?.remedy)
+    .find((remedy) => remedy?.command === 'promote');
+  if (promotion === undefined) return {};
+  const candidate = String(promotion.words[0]);
+  return { candidate, ...offerFailover(snapshot, candidate, promotion.flags) };
 }
 
 /** The reason why other nodes do not answer `node`, and the node that has replaced it as the writer, if one has. */
-function quorumFacts(node: string, snapshot: Snapshot): Facts {
+function quorumFacts(node: string, snapshot: Snapshot): Cause {
   const others = snapshot.nodes.filter(({ id }) => id !== node);
   const [trouble] = others.flatMap(({ id }) => troubleOf(id, snapshot, node) ?? []);
   return { ...trouble, writer: otherThan(node, snapshot) };
 }
 
 /** The trouble of the first follower that cannot acknowledge writes. */
-function silentReplicaFacts(snapshot: Snapshot): Facts {
+function silentReplicaFacts(snapshot: Snapshot): Cause {
   const writer = onlyWriter(snapshot);
   const troubles = snapshot.nodes.flatMap(({ id }): readonly Trouble[] => {
     const trouble = id === writer || writer === null ? null : troubleOf(id, snapshot, writer);

@@ -16,7 +16,7 @@ import { skeleton } from '../../src/app/lab/skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles, warnOfUnreadAnswers } from '../../src/app/lab/skipped.ts';
 import { loadSinkRule } from '../../src/modes/single-leader/sink/rule.ts';
 import { checkSqlScript } from '../../src/cluster/client/sql-script.ts';
-import { exitCodeOf, toReplabError } from '../../src/cluster/control/errors/errors.ts';
+import { exitCodeOf, toReplabError, type ReplabError } from '../../src/cluster/control/errors/errors.ts';
 import { readRecordedEvents } from '../../src/cluster/recording/read-events.ts';
 import { readRecording } from '../../src/cluster/recording/read-recording.ts';
 import { closestWord } from '../../src/lib/closest-word.ts';
@@ -57,7 +57,7 @@ async function refusalOf(read: () => unknown): Promise<string> {
     return 'accepted';
   } catch (thrown) {
     const error = toReplabError(thrown);
-    return `${exitCodeOf(error)} ${String(error.facts['detail'] ?? error.facts['message'])}`;
+    return `${exitCodeOf(error)} ${String(error.facts['detail'] ?? (error as ReplabError<'usage'>).facts.message)}`;
   }
 }
 

@@ -5,13 +5,13 @@ import type * as Execute from '../../src/app/cli/execute.ts';
 import type { ResultDocument } from '../../src/app/cli/document.ts';
 import type { Interrupts } from '../../src/app/cli/run.ts';
 import type { ErrorCode } from '../../src/cluster/control/errors/error-table.ts';
-import type * as Library from '../../src/app/library/index.ts';
+import type * as Errors from '../../src/cluster/control/errors/errors.ts';
 import { root } from '../support/root.ts';
 
 /** `bin/replab.js` runs command lines with the same files. */
 const load = (file: string): Promise<unknown> => import(pathToFileURL(join(root, 'dist', file)).href);
 const { execute } = (await load('execute.js')) as typeof Execute;
-const { ReplabError } = (await load('library.js')) as typeof Library;
+const { ReplabError } = (await load('library.js')) as Pick<typeof Errors, 'ReplabError'>;
 
 export interface Said {
   readonly exit: number;

@@ -6,6 +6,7 @@ import {
   type ExitCode,
   type OutcomeName,
 } from '../../cluster/control/errors/exit-codes.ts';
+import type { Facts } from '../../cluster/control/message.ts';
 
 /** The result of a command line as one JSON document, with its exit code. */
 export interface ResultDocument {
@@ -29,7 +30,7 @@ export function errorDocumentOf(error: ReplabError): ResultDocument {
   const exit = exitCodeOf(error);
   return {
     schema: 'replab.error/1',
-    error: { code, definite, what, why, fix, facts: error.facts },
+    error: { code, definite, what, why, fix, facts: error.facts as Facts },
     exit,
     outcome: outcomeOf(exit),
   };

@@ -266,13 +266,13 @@ class Line {
     const facts = Object.entries(error.facts).map(
       ([name, fact]) => [name, typeof fact === 'string' ? hideTypedPasswords(fact, typed) : fact] as const,
     );
-    return new ReplabError(error.code, Object.fromEntries(facts), { cause: error });
+    return new ReplabError(error.code, Object.fromEntries(facts) as typeof error.given, { cause: error });
   }
 
   /** Adds the command's usage line to a usage error. */
   private withUsage(error: ReplabError): ReplabError {
     if (error.code !== 'usage' || this.command === null) return error;
-    const facts = { ...error.facts, command: this.command.name, usage: usageLine(this.command) };
+    const facts = { ...error.given, command: this.command.name, usage: usageLine(this.command) };
     return new ReplabError('usage', facts, { cause: error });
   }
 

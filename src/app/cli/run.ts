@@ -1,9 +1,9 @@
 import type { AnyInput, Command, Context, CommandResult } from '../commands/command.ts';
 import { exitCodeOf, ReplabError } from '../../cluster/control/errors/errors.ts';
-import type { Facts } from '../../cluster/control/message.ts';
-import { formatDuration, longestTimerMs } from '../../lib/duration.ts';
+import { longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';
 import { advise, formatAdvice } from '../../cluster/control/advice.ts';
+import { describeLimit } from '../../cluster/control/errors/facts.ts';
 
 export interface CommandRunOptions {
   readonly command: Command;
@@ -42,8 +42,8 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
         (options.timeoutMs === null ? (command.waitMs?.(input) ?? 0) : 0) +
         (command.unwindMs === undefined ? backstopMs : 0);
   const ended = Promise.withResolvers<never>();
-  const end = ({ code, facts }: ReplabError): void => {
-    const error = new ReplabError(code, { ...facts, ...lookFacts(options) });
+  const end = ({ code, given }: ReplabError): void => {
+    const error = new ReplabError(code, { ...given, ...lookFacts(options) });
     aborter.abort(error);
     ended.reject(error);
   };
@@ -68,7 +68,7 @@ export async function runCommand(options: CommandRunOptions): Promise<void> {
 }
 
 /** The command line that shows whether an aborted command took effect. */
-function lookFacts({ command, input, cluster }: CommandRunOptions): Facts {
+function lookFacts({ command, input, cluster }: CommandRunOptions) {
   const look = command.look?.(input);
   if (look === undefined) return {};
   const [name, ...args] = look;
@@ -80,7 +80,7 @@ function lookFacts({ command, input, cluster }: CommandRunOptions): Facts {
 }
 
 function timeoutError(name: string, timeoutMs: number): ReplabError {
-  return new ReplabError('timeout', { what: `replab ${name}`, within: formatDuration(timeoutMs) });
+  return new ReplabError('timeout', { what: `replab ${name}`, ...describeLimit(timeoutMs) });
 }
 
 async function waitForEnd(work: Promise<void>, withinMs: number): Promise<void> {

@@ -69,7 +69,7 @@ function listVersions(lab: Lab): readonly Lab[] {
 export interface FaultyLab {
   readonly name: string;
   readonly file: string;
-  readonly error: ReplabError;
+  readonly error: ReplabError<'bad-lab'>;
 }
 
 export interface Opened {

@@ -1,4 +1,4 @@
-import { describeError, toReplabError } from '../../cluster/control/errors/errors.ts';
+import { describeError, toReplabError, hasErrorCode } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { BlockMark, CommandLine } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
@@ -19,7 +19,7 @@ export const noStep = {
 export function errorStep(thrown: unknown): LabStep {
   const error = toReplabError(thrown);
   const { what, why } = describeError(error);
-  const { line } = error.facts;
+  const line = hasErrorCode(error, 'bad-lab', 'bad-history', 'sql-error') ? error.facts.line : null;
   const isMistake = error.code === 'bad-lab';
   return {
     ...noStep,

@@ -1,4 +1,23 @@
 /** The library, `import { Cluster } from 'replab'`: clusters for the test suites of other projects. */
+import type { ErrorCode } from '../../cluster/control/errors/error-table.ts';
+import { ReplabError as TypedError } from '../../cluster/control/errors/errors.ts';
+import type { Facts } from '../../cluster/control/message.ts';
+
+/** A failure of replab. `replab errors` lists the codes. */
+export interface ReplabError extends Error {
+  readonly name: 'ReplabError';
+  readonly code: ErrorCode;
+  readonly facts: Facts;
+  /** True: the operation certainly did not happen, and will not happen later. */
+  readonly definite: boolean;
+}
+
+// The released type lets programs give and read facts of any name.
+export const ReplabError = TypedError as unknown as Omit<ErrorConstructor, 'prototype'> & {
+  new (code: ErrorCode, facts?: Facts, options?: ErrorOptions): ReplabError;
+  readonly prototype: ReplabError;
+};
+
 export type {
   Client,
   ClientOptions,
@@ -13,7 +32,6 @@ export type {
 } from './client.ts';
 export { Cluster } from './cluster.ts';
 export type { Fault, FaultOptions, UpOptions } from './options.ts';
-export { ReplabError } from '../../cluster/control/errors/errors.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
 export type { IssuedToken, SessionToken } from '../../cluster/client/session/token.ts';
 export type { Snapshot as CommonSnapshot } from '../../model/snapshot.ts';

@@ -7,9 +7,9 @@ import { openCluster } from '../../modes/open-cluster.ts';
 import { ReplabError, toReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { FromLoad, ToLoad } from '../../cluster/control/load-message.ts';
-import { formatDuration } from '../../lib/duration.ts';
 import { runAnnounced } from '../../cluster/load/announced.ts';
 import type { Recorded } from '../../cluster/load/report.ts';
+import { describeLimit } from '../../cluster/control/errors/facts.ts';
 
 // The signals of a terminal are not meant for this process.
 for (const signal of ['SIGINT', 'SIGHUP'] as const) process.on(signal, () => {});
@@ -53,7 +53,7 @@ function noAcknowledgementError(withinMs: number | null): ReplabError {
   const met = [...errors].map(([code, count]) => `${count} ${code}`).join(', ');
   return new ReplabError('timeout', {
     what: 'The first acknowledged operation',
-    within: withinMs === null ? 'the load' : formatDuration(withinMs),
+    ...(withinMs === null ? { within: 'the load' } : describeLimit(withinMs)),
     detail: met === '' ? 'no operation was over' : `operations met: ${met}`,
   });
 }

@@ -174,7 +174,12 @@ export class ScreenModel {
     const { code, what, fix } = outcome.error;
     this.#say({ level: 'bad', command, text: `${what} ${fix}` });
     // If the promotion would lose entries, the user has to confirm it.
-    if (words[0] !== 'promote' || !forcibleErrors.includes(code) || this.#state.input.kind !== 'keys') return;
+    if (
+      words[0] !== 'promote' ||
+      !forcibleErrors.some((one) => one === code) ||
+      this.#state.input.kind !== 'keys'
+    )
+      return;
     const question = `${what} Promote it all the same, and lose that?`;
     this.#state = { ...this.#state, input: { kind: 'ask', question, words: [...words, '--force'] } };
   }

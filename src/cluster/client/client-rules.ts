@@ -5,7 +5,6 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import type { ErrorCode } from '../control/errors/error-table.ts';
 import type { ReplabError } from '../control/errors/errors.ts';
-import type { Facts } from '../control/message.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { ClientTarget } from './cluster-view.ts';
@@ -21,6 +20,7 @@ import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
 import type { Advice } from '../control/advice.ts';
 import type { ClientPlace } from '../../model/place.ts';
+import type { ErrorFacts, CauseFact, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 
 /** One mode on one engine, as a client needs it. */
 export interface ClientKind extends ClusterKind {
@@ -84,7 +84,7 @@ export interface WriterRules {
   /** Looks for the node that takes the writes if no snapshot shows it. Null: there is none. */
   find(cluster: ClusterConnection, search: WriterSearch): Promise<ClientTarget | null>;
   /** The error if no node takes the writes. */
-  missing(facts: Facts): ReplabError;
+  missing<Given>(facts: OnlyFacts<Given, RequestFact>): ReplabError;
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
   /** Clients get `errors` while another node takes over. They wait for it if that is possible without an operator. */
@@ -101,7 +101,7 @@ interface RegionalRules {
   /** For these reasons a node refuses writes that another node may take. */
   readonly refusals: readonly RefusedCode[];
   /** Facts about the cause of an error; null leaves that to the general rules. */
-  explain(snapshot: Snapshot, error: ReplabError): Facts | null;
+  explain(snapshot: Snapshot, error: ReplabError): ErrorFacts<CauseFact | 'writer'> | null;
   /** A warning if this region, or the region of this node, has no leader; else null. */
   describeOutage(snapshot: Snapshot, regionOrNode: string): string | null;
   readConflicts(snapshot: Snapshot, search: ConflictSearch): Promise<VersionConflicts | HaltConflicts>;

@@ -4,6 +4,7 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClientKind } from './client-rules.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
+import type { Advice } from '../control/advice.ts';
 
 /** A text for people that says what is missing; null if nothing is. */
 export type Missing = string | null;
@@ -32,7 +33,7 @@ export interface ConditionRow {
   /** The result for people, once the condition holds. The default is its name. */
   describe?(snapshot: Snapshot): string;
   /** If more time does not help: the command line that makes it true, or null if there is none. */
-  remedy?(asked: WaitTarget): string | null;
+  remedy?(asked: WaitTarget): Advice | null;
 }
 
 export interface WaitTarget {

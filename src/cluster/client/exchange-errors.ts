@@ -2,11 +2,16 @@ import { unreachable } from '../../lib/assert.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { Facts } from '../control/message.ts';
 import { errorOfFailure, type Exchange } from './node-connection.ts';
 import type { ClusterKind } from '../servers/kind.ts';
+import { describeLimit, type ErrorFacts, type OnlyFacts, type RequestFact } from '../control/errors/facts.ts';
 
-export function errorOfExchange(exchange: Exchange, facts: Facts, withinMs: number): ReplabError {
+export function errorOfExchange<Given>(
+  exchange: Exchange,
+  given: OnlyFacts<Given, RequestFact>,
+  withinMs: number,
+): ReplabError {
+  const facts: ErrorFacts<RequestFact> = given;
   switch (exchange.type) {
     case 'late':
       return new ReplabError('not-sent', { ...facts, within: formatDuration(withinMs) });
@@ -28,25 +33,27 @@ export function errorOfExchange(exchange: Exchange, facts: Facts, withinMs: numb
 }
 
 /** A read changes nothing, so its error is definite even if the node did not answer. */
-export function errorOfRead(
+export function errorOfRead<Given extends { readonly node: NodeId }>(
   exchange: Exchange,
-  facts: Facts & { readonly node: NodeId },
+  given: OnlyFacts<Given, RequestFact>,
   withinMs: number,
 ): ReplabError {
+  const facts: ErrorFacts<RequestFact> = given;
   if (exchange.type === 'answer') return errorOfFailure(exchange.outcome, { ...facts, reads: true });
   if (exchange.type !== 'silent' && exchange.type !== 'late')
     return new ReplabError('node-down', { ...facts, state: null, ...pickServerError(exchange) });
   const what = `Reading from ${facts.node}`;
-  return new ReplabError('timeout', { ...facts, what, within: formatDuration(withinMs) });
+  return new ReplabError('timeout', { ...facts, what, ...describeLimit(withinMs) });
 }
 
-function pickServerError({ serverError }: { readonly serverError?: string }): Facts {
+function pickServerError({ serverError }: { readonly serverError?: string }) {
   return serverError === undefined ? {} : { serverError };
 }
 
 /** Why a node could not be read, as a clause. */
 export function explainUnread({ code, facts, message }: ReplabError): string {
-  if (facts['isSlow'] === true) return 'the read did not end in time; `--timeout` allows more';
+  if (code === 'node-silent' && facts.isSlow === true)
+    return 'the read did not end in time; `--timeout` allows more';
   const isAway = code === 'node-down' || code === 'node-silent';
   const words = isAway ? facts['serverError'] : (facts['detail'] ?? message);
   return words === undefined ? 'it does not answer' : `it gives an error: ${words}`;

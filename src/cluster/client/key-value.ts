@@ -5,7 +5,6 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import type { Facts } from '../control/message.ts';
 import { awaitWriter, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
@@ -22,6 +21,7 @@ import {
   type NodeConnection,
 } from './node-connection.ts';
 import type { ClientRules } from './client-rules.ts';
+import type { ErrorFacts, RequestFact } from '../control/errors/facts.ts';
 
 /**
  * Reads and writes the keys of one cluster. An operation goes to the shard of its key. If it is not done, the promise
@@ -118,8 +118,13 @@ class LinkedClient implements KeyValueClient {
       if (target === null || hops > maxHops) throw refusal ?? this.#notTaken(shard);
       const exchange = await this.#ask(target, op, { ...parts, shard }, end - performance.now());
       if (isDone(exchange)) return { ...exchange.outcome, node: target.node, shard };
-      const facts = { ...this.#factsOf(shard), node: target.node, key: keysOf(op)[0] ?? null };
-      const error = errorOfExchange(exchange, op.kind === 'sql' ? { ...facts, sql: true } : facts, withinMs);
+      const key = keysOf(op)[0] ?? null;
+      const facts: ErrorFacts<RequestFact> = { ...this.#factsOf(shard), node: target.node, key };
+      const error: ReplabError = errorOfExchange(
+        exchange,
+        op.kind === 'sql' ? { ...facts, sql: true } : facts,
+        withinMs,
+      );
       const mayMove: boolean = at === null && target.node !== refusal?.facts['node'];
       const next: ClientTarget | 'another' | null = mayMove ? this.#nextWriter(exchange) : null;
       if (next === null) throw error;
@@ -222,7 +227,7 @@ class LinkedClient implements KeyValueClient {
   }
 
   /** The error if no node was found that could take the operation. */
-  #notTaken(shard: number, facts: Facts = {}): ReplabError {
+  #notTaken(shard: number, facts: ErrorFacts<'reads'> = {}): ReplabError {
     const { writer } = this.#rules;
     if (writer !== null) return writer.missing({ ...this.#factsOf(shard), ...facts });
     return new ReplabError('unavailable', {
@@ -246,7 +251,7 @@ class LinkedClient implements KeyValueClient {
   }
 
   /** An error names the shard only if there are several. */
-  #factsOf(shard: number): Facts {
+  #factsOf(shard: number) {
     const { name, spec, kind } = this.#cluster;
     const database = kind.engine.database?.title;
     if (database !== undefined) return { cluster: name, database };

@@ -10,8 +10,8 @@ import {
 } from '../../replication/request.ts';
 import { shardOf } from '../../replication/shard.ts';
 import { errorOfOutcome, ReplabError } from '../control/errors/errors.ts';
-import type { Facts } from '../control/message.ts';
 import type { Unanswered } from '../servers/unanswered.ts';
+import type { ErrorFacts, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 
 /**
  * The contract for talking to one node. Each engine has its own implementation, which translates operations to the
@@ -88,7 +88,8 @@ export function valueIn(answer: { readonly result: Result }): string | null {
 }
 
 /** The error for an operation that a node refused, or whose outcome it does not know. */
-export function errorOfFailure(outcome: Outcome, facts: Facts): ReplabError {
+export function errorOfFailure<Given>(outcome: Outcome, given: OnlyFacts<Given, RequestFact>): ReplabError {
+  const facts: ErrorFacts<RequestFact> = given;
   // This node knows no leader, but another node may know one.
   if (outcome.type === 'refused' && outcome.code === 'no-leader')
     return new ReplabError('leader-unknown', facts);

@@ -2,7 +2,7 @@ import type { ClientPlace } from '../../model/place.ts';
 import { longestRoundTripMs } from '../../model/regions.ts';
 import { ofShard } from '../../model/shard-view.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { ReplabError } from '../control/errors/errors.ts';
+import { ReplabError, hasErrorCode } from '../control/errors/errors.ts';
 import { createChance, type Chance } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { parsePosition, type Position, compareEpochs } from '../../replication/position.ts';
@@ -46,6 +46,7 @@ import {
 import { keysOf, shardOfOp, type ClientOp, type ClientRead, type RequestParts } from './node-connection.ts';
 import type { ClientRules } from './client-rules.ts';
 import { unsupportedByEngine } from './exchange-errors.ts';
+import { unknownCodes } from '../control/errors/error-table.ts';
 
 const defaultWaitMs = 1000;
 
@@ -126,7 +127,8 @@ class ClusterSession implements Session {
       this.#count({ writes: 1 });
       done = { ...answered, lost, seq };
     } catch (error) {
-      if (error instanceof ReplabError && !error.definite) this.#doubt(op, error.facts['context']);
+      const context = hasErrorCode(error, ...Object.values(unknownCodes)) ? error.facts.context : undefined;
+      if (error instanceof ReplabError && !error.definite) this.#doubt(op, context);
       throw this.#keepAfter(error);
     }
     this.#keep(true);
@@ -319,7 +321,7 @@ function lossIn(error: unknown): Lost | null {
 function withSessionFacts(error: unknown, as: string | null): unknown {
   if (!(error instanceof ReplabError)) return error;
   if (error.code === 'too-many-siblings' || error.code === 'conflict')
-    return new ReplabError(error.code, { ...error.facts, as });
+    return new ReplabError(error.code, { ...error.given, as });
   return error;
 }
 

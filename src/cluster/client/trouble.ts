@@ -4,13 +4,13 @@ import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
 import { decodeFault } from '../../faults/faults.ts';
+import { advise, decodeAdvice, type Advice } from '../control/advice.ts';
 
 /** The reason why a node does not do its part, and the command that ends it. */
 export interface Trouble {
   /** As a clause: `n1 is paused`. */
   readonly because: string;
-  /** As typed: `replab resume -c c1 n1`. */
-  readonly remedy: string;
+  readonly remedy: Advice;
 }
 
 /** The outermost known reason why a node does not answer `from`; null if none is known. */
@@ -22,37 +22,34 @@ export function troubleOf(id: NodeId, snapshot: Snapshot, from: Place): Trouble 
 
 /** A finding of the supervisor as a trouble; null if no command ends it. */
 export function troubleIn({ text, next }: HealthFinding, { cluster }: Snapshot): Trouble | null {
-  return next === null
-    ? null
-    : { because: text, remedy: `replab ${next.replace(/^\S+/, `$& -c ${cluster}`)}` };
+  return next === null ? null : { because: text, remedy: decodeAdvice(next, cluster) };
 }
 
-/** The commands that end the chosen findings of all shards, each once. */
+/** The commands that end the chosen findings of all shards. */
 export function listRemedies(
   snapshot: Snapshot,
   isChosen: (finding: HealthFinding) => boolean,
-): readonly string[] {
+): readonly Advice[] {
   const chosen = snapshot.health.shards.flatMap(({ findings }) => findings.filter(isChosen));
-  return [...new Set(chosen.flatMap((finding) => troubleIn(finding, snapshot)?.remedy ?? []))];
+  return chosen.flatMap((finding) => troubleIn(finding, snapshot)?.remedy ?? []);
 }
 
 /** True if only a change of settings ends the finding. Neither waiting nor starting nodes does. */
 export function needsSetting({ next }: HealthFinding): boolean {
-  return next?.startsWith('set ') === true;
+  return next !== null && decodeAdvice(next, null).command === 'set';
 }
 
 function processTrouble({ id, state, endedBy }: NodeView, { cluster }: Snapshot): Trouble | null {
-  const line = (command: string): string => `replab ${command} -c ${cluster} ${id}`;
   switch (state) {
     case 'killed':
       return {
         because: endedBy === null ? `${id} was killed` : `${id} was shut down (${endedBy})`,
-        remedy: line('start'),
+        remedy: advise('start', cluster, [id]),
       };
     case 'stopped':
-      return { because: `${id} is stopped`, remedy: line('start') };
+      return { because: `${id} is stopped`, remedy: advise('start', cluster, [id]) };
     case 'paused':
-      return { because: `${id} is paused`, remedy: line('resume') };
+      return { because: `${id} is paused`, remedy: advise('resume', cluster, [id]) };
     case 'starting':
       return { because: `${id} is starting`, remedy: waitUntilRunning(id, cluster) };
     case 'running':
@@ -95,7 +92,11 @@ export function faultTrouble(faults: Snapshot['faults'], snapshot: Snapshot): Tr
   const named = faults.map((one) => `${one.id} (${one.text})`).join(' and ');
   return {
     because: `${named} ${faults.length === 1 ? 'is' : 'are'} in force`,
-    remedy: `replab heal -c ${snapshot.cluster} ${faults.map((one) => one.id).join(' ')}`,
+    remedy: advise(
+      'heal',
+      snapshot.cluster,
+      faults.map(({ id }) => id),
+    ),
   };
 }
 
@@ -117,6 +118,6 @@ export function findingTrouble(id: NodeId, snapshot: Snapshot): Trouble | null {
   return finding === undefined ? null : troubleIn(finding, snapshot);
 }
 
-function waitUntilRunning(id: NodeId, cluster: string): string {
-  return `replab wait -c ${cluster} running ${id}`;
+function waitUntilRunning(id: NodeId, cluster: string): Advice {
+  return advise('wait', cluster, ['running', id]);
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { attach, helloMs, recordOrThrow } from './attach.ts';
 import { readRecord, type ClusterRecord } from './cluster-record.ts';
 import { waitable } from '../../lib/duration.ts';
-import { ReplabError } from './errors/errors.ts';
+import { ReplabError, hasErrorCode } from './errors/errors.ts';
 import { killIdentity, waitGone } from './process-identity.ts';
 import { endProcesses, keepCluster, processesOf, removeCluster } from './leftovers.ts';
 import { clusterDir, finishRemoval } from './state-dir.ts';
@@ -48,8 +48,7 @@ export async function takeDownCluster(
     // An earlier removal was killed halfway.
     if (!existsSync(dir) && finishRemoval(dir)) return { was: was ?? 'gone', ended: 0, event: null };
     if (was === null) throw withEndingAdvice(error);
-    const { reaped } = (error as ReplabError).facts;
-    ended += typeof reaped === 'number' ? reaped : 0;
+    if (hasErrorCode(error, 'supervisor-gone')) ended += error.facts.reaped ?? 0;
     if (was === 'silent') {
       options.onProgress?.('its supervisor does not answer: ending everything by identity');
       ended += await killSupervisor(root, name);
@@ -76,7 +75,7 @@ async function endEarlyStart(
 /** Marks the error, so that its advice does not say how to start a cluster. The user wanted to end one. */
 function withEndingAdvice(error: unknown): unknown {
   if (!(error instanceof ReplabError) || error.code !== 'no-such-cluster') return error;
-  return new ReplabError(error.code, { ...error.facts, ending: true }, { cause: error });
+  return new ReplabError(error.code, { ...error.given, ending: true }, { cause: error });
 }
 
 /**

@@ -1,6 +1,5 @@
 import { codeOfStoreError } from '../servers/disk-failure.ts';
 import { ReplabError, saysNoFreePort } from '../control/errors/errors.ts';
-import type { Facts } from '../control/message.ts';
 import { BootError, type NodeRunner, type LostUnsynced } from '../servers/node-runner.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
@@ -10,6 +9,7 @@ import type { EventLog } from './event-log.ts';
 import type { DiskDependencies } from './node-disk.ts';
 import type { Reaper } from './reaper-link.ts';
 import { messageOf } from '../../lib/text.ts';
+import type { ErrorFacts } from '../control/errors/facts.ts';
 
 /** The parts of the cluster that a node needs. */
 export interface NodeDependencies extends DiskDependencies {
@@ -52,7 +52,7 @@ export interface DiskActed {
   readonly frozenMs: number;
 }
 
-export function whyNotBooted(error: unknown, facts: Facts): ReplabError {
+export function whyNotBooted(error: unknown, facts: ErrorFacts<'starting'>): ReplabError {
   if (error instanceof ReplabError) return error;
   const store = error instanceof BootError ? error.store : null;
   const failure = saysNoFreePort(String(error)) ? 'no-free-port' : 'node-failed';

@@ -107,7 +107,7 @@ describe('an error', () => {
 
   test('on a terminal no line is broken within a command', () => {
     const { output, seen } = captured({ errorColumns: () => 48 });
-    const remedy = 'replab resume -c t1 n1';
+    const remedy = advise('resume', 't1', ['n1']);
     printError(new ReplabError('no-leader', { cluster: 't1', because: 'n1 is paused', remedy }), output);
     expect(seen.err).toContain('  why: n1 is paused.\n  fix: Resume it: `replab resume -c t1 n1`.\n');
     printError(new ReplabError('no-leader', { cluster: 't1', candidate: 'n2' }), output);

@@ -58,7 +58,7 @@ describe('arguments and options', () => {
           parseWords({ ...command, args }, words);
           taken.push(`${name} ${Object.keys(args).join('')}${words.join('')}`);
         } catch (error) {
-          expect((error as ReplabError).facts['message']).toMatch(/ is empty\. Perhaps a variable/);
+          expect((error as ReplabError<'usage'>).facts['message']).toMatch(/ is empty\. Perhaps a variable/);
         }
       }
     }

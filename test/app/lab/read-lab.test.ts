@@ -59,7 +59,7 @@ function wrong(lines: readonly string[], head: readonly string[] = front): strin
   } catch (error) {
     if (!(error instanceof ReplabError)) throw error;
     expect(error.code).toBe('bad-lab');
-    return `${String(error.facts['line'])}: ${String(error.facts['detail'])}`;
+    return `${String((error as ReplabError<'bad-lab'>).facts.line)}: ${String(error.facts['detail'])}`;
   }
   return 'nothing';
 }

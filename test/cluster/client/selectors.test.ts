@@ -101,7 +101,7 @@ describe('nobody', () => {
   });
 
   test('names with a space between them are several nodes', () => {
-    const { facts } = errorOf(() => selectNodes(['n1 n2'], sample(), seeded()));
+    const { facts } = errorOf(() => selectNodes(['n1 n2'], sample(), seeded())) as ReplabError<'usage'>;
     expect(facts['message']).toContain('Did you mean n1,n2?');
   });
 

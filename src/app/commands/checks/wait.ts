@@ -5,7 +5,6 @@ import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { Facts } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { someOf } from '../../../lib/text.ts';
 import { ofShard } from '../../../model/shard-view.ts';
@@ -17,6 +16,8 @@ import { completing, integerOr, notOneOf, required, several } from '../params.ts
 import { checkedShard, shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
+import { advise, decodeAdvice } from '../../../cluster/control/advice.ts';
+import { describeLimit, type ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
 export const waitCommand = defineCommand({
   name: 'wait',
@@ -79,7 +80,7 @@ export const waitCommand = defineCommand({
         throw new ReplabError('timeout', {
           cluster: cluster.name,
           what: `Waiting for ${args.condition}`,
-          within: formatDuration(context.timeoutMs),
+          ...describeLimit(context.timeoutMs),
           detail: missing.text,
           ...(isMet ? {} : wayOut(cluster.kind, args.condition, asked, snapshot, missing)),
         });
@@ -148,7 +149,7 @@ function wayOut(
   asked: { readonly cluster: string; readonly node: NodeId | null; readonly shard: number | null },
   snapshot: Snapshot,
   { node: awaited, finding: cause, needsRepair }: Unmet,
-): Facts {
+): ErrorFacts<'remedy' | 'awaited' | 'alternative'> {
   const bringBack = cause && troubleIn(cause, snapshot)?.remedy;
   if (bringBack !== undefined) return { remedy: bringBack };
   const condition = conditionIn(kind, name);
@@ -156,7 +157,7 @@ function wayOut(
     const remedy = condition.remedy(asked);
     return remedy === null ? {} : { remedy };
   }
-  if (needsRepair === true) return { remedy: `replab repair -c ${asked.cluster}` };
+  if (needsRepair === true) return { remedy: advise('repair', asked.cluster) };
   const alternative =
     findingTrouble(awaited ?? '', snapshot) === null
       ? (kind.access.adviseOnHalt?.(awaited, snapshot) ?? null)
@@ -167,7 +168,7 @@ function wayOut(
     kind.rules.regional === undefined
       ? {}
       : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
-  if (typeof next === 'string') return { remedy: `replab ${next.replace(/^\S+/, `$& -c ${asked.cluster}`)}` };
+  if (typeof next === 'string') return { remedy: decodeAdvice(next, asked.cluster) };
   return awaited === null ? {} : { awaited };
 }
 

@@ -4,7 +4,7 @@ import {
   type ClusterRecord,
 } from '../../../cluster/control/cluster-record.ts';
 import { summarizeClusters } from '../../../cluster/control/attach.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, errorFromWire } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
@@ -306,7 +306,7 @@ async function* foreground(context: Context, launched: Up, snapshot: Snapshot): 
 
 /** The reason why a cluster ended although no command asked for it. Empty for all other events. */
 function failuresIn({ name, fields }: ClusterEvent, cluster: string): readonly ReplabError[] {
-  if (name === 'state-lost') return [new ReplabError('state-lost', fields)];
+  if (name === 'state-lost') return [errorFromWire(name, fields)];
   return name === 'proxy-ended'
     ? [new ReplabError('internal', { message: `the proxy of ${cluster} ended: ${fields['reason']}` })]
     : [];

@@ -106,11 +106,11 @@ function understood(
   }
   const fault = parseFault(kind, words, nodes, regionNames(regions));
   if (typeof fault !== 'string') return fault;
-  const text = [kind, typed, ...words.slice(1)].join(' ');
+  const given = [kind, typed, ...words.slice(1)] as const;
   const meant =
     closestWord(`@${typed}`, selectorNames) ?? meantWord(kind, words, nodes, regionNames(regions));
   const detail = meant === null ? fault : `${fault.replace(/\.$/, '')}. Did you mean ${meant}?`;
-  throw new ReplabError('bad-fault', { text, detail, cluster: cluster.name });
+  throw new ReplabError('bad-fault', { text: given.join(' '), fault: given, detail, cluster: cluster.name });
 }
 
 function doneText(fault: FaultParams, answer: Methods['fault']['result']): string {

@@ -35,10 +35,15 @@ export function injectOnNode(
     const id = selectNode(node, await cluster.freshSnapshot(), { chance });
     const fault = parseFault(kind, [id, ...words], cluster.spec.nodes);
     if (typeof fault === 'string') {
-      const text = [kind, node, ...words].join(' ');
+      const given = [kind, node, ...words] as const;
       const meant = meantWord(kind, [id, ...words], cluster.spec.nodes);
       const detail = meant === null ? fault : `${fault}. Did you mean ${meant}?`;
-      throw new ReplabError('bad-fault', { text, detail, cluster: cluster.name });
+      throw new ReplabError('bad-fault', {
+        text: given.join(' '),
+        fault: given,
+        detail,
+        cluster: cluster.name,
+      });
     }
     const answer = await cluster.request('fault', { fault, ...(forMs === null ? {} : { forMs }) });
     const ends = forMs === null ? '' : `, for ${formatDuration(forMs)}`;

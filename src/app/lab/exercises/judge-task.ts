@@ -155,7 +155,7 @@ async function runAnswer(
 ): Promise<JudgedTask | readonly LabStep[]> {
   const within = formatDuration(limits.ms);
   const timer = setTimeout(
-    () => late.abort(new ReplabError('timeout', { what: 'The answer', within })),
+    () => late.abort(new ReplabError('timeout', { what: 'The answer', within, withinMs: limits.ms })),
     waitable(limits.ms + (pauseMs + paceMs) * commands.length),
   );
   const steps: LabStep[] = [];

@@ -19,7 +19,7 @@ export function adviseOnHalt(id: NodeId | null, snapshot: Snapshot): string | nu
   // If no command of replab ends a halt, its reason ends with the advice.
   const own = /; ([^;]+)$/.exec(halt)?.[1] ?? 'remove the cause that its log names';
   const advice = endCause(
-    { ...findingTrouble(node.id, snapshot) },
+    { remedy: findingTrouble(node.id, snapshot)?.remedy },
     `${own[0]!.toUpperCase()}${own.slice(1)}.`,
   );
   return `${id} has halted, and does not catch up by itself. ${advice}`;

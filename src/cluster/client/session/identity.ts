@@ -5,7 +5,6 @@ import { lockFile } from '../../control/dir-lock.ts';
 import { ReplabError, stateFileError } from '../../control/errors/errors.ts';
 import { encodeFileName, namedFile } from '../../control/file-names.ts';
 import { makePrivateDir, paths } from '../../control/state-dir.ts';
-import { formatDuration } from '../../../lib/duration.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { SessionCounts, SessionState } from './state.ts';
@@ -18,6 +17,7 @@ import {
   type SessionToken,
   type TokenCluster,
 } from './token.ts';
+import { describeLimit } from '../../control/errors/facts.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
@@ -96,7 +96,7 @@ async function takeLock(path: string, { cluster, as, withinMs }: HoldOptions, en
     const lock = lockFile(path);
     if (lock !== null) return lock;
     if (performance.now() > end) {
-      throw new ReplabError('identity-busy', { cluster: cluster.name, as, within: formatDuration(withinMs) });
+      throw new ReplabError('identity-busy', { cluster: cluster.name, as, ...describeLimit(withinMs) });
     }
     await wait(lookAgainMs);
   }

@@ -11,28 +11,31 @@ import {
   suggestTimeout,
   whetherDone,
   whyLate,
-  type ErrorRow,
+  type AbortFact,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
+import type { CauseFact, RequestFact } from './facts.ts';
 
 const { usage, notFound, timeout, refused, unknown, internal } = exitCodes;
+
+type SettingFact = 'name' | 'value' | 'names' | 'mode' | 'engine' | 'nodes' | 'regions';
 
 /** Errors between a command, a cluster and its supervisor. Nodes are not involved. */
 export const clusterErrors = {
   // The command line.
-  usage: row(
+  usage: row<'message' | 'usage' | 'command'>(
     usage,
     (f) => `${f.message ?? 'The command line cannot be run.'}`,
     (f) => `The usage is \`replab ${f.usage ?? 'COMMAND [arguments] [options]'}\`.`,
     (f) => (f.command ? `See \`replab ${f.command} --help\`.` : 'See `replab --help`.'),
   ),
-  'over-limit': row(
+  'over-limit': row<'source' | 'isNested'>(
     usage,
     (f) => `${f.source} is ${f.isNested === true ? 'nested too deeply' : 'too large'}.`,
     (f) => detail(f, 'Each input has a limit.'),
     'Check that this is the right input, or divide it. `replab help limits` lists all limits.',
   ),
-  'attach-failed': row(
+  'attach-failed': row<'isTaken' | 'advice'>(
     refused,
     'The cluster was not attached.',
     (f) => detail(f, 'A server does not answer, or refuses the login.'),
@@ -41,7 +44,7 @@ export const clusterErrors = {
         ? 'Choose another name with `-c NAME`.'
         : `${f.advice ?? 'Check the URL, and that the server accepts this login from this machine. `replab help attaching` lists the rights that the user needs.'}`,
   ),
-  'bad-setting': row(
+  'bad-setting': row<SettingFact>(
     usage,
     (f) =>
       f.detail
@@ -56,7 +59,7 @@ export const clusterErrors = {
       ),
     'See `replab set --help`.',
   ),
-  'setting-fixed': row(
+  'setting-fixed': row<SettingFact | 'keepsData' | 'needed'>(
     refused,
     (f) => `${f.name} cannot change on a running cluster.`,
     'Nodes read this setting only when they start.',
@@ -65,7 +68,7 @@ export const clusterErrors = {
         ? `Start the cluster again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)} --${f.name} ${f.value}\`.`
         : `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)}${f.engine ? ` --engine ${f.engine}` : ''} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
   ),
-  'settings-conflict': row(
+  'settings-conflict': row<'fitting'>(
     refused,
     'These settings do not fit together.',
     (f) => detail(f, 'One of them needs another value of a second one.'),
@@ -74,25 +77,25 @@ export const clusterErrors = {
         ? `Change them in one step: \`replab set${c(f)} ${f.fitting}\`.`
         : 'Leave one of them out. See `replab set --help`.',
   ),
-  'bad-fault': row(
+  'bad-fault': row<'text' | 'fault'>(
     usage,
     notValidFault,
     (f) => detail(f, 'It names something that does not exist.'),
-    (f) => `See \`replab ${String(f.text).split(' ')[0]} --help\`.`,
+    (f) => `See \`replab ${f.fault?.[0] ?? f.text} --help\`.`,
   ),
-  'bad-regions': row(
+  'bad-regions': row<'option' | 'text'>(
     usage,
     (f) => `--${f.option} ${f.text} is not valid.`,
     (f) => detail(f, 'It does not have the expected form.'),
     'See `replab up --help`.',
   ),
-  'bad-history': row(
+  'bad-history': row<'file' | 'line'>(
     usage,
     (f) => `${f.file}:${f.line} is not valid.`,
     (f) => detail(f, 'It does not have the form of an operation.'),
     'See `replab check --help` for the formats of a history.',
   ),
-  'several-clusters': row(
+  'several-clusters': row<'names' | 'first'>(
     usage,
     'Several clusters are up.',
     (f) => `The command does not name one of them: ${f.names}.`,
@@ -100,14 +103,14 @@ export const clusterErrors = {
   ),
 
   // Finding things.
-  'no-cluster': row(
+  'no-cluster': row<'lab'>(
     notFound,
     (f) => (f.lab ? 'Only the cluster of a lab is up.' : 'No cluster is up.'),
     (f) => (f.lab ? 'A command uses it only when you name it.' : 'This command needs one.'),
     (f) =>
       (f.lab ? `Name it: \`-c ${f.lab}\`. Or start a cluster of your own: ` : 'Start one: ') + '`replab up`.',
   ),
-  'no-such-cluster': row(
+  'no-such-cluster': row<'names' | 'meant' | 'ending'>(
     notFound,
     (f) => `There is no cluster called ${f.cluster}.`,
     (f) => (f.names ? `The clusters are: ${f.names}.` : 'There are no clusters.'),
@@ -122,7 +125,7 @@ export const clusterErrors = {
     '`replab down --keep` ended it.',
     (f) => `Start it again: \`replab up${c(f)}\`. Or remove its data: \`replab down${c(f)}\`.`,
   ),
-  'supervisor-gone': row(
+  'supervisor-gone': row<'reaped'>(
     notFound,
     (f) => `The supervisor of ${f.cluster} does not run any more.`,
     (f) =>
@@ -130,7 +133,7 @@ export const clusterErrors = {
     (f) =>
       `Start the cluster again with its data: \`replab up${c(f)}\`. Or remove it: \`replab down${c(f)}\`.`,
   ),
-  'state-lost': row(
+  'state-lost': row<'path'>(
     notFound,
     (f) => `The directory of ${f.cluster} is gone.`,
     (f) =>
@@ -138,13 +141,13 @@ export const clusterErrors = {
     (f) =>
       `Start the cluster again: \`replab up${c(f)}\`. If you renamed the directory, give it its old name first.`,
   ),
-  'no-such-node': row(
+  'no-such-node': row<'nodes'>(
     notFound,
     (f) => `There is no node called ${f.node}.`,
     (f) => `The cluster has ${f.nodes}.`,
     'Name one of them.',
   ),
-  'no-such-region': row(
+  'no-such-region': row<'region' | 'regions' | 'mode'>(
     notFound,
     (f) => `There is no region called ${f.region}.`,
     (f) => (f.regions ? `The cluster has ${f.regions}.` : 'The cluster has no regions.'),
@@ -153,13 +156,13 @@ export const clusterErrors = {
         ? 'Name one of them.'
         : `Leave out \`--region\`, or start a cluster that has regions: \`replab up -c regions${f.mode ? ` --mode ${f.mode}` : ''} --regions eu,us,ap\`.`,
   ),
-  'selector-empty': row(
+  'selector-empty': row<CauseFact | 'selector' | 'roles'>(
     notFound,
     (f) => `${f.selector} matches no node now.`,
     (f) => because(f, `The nodes are: ${f.roles}.`),
     (f) => endCause(f, 'Name a node, or wait until one matches.'),
   ),
-  'no-such-fault': row(
+  'no-such-fault': row<'id' | 'ids'>(
     notFound,
     (f) => `There is no fault ${f.id}.`,
     (f) => `Faults in force: ${f.ids || 'none'}.`,
@@ -167,7 +170,7 @@ export const clusterErrors = {
   ),
 
   // Clusters and their supervisor.
-  'cluster-exists': row(
+  'cluster-exists': row<'mode' | 'database' | 'isOutdated'>(
     refused,
     (f) => `Cluster ${f.cluster} is already up.`,
     (f) =>
@@ -177,7 +180,7 @@ export const clusterErrors = {
         ? `An earlier release runs it. Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
         : `Use it, or end it first: \`replab down${c(f)}\`. Or start another cluster: \`replab up -c ${f.cluster}-2\`.`,
   ),
-  'kept-differs': row(
+  'kept-differs': row<'field' | 'kept' | 'asked'>(
     refused,
     (f) => `The kept data of cluster ${f.cluster} do not fit these options.`,
     (f) => `The cluster was created with ${f.field} ${f.kept}, not ${f.asked}.`,
@@ -189,7 +192,7 @@ export const clusterErrors = {
     '`replab down` is ending it.',
     'Wait until it is down.',
   ),
-  bypassed: row(
+  bypassed: row<'engine'>(
     refused,
     (f) => `The servers of cluster ${f.cluster} do not talk only through the links of replab.`,
     (f) =>
@@ -197,7 +200,7 @@ export const clusterErrors = {
     (f) =>
       `replab has ended the servers that it just started. \`replab engines ${f.engine}\` shows the program that it runs; set REPLAB_ENGINE_PATH to use another one.`,
   ),
-  'not-ready': row(
+  'not-ready': row<'freeKiB' | 'path'>(
     refused,
     (f) => `Cluster ${f.cluster} did not become ready.`,
     (f) => detail(f, 'Some nodes did not answer or did not catch up in time.'),
@@ -224,7 +227,7 @@ export const clusterErrors = {
     (f) => detail(f, 'Its process ended before it was ready.'),
     (f) => `See \`replab logs${c(f)} ${f.node}\`.`,
   ),
-  'store-unusable': row(
+  'store-unusable': row<CauseFact | 'starting' | 'path'>(
     refused,
     (f) => `Node ${f.node} cannot use its data files.`,
     (f) => because(f, detail(f, 'Its files are damaged, or cannot be written.')),
@@ -235,7 +238,7 @@ export const clusterErrors = {
           ? `Repair the files, then start the cluster again: \`replab up${c(f)}\`. Or remove the cluster with all its data: \`replab down${c(f)}\`.`
           : `Repair the files, then start the node again. Or give this one an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
   ),
-  unresponsive: row(
+  unresponsive: row<'isHasty' | 'pid'>(
     timeout,
     (f) =>
       f.isHasty === true
@@ -263,7 +266,7 @@ export const clusterErrors = {
     (f) => detail(f, 'It is not a line of JSON in the expected form.'),
     'Use the same version of replab as the one that started the cluster.',
   ),
-  leftovers: row(
+  leftovers: row<'pids'>(
     exitCodes.leftovers,
     (f) => `Processes of ${f.cluster} still run.`,
     (f) => `They did not end after SIGKILL: pids ${f.pids}.`,
@@ -275,7 +278,7 @@ export const clusterErrors = {
     'Each node needs ports on 127.0.0.1, and so does each link between two nodes.',
     'Use fewer nodes, or end another cluster with `replab down -c NAME`.',
   ),
-  'limit-too-low': row(
+  'limit-too-low': row<'what' | 'nodes' | 'needed' | 'allowed' | 'flag'>(
     refused,
     (f) => `The limit on ${f.what} is too low.`,
     (f) => `${f.nodes} nodes need about ${f.needed}; here ${f.allowed} are allowed.`,
@@ -283,7 +286,9 @@ export const clusterErrors = {
   ),
 
   // Waiting and judging.
-  timeout: row(
+  timeout: row<
+    CauseFact | RequestFact | AbortFact | 'what' | 'within' | 'alternative' | 'awaited' | 'withinMs'
+  >(
     timeout,
     (f) => `${f.what} took longer than ${f.within}.`,
     (f) => (f.look ? whetherDone(f) : whyLate(f)),
@@ -295,13 +300,13 @@ export const clusterErrors = {
   ),
 
   // The process itself.
-  interrupted: row(exitCodes.interrupted, 'Interrupted.', whetherDone, lookForIt, false),
-  terminated: row(exitCodes.terminated, 'Terminated.', whetherDone, lookForIt, false),
-  internal: row(
+  interrupted: row<AbortFact>(exitCodes.interrupted, 'Interrupted.', whetherDone, lookForIt, false),
+  terminated: row<AbortFact>(exitCodes.terminated, 'Terminated.', whetherDone, lookForIt, false),
+  internal: row<'message'>(
     internal,
     (f) => `This is a bug in replab${f.message === undefined ? '.' : `: ${f.message}`}`,
     'replab reached a state that should be impossible.',
     'Please report it, with the commands that led to it.',
     false,
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

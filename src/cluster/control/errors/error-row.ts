@@ -1,41 +1,43 @@
-import { exactDuration, parseDuration } from '../../../lib/duration.ts';
+import { exactDuration, roundDuration } from '../../../lib/duration.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
-import type { Facts } from '../message.ts';
+import { advise, formatAdvice, type Advice } from '../advice.ts';
+import type { RowFacts } from './facts.ts';
 
-export interface ErrorRow {
+export interface ErrorRow<Name extends string> {
   readonly exit: ExitCode;
   /** True: the requested operation certainly did not happen. False: it may have happened, or may still happen. */
   readonly definite: boolean;
   /** Sentences for the user: what went wrong, why, and the command that fixes it. */
-  what(facts: Facts): string;
-  why(facts: Facts): string;
-  fix(facts: Facts): string;
+  what(facts: RowFacts<Name>): string;
+  why(facts: RowFacts<Name>): string;
+  fix(facts: RowFacts<Name>): string;
 }
 
-type Text = string | ((facts: Facts) => string);
+type Text<Name extends string> = string | ((facts: RowFacts<Name>) => string);
 
-export function row(
+/** `Name` lists the facts that the error takes, besides those of every error. */
+export function row<Name extends string = never>(
   exit: ExitCode,
-  what: Text,
-  why: Text,
-  fix: Text,
+  what: Text<NoInfer<Name>>,
+  why: Text<NoInfer<Name>>,
+  fix: Text<NoInfer<Name>>,
   definite: boolean = exit !== exitCodes.unknown,
-): ErrorRow {
+): ErrorRow<Name> {
   return { exit, definite, what: filled(what), why: filled(why), fix: filled(fix) };
 }
 
-function filled(text: Text): (facts: Facts) => string {
+function filled<Name extends string>(text: Text<Name>): (facts: RowFacts<Name>) => string {
   return typeof text === 'string' ? () => text : text;
 }
 
 /** The option ` -c t1` for a command in a text; empty when the cluster is not known. */
-export function c({ cluster }: Facts): string {
+export function c({ cluster }: RowFacts): string {
   return typeof cluster === 'string' ? ` -c ${cluster}` : '';
 }
 
 /** The reason that the error was thrown with, as a sentence; else the usual reason. */
-export function detail(facts: Facts, otherwise: string): string {
+export function detail(facts: RowFacts, otherwise: string): string {
   const given = facts.detail;
   if (typeof given !== 'string' || given === '') return otherwise;
   // Capitalizes a word, but not the name of a file or a node.
@@ -44,12 +46,12 @@ export function detail(facts: Facts, otherwise: string): string {
 }
 
 /** The cause that was found by looking at the cluster, such as a node that does not answer; else `otherwise`. */
-export function because(facts: Facts, otherwise: string): string {
+export function because(facts: RowFacts<'because'>, otherwise: string): string {
   return typeof facts.because === 'string' ? `${facts.because}.` : otherwise;
 }
 
 /** The condition that was not met in time, with its cause. The cause is left out when it would repeat the condition. */
-export function whyLate(facts: Facts): string {
+export function whyLate(facts: RowFacts<'because' | 'awaited'>): string {
   const missing = detail(facts, '');
   const cause = because(facts, '');
   if (missing === '') return cause || 'It had not happened when the time was up.';
@@ -57,8 +59,21 @@ export function whyLate(facts: Facts): string {
 }
 
 /** The command that ends the cause, in backquotes; null when the cause is not known. */
-export function remedy({ remedy: line }: Facts): string | null {
-  return typeof line === 'string' ? `\`${line}\`` : null;
+export function remedy({ remedy: advice }: RowFacts<'remedy'>): string | null {
+  return advice ? quote(advice) : null;
+}
+
+function quote(advice: Advice): string {
+  return `\`${formatAdvice(advice)}\``;
+}
+
+/** One solution in several steps, which begins with the remedy if one is known. */
+export function afterRemedy(facts: RowFacts<'remedy'>, ...steps: readonly string[]): string {
+  return [remedy(facts), ...steps].filter((step) => step !== null).join(', then ');
+}
+
+export function removesNode({ command, words }: Advice): boolean {
+  return command === 'node' && words[0] === 'rm';
 }
 
 const verbs: Readonly<Record<string, string>> = {
@@ -77,30 +92,34 @@ const verbs: Readonly<Record<string, string>> = {
 };
 
 /** Advice such as `Resume it: replab resume -c c1 n1` if the cause is known; else `otherwise`. */
-export function endCause(facts: Facts, otherwise: string): string {
-  const line = remedy(facts);
-  if (line === null) return otherwise;
-  if (String(facts.remedy).endsWith(' leader')) return `Wait for the failover: ${line}.`;
-  if (String(facts.remedy).endsWith(' --force'))
-    return `Go on with the disks that are left, which may lose writes: ${line}.`;
-  if (String(facts.remedy).endsWith(' --wipe'))
-    return `Give it an empty disk, which it fills from the leader: ${line}, then ${line.replace('kill', 'start').replace(' --wipe', '')}.`;
-  if (/^replab node (-c \S+ )?rm /.test(String(facts.remedy)))
+export function endCause(facts: RowFacts<'remedy'>, otherwise: string, ...later: readonly string[]): string {
+  if (!facts.remedy) return otherwise;
+  const { command, cluster, words, flags } = facts.remedy;
+  const line = afterRemedy(facts, ...later);
+  if (words[0] === 'leader' && flags['shard'] === undefined) return `Wait for the failover: ${line}.`;
+  if (flags['force']) return `Go on with the disks that are left, which may lose writes: ${line}.`;
+  if (flags['wipe'])
+    return `Give it an empty disk, which it fills from the leader: ${afterRemedy(facts, quote(advise('start', cluster, words)), ...later)}.`;
+  if (removesNode(facts.remedy))
     return `Remove the node: ${line}. An empty disk does not help: only another kind of log allows different page sizes.`;
-  const verb = verbs[line.split(' ')[1]!] ?? 'Do this';
-  return `${line.endsWith(' all`') || line.includes(',') ? verb.replace(' it', ' them') : verb}: ${line}.`;
+  const verb = verbs[command] ?? 'Do this';
+  const namesSeveral = words.some((word) => (typeof word === 'string' ? word === 'all' : word.length > 1));
+  return `${namesSeveral ? verb.replace(' it', ' them') : verb}: ${line}.`;
 }
 
-export function seeStatus(facts: Facts): string {
+export function seeStatus(facts: RowFacts): string {
   return `See \`replab status${c(facts)}\`.`;
 }
 
-export function seeEvents(facts: Facts): string {
+export function seeEvents(facts: RowFacts): string {
   return `See \`replab events${c(facts)}\`.`;
 }
 
+/** What the command line knows about a command that it has aborted. */
+export type AbortFact = 'command' | 'look' | 'goesOn';
+
 /** Says whether an interrupted command may have had an effect. */
-export function whetherDone({ command, look, goesOn }: Facts): string {
+export function whetherDone({ command, look, goesOn }: RowFacts<AbortFact>): string {
   if (typeof goesOn === 'string') return goesOn;
   const maybe = 'may have taken effect, or may still do so.';
   if (typeof look === 'string') return `\`${command}\` ${maybe}`;
@@ -109,21 +128,22 @@ export function whetherDone({ command, look, goesOn }: Facts): string {
     : `A command that changes something ${maybe}`;
 }
 
-export function lookForIt({ command, look }: Facts): string {
+export function lookForIt({ command, look }: RowFacts<'command' | 'look'>): string {
   if (typeof look === 'string') return `Check before you repeat it: \`${look}\`.`;
   return command === undefined ? 'Run it again if you need it.' : 'Check what it did before you repeat it.';
 }
 
 /** `"half" is not a valid partition.` */
-export function notValidFault({ text }: Facts): string {
-  const [, kind, words] = /^(\S+) (.+)$/s.exec(String(text)) ?? [];
-  if (words === undefined) return `${text} is not a valid fault.`;
+export function notValidFault({ text, fault }: RowFacts<'text' | 'fault'>): string {
+  const [kind, ...rest] = fault ?? [];
+  const words = rest.join(' ');
+  if (words === '') return `${text} is not a valid fault.`;
   return `${JSON.stringify(words)} is not a valid ${kind}${kind === 'link' || kind === 'disk' ? ' fault' : ''}.`;
 }
 
 /** A key, quoted as the user has to type it. */
-export function wordOf(key: Facts[string] | undefined): string {
-  const text = String(key ?? 'KEY');
+export function wordOf(key: string | null | undefined): string {
+  const text = key ?? 'KEY';
   return `${text.startsWith('-') ? '-- ' : ''}${quoteWord(text)}`;
 }
 
@@ -131,7 +151,7 @@ export function wordOf(key: Facts[string] | undefined): string {
  * Says which nodes have a write that too few nodes have. In a mode with a leader, the answer does not name the other
  * nodes.
  */
-export function whereWritten(f: Facts): string {
+export function whereWritten(f: RowFacts<'holders' | 'copies' | 'at' | 'because'>): string {
   if (f.holders === '') return 'No node is known to have it.';
   if (typeof f.holders === 'string') return `Only these nodes are known to have it: ${f.holders}.`;
   if (typeof f.copies !== 'number') return 'Too few replicas confirmed in time that they have it.';
@@ -139,7 +159,7 @@ export function whereWritten(f: Facts): string {
   return `The leader has it${f.at ? ` at ${f.at}` : ''}, on ${copies} ${copies === 1 ? 'replica' : 'replicas'}: this is not enough for the setting \`sync\`${f.because ? `. ${f.because}` : ''}.`;
 }
 
-export function riskOfLoss({ holders, copies }: Facts): string {
+export function riskOfLoss({ holders, copies }: RowFacts<'holders' | 'copies'>): string {
   if (typeof holders === 'string') return '';
   if (typeof copies !== 'number')
     return 'In a cluster with a leader, the write is lost if a replica without it becomes the leader. ';
@@ -147,8 +167,7 @@ export function riskOfLoss({ holders, copies }: Facts): string {
 }
 
 /** An option that allows at least a minute, and more than the time that has just run out. */
-export function suggestTimeout(f: Facts): string {
-  const parts = String(f.within).split(' ');
-  const waitedMs = parts.reduce((sum, part) => sum + (parseDuration(part) ?? 0), 0);
+export function suggestTimeout(f: RowFacts<'withinMs'>): string {
+  const waitedMs = roundDuration(f.withinMs ?? 0);
   return `\`--timeout ${waitedMs > 30_000 ? exactDuration(2 * waitedMs) : '60s'}\``;
 }

@@ -27,9 +27,13 @@ export const errorTable = {
   ...sessionErrors,
   ...sinkErrors,
   ...versionErrors,
-} as const satisfies Record<string, ErrorRow>;
+};
 
 export type ErrorCode = keyof typeof errorTable;
+
+/** The names of the facts that an error takes. For several codes: the facts of any of them. */
+export type FactsOf<Code extends ErrorCode> = NamesOf<(typeof errorTable)[Code]>;
+type NamesOf<Row> = Row extends ErrorRow<infer Name> ? Name : never;
 
 /** The error for each outcome that a node can answer. A new outcome without a row here does not compile. */
 export const refusedCodes = {

@@ -1,29 +1,74 @@
 import { dirname } from 'node:path';
 import { InvariantError, unreachable } from '../../../lib/assert.ts';
-import { formatPosition, type Position } from '../../../replication/position.ts';
+import { formatPosition } from '../../../replication/position.ts';
 import type { Outcome } from '../../../replication/request.ts';
-import { errorTable, refusedCodes, unknownCodes, type ErrorCode } from './error-table.ts';
+import { errorTable, refusedCodes, unknownCodes, type ErrorCode, type FactsOf } from './error-table.ts';
 import { outcomeOf, type ExitCode } from './exit-codes.ts';
 import type { Facts } from '../message.ts';
 import { messageOf } from '../../../lib/text.ts';
+import {
+  publishFacts,
+  restoreFacts,
+  type ErrorFacts,
+  type RowFacts,
+  type OnlyFacts,
+  type RequestFact,
+  type PublishedFacts,
+} from './facts.ts';
 
-/** An error for users: a row of the table, and the facts for its texts. */
-export class ReplabError extends Error {
+interface ErrorWith<Code extends ErrorCode> extends Error {
+  readonly name: 'ReplabError';
+  readonly code: Code;
+  /** True: the operation certainly did not happen, and will not happen later. */
+  readonly definite: boolean;
+  readonly facts: PublishedFacts<FactsOf<Code>>;
+  /** The facts as they were thrown. Use these to make another error from this one. */
+  readonly given: ErrorFacts<FactsOf<Code>>;
+}
+
+/** An error for users: a row of the table, and the facts for its texts. A test of `code` narrows the facts. */
+export type ReplabError<Code extends ErrorCode = ErrorCode> = { [One in Code]: ErrorWith<One> }[Code];
+
+/** A class can neither have a union as its type nor a generic constructor, so its type is written separately. */
+interface ErrorClass {
+  new <Code extends ErrorCode, Given>(
+    code: Code,
+    facts?: OnlyFacts<Given, FactsOf<Code>>,
+    options?: ErrorOptions,
+  ): ReplabError;
+  [Symbol.hasInstance](value: unknown): value is ReplabError;
+}
+
+export const ReplabError = class extends Error {
   override readonly name = 'ReplabError';
   readonly code: ErrorCode;
   readonly facts: Facts;
+  readonly #given: ErrorFacts;
 
-  constructor(code: ErrorCode, facts: Facts = {}, options: ErrorOptions = {}) {
+  constructor(code: ErrorCode, given: ErrorFacts = {}, options: ErrorOptions = {}) {
     const { what, why } = errorTable[code];
-    super(`${code}: ${what(facts)} ${why(facts)}`, options);
+    super(`${code}: ${what(given as AllFacts)} ${why(given as AllFacts)}`, options);
     this.code = code;
-    this.facts = facts;
+    this.facts = publishFacts(given);
+    this.#given = given;
   }
 
-  /** True: the operation certainly did not happen, and will not happen later. */
+  get given(): ErrorFacts {
+    return this.#given;
+  }
+
   get definite(): boolean {
     return errorTable[this.code].definite;
   }
+} as unknown as ErrorClass;
+
+type AllFacts = RowFacts<FactsOf<ErrorCode>>;
+
+export function hasErrorCode<Code extends ErrorCode>(
+  error: unknown,
+  ...codes: readonly Code[]
+): error is ReplabError<Code> {
+  return error instanceof ReplabError && codes.some((code) => code === error.code);
 }
 
 /** With a command, the fix names its help. */
@@ -40,9 +85,9 @@ export interface ErrorDescription {
   readonly fix: string;
 }
 
-export function describeError(error: ReplabError): ErrorDescription {
-  const { definite, what, why, fix } = errorTable[error.code];
-  const { code, facts } = error;
+export function describeError({ code, given }: { code: ErrorCode; given: ErrorFacts }): ErrorDescription {
+  const { definite, what, why, fix } = errorTable[code];
+  const facts = given as AllFacts;
   return { code, definite, what: what(facts), why: why(facts), fix: fix(facts) };
 }
 
@@ -63,24 +108,19 @@ const sometimes: readonly (string | symbol)[] = [
   'copies',
   'database',
   'onlyIn',
-];
+  'fault',
+  'withinMs',
+] satisfies (keyof AllFacts)[];
 
 /** Describes a row in general, with words in capitals (`NODE`) in place of facts. */
 export function describeRow(code: ErrorCode) {
-  const named = new Proxy<Facts>(
+  const given = new Proxy(
     {},
     { get: (_, name) => (sometimes.includes(name) ? undefined : inCapitals(name)) },
   );
-  const { exit, definite, what, why, fix } = errorTable[code];
-  return {
-    code,
-    exit,
-    outcome: outcomeOf(exit),
-    definite,
-    what: what(named),
-    why: why(named),
-    fix: fix(named),
-  };
+  const { exit } = errorTable[code];
+  const { definite, what, why, fix } = describeError({ code, given });
+  return { code, exit, outcome: outcomeOf(exit), definite, what, why, fix };
 }
 
 function inCapitals(name: string | symbol): string {
@@ -146,14 +186,18 @@ function isNoRoom(error: unknown): boolean {
 
 /** Restores an error from the socket. A code that this version does not know becomes `internal`. */
 export function errorFromWire(code: string, facts: Facts): ReplabError {
-  if (Object.hasOwn(errorTable, code)) return new ReplabError(code as ErrorCode, facts);
+  if (Object.hasOwn(errorTable, code)) return new ReplabError(code as ErrorCode, restoreFacts(facts));
   return new ReplabError('internal', { message: `the supervisor answered ${code} ${JSON.stringify(facts)}` });
 }
 
 /**
  * The error for the outcome of an operation; null for `ok`. `facts`: what the caller knows, such as cluster and node.
  */
-export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError | null {
+export function errorOfOutcome<Given>(
+  outcome: Outcome,
+  given?: OnlyFacts<Given, RequestFact>,
+): ReplabError | null {
+  const facts: ErrorFacts<RequestFact> = given ?? {};
   switch (outcome.type) {
     case 'ok':
       return null;
@@ -189,12 +233,6 @@ export function errorOfOutcome(outcome: Outcome, facts: Facts = {}): ReplabError
 }
 
 /** The facts of `write-lost`. */
-function lostFacts({ token, forkedAt, perhaps }: Lost): Facts {
+function lostFacts({ token, forkedAt, perhaps }: NonNullable<Extract<Outcome, { type: 'refused' }>['lost']>) {
   return { token: formatPosition(token), forkedAt: formatPosition(forkedAt), ...(perhaps && { perhaps }) };
-}
-
-interface Lost {
-  readonly token: Position;
-  readonly forkedAt: Position;
-  readonly perhaps?: true;
 }

@@ -1,12 +1,12 @@
 import packageJson from '../../../../package.json' with { type: 'json' };
-import { c, detail, row, seeStatus, type ErrorRow } from './error-row.ts';
+import { c, detail, row, seeStatus } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { refused, internal } = exitCodes;
 
 /** Errors with files: replab's own, and those that it writes for the user. */
 export const fileErrors = {
-  'state-unwritable': row(
+  'state-unwritable': row<'path'>(
     refused,
     (f) => `replab cannot write in ${f.path}.`,
     (f) => detail(f, 'replab keeps the state of clusters there.'),
@@ -18,32 +18,32 @@ export const fileErrors = {
     (f) => detail(f, 'Its cluster.json is damaged.'),
     (f) => `Remove it with its data: \`replab down${c(f)}\`.`,
   ),
-  'recording-unreadable': row(
+  'recording-unreadable': row<'path'>(
     refused,
     (f) => `The recording in ${f.path} cannot be read.`,
     (f) => detail(f, 'Its files are damaged.'),
     'Repeat the run to get a new recording.',
   ),
-  'state-foreign': row(
+  'state-foreign': row<'path'>(
     refused,
     (f) => `${f.path ?? `The directory of ${f.cluster}`} does not belong to replab.`,
     (f) => detail(f, 'replab would keep the state of the cluster there.'),
     'Move it away, or choose another name for the cluster.',
   ),
-  'disk-full': row(
+  'disk-full': row<'path'>(
     refused,
     (f) => `There is no space left to write ${f.path}.`,
     (f) => detail(f, 'The disk is full.'),
     'Free some space, then repeat the command. Running clusters go on, and you can end them on a full disk.',
   ),
-  'state-newer': row(
+  'state-newer': row<'schema' | 'version' | 'starting' | 'path'>(
     refused,
     (f) => `The state of ${f.cluster} was written by a newer replab.`,
     (f) => detail(f, `It has the schema ${f.schema}.`),
     (f) =>
       `Use ${typeof f.version === 'string' && f.version !== packageJson.version ? `replab ${f.version}` : 'that version'}. This is replab ${packageJson.version}, and it has not changed the data.`,
   ),
-  'state-older': row(
+  'state-older': row<'path'>(
     refused,
     (f) => `The data of ${f.cluster} were written by an earlier replab.`,
     (f) => detail(f, 'This one cannot read them.'),
@@ -56,24 +56,24 @@ export const fileErrors = {
     'This one can end the cluster, but cannot work with its processes.',
     (f) => `Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`,
   ),
-  'not-written': row(
+  'not-written': row<'what'>(
     internal,
     (f) => `${f.what} could not be written.`,
     (f) => detail(f, 'The disk is full.'),
     'Free some space, or write to another disk. The command itself has taken effect: check before you repeat it.',
     false,
   ),
-  'not-saved': row(
+  'not-saved': row<'name'>(
     internal,
     (f) => `The result could not be saved as ${f.name}.`,
     (f) => detail(f, 'Its file could not be written.'),
     (f) => `The command itself has taken effect: check before you repeat it. ${seeStatus(f)}`,
     false,
   ),
-  'directory-unsafe': row(
+  'directory-unsafe': row<'path' | 'fix'>(
     refused,
     (f) => `${f.path} cannot be trusted.`,
     (f) => detail(f, 'Others could put their own socket there.'),
     (f) => `${f.fix ?? 'Make it yours with mode 0700, or remove it.'}`,
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

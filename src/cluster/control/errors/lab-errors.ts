@@ -1,17 +1,17 @@
-import { detail, row, type ErrorRow } from './error-row.ts';
+import { detail, row } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, refused } = exitCodes;
 
 /** Errors of a lab before it runs. */
 export const labErrors = {
-  'bad-lab': row(
+  'bad-lab': row<'file' | 'line'>(
     usage,
     (f) => `${f.file}:${f.line} is not valid.`,
     (f) => detail(f, 'replab cannot run this line of the lab.'),
     '`replab help labs` explains how a lab is written, and `replab help exercises` explains tasks. `replab lab new NAME` writes one that runs.',
   ),
-  'no-such-lab': row(
+  'no-such-lab': row<'lab' | 'meant' | 'isOwn' | 'dir'>(
     notFound,
     (f) => `There is no lab called ${f.lab}.`,
     (f) =>
@@ -22,22 +22,22 @@ export const labErrors = {
           : `No such lab comes with replab, and this folder has no file ${f.lab}.md.`,
     '`replab lab list` lists them.',
   ),
-  'no-labs': row(
+  'no-labs': row<'dir'>(
     notFound,
     (f) => `The labs in ${f.dir} cannot be read.`,
     (f) => detail(f, 'There is no such folder.'),
     'Name the folder that contains the labs with --dir.',
   ),
-  'lab-exists': row(
+  'lab-exists': row<'path'>(
     refused,
     (f) => `${f.path} already exists.`,
     '`replab lab new` does not overwrite a file.',
     'Give the new one another name, or another folder with --dir.',
   ),
-  'answers-exist': row(
+  'answers-exist': row<'path' | 'lab'>(
     refused,
     (f) => `${f.path} already exists.`,
     (f) => `It does not contain your answers to this text of ${f.lab}, so replab does not overwrite it.`,
     'Name another file with --out, or move this one away.',
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

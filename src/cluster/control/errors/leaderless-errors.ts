@@ -1,39 +1,38 @@
-import { because, c, detail, endCause, remedy, row, seeStatus, wordOf, type ErrorRow } from './error-row.ts';
+import { because, c, detail, endCause, row, seeStatus, wordOf } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { Facts } from '../message.ts';
+import type { RowFacts, CauseFact } from './facts.ts';
 
 const { refused } = exitCodes;
 
 /** A node suspects another one until it hears from it again, so the advice must include a wait. */
-function endSuspicion(f: Facts, otherwise: string): string {
-  if (remedy(f) === null) return otherwise;
-  return `${endCause(f, '').slice(0, -1)}, then \`replab wait${c(f)} suspects\`.`;
+function endSuspicion(f: RowFacts<'remedy'>, otherwise: string): string {
+  return endCause(f, otherwise, `\`replab wait${c(f)} suspects\``);
 }
 
 /**
  * Refused operations of clusters without a leader, where each key has its own replicas and can have several versions.
  */
 export const versionErrors = {
-  unavailable: row(
+  unavailable: row<CauseFact | 'suspects' | 'database'>(
     refused,
     'Too few replicas of the key can be reached.',
     (f) => `${detail(f, 'The node that was asked reaches too few of them.')} ${because(f, '')}`.trim(),
     (f) => endSuspicion(f, 'Ask a node that reaches more of them, or use fewer replicas (--w, --r).'),
   ),
-  'not-repaired': row(
+  'not-repaired': row<CauseFact | 'awaited' | 'asker'>(
     exitCodes.unknown,
     'The repair is not complete, so replicas may still differ.',
     (f) => `${detail(f, 'Two nodes could not compare their keys.')} ${because(f, '')}`.trim(),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'bad-quorum': row(
+  'bad-quorum': row<'key'>(
     refused,
     'The request asks for replicas that it cannot have.',
     (f) => detail(f, 'Its level is too high, or it names a node that does not keep the key.'),
     (f) =>
       `Use a lower level (--w, --r), or other --replicas. \`replab ring${c(f)} ${wordOf(f.key)}\` lists the replicas of the key.`,
   ),
-  'too-many-siblings': row(
+  'too-many-siblings': row<'as' | 'key'>(
     refused,
     'The key has too many versions that no write has joined.',
     'Each write without knowledge of the others adds a version.',
@@ -42,10 +41,10 @@ export const versionErrors = {
       return `Read the key first: \`replab get${c(f)}${by} ${wordOf(f.key)}\`. The next write${by && ` of ${f.as}`} then replaces all versions that the answer shows.`;
     },
   ),
-  'versions-missing': row(
+  'versions-missing': row<CauseFact | 'key'>(
     refused,
     (f) => `No replica that answered has all versions of ${f.key} that this session has seen.`,
     (f) => `${detail(f, 'They have older versions.')} ${because(f, '')}`.trim(),
     (f) => endSuspicion(f, 'Read without `--guarantee` to see what they have.'),
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

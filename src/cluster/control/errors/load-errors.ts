@@ -1,17 +1,17 @@
-import { c, detail, row, type ErrorRow } from './error-row.ts';
+import { c, detail, row } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, refused, internal } = exitCodes;
 
 /** Errors of loads and of their histories. */
 export const loadErrors = {
-  'several-histories': row(
+  'several-histories': row<'names' | 'first'>(
     usage,
     (f) => `${f.cluster} has several histories.`,
     (f) => `The command does not name one of them: ${f.names}.`,
     (f) => `Name one: \`replab check${c(f)} ${f.first}\`.`,
   ),
-  'no-such-history': row(
+  'no-such-history': row<'id' | 'names'>(
     notFound,
     (f) => (f.id ? `${f.cluster} has no history called ${f.id}.` : `${f.cluster} has no history.`),
     (f) =>
@@ -20,44 +20,44 @@ export const loadErrors = {
         : '`replab load` records one, and commands such as `put` and `get` record the history `manual`.',
     (f) => `Record one: \`replab load${c(f)} register --for 2s\`.`,
   ),
-  'no-such-run': row(
+  'no-such-run': row<'exists' | 'run' | 'names'>(
     notFound,
     (f) => (f.exists ? `${f.run} contains no recorded run.` : `There is no run called ${f.run}.`),
     (f) =>
       `A run is a cluster, a load such as l1, or the folder that a lab has kept. ${f.names ? `For example, there is ${f.names}.` : 'There is none now.'}`,
     '`replab ls` lists the clusters. For a lab, add --report FILE or --keep to the command that runs it.',
   ),
-  'several-loads': row(
+  'several-loads': row<'names' | 'first'>(
     usage,
     (f) => `${f.cluster} has several loads.`,
     (f) => `The command does not name one of them: ${f.names}.`,
     (f) => `Name one: \`replab load${c(f)} stop ${f.first}\`.`,
   ),
-  'no-such-load': row(
+  'no-such-load': row<'id' | 'names'>(
     notFound,
     (f) => (f.id ? `${f.cluster} has no load called ${f.id}.` : `No load is running on ${f.cluster}.`),
     (f) => (f.names ? `These loads are running: ${f.names}.` : 'All loads have ended, or none was started.'),
     (f) => `\`replab load${c(f)} ls\` lists all loads, also those that have ended.`,
   ),
-  'load-running': row(
+  'load-running': row<'id'>(
     refused,
     (f) => `Load ${f.id} is still running.`,
     'Its history is complete only when it has ended.',
     (f) => `Stop it first: \`replab load${c(f)} stop ${f.id}\`.`,
   ),
-  'load-lost': row(
+  'load-lost': row<'id'>(
     notFound,
     (f) => `Load ${f.id} was killed, so it has no result.`,
     'A load computes its result when it ends.',
     (f) => `Its history is kept. Check it: \`replab check${c(f)} ${f.id}\`.`,
   ),
-  'load-failed': row(
+  'load-failed': row<'workload'>(
     internal,
     'The process of the load did not start.',
     (f) => detail(f, 'It ended before its first operation.'),
     (f) => `See the log, or run the load in the foreground: \`replab load${c(f)} ${f.workload}\`.`,
   ),
-  'too-many-clients': row(
+  'too-many-clients': row<'clients' | 'openFiles' | 'most' | 'needed'>(
     refused,
     (f) => `The cluster cannot serve ${f.clients} clients at a time.`,
     (f) =>
@@ -65,4 +65,4 @@ export const loadErrors = {
     (f) =>
       `Use at most \`--clients ${f.most}\`. Or end the cluster, raise the limit (\`ulimit -n ${f.needed}\`), and start the cluster again.`,
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

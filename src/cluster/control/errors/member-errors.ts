@@ -1,23 +1,23 @@
-import { because, c, detail, endCause, remedy, row, seeStatus, type ErrorRow } from './error-row.ts';
+import { because, c, detail, endCause, afterRemedy, removesNode, row, seeStatus } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
+import type { CauseFact } from './facts.ts';
 
 const { refused, timeout } = exitCodes;
 
 /** Errors of `node add` and `node rm`, and of logs that a snapshot has replaced. */
 export const memberErrors = {
-  'replicas-needed': row(
+  'replicas-needed': row<'region'>(
     refused,
     (f) => `The cluster would have too few nodes without ${f.node}.`,
     (f) => detail(f, 'Each replica of a key needs a node of its own.'),
     (f) =>
       `Add another node first: \`replab node${c(f)} add${typeof f.region === 'string' ? ` --region ${f.region}` : ''}\`.`,
   ),
-  'keys-not-moved': row(
+  'keys-not-moved': row<CauseFact | 'awaited' | 'asker'>(
     timeout,
     (f) => `${f.node} was added, but has not got its keys.`,
     (f) => `${detail(f, 'A node that has them does not answer.')} ${because(f, '')}`.trim(),
-    (f) =>
-      `Let it go on: ${[remedy(f), `\`replab wait${c(f)} moved\``].filter((step) => step !== null).join(', then ')}.`,
+    (f) => `Let it go on: ${afterRemedy(f, `\`replab wait${c(f)} moved\``)}.`,
     false,
   ),
   'keys-moving': row(
@@ -32,14 +32,14 @@ export const memberErrors = {
     (f) => detail(f, 'It has reached its largest size.'),
     'Use the nodes that it has, or start another cluster.',
   ),
-  'not-joined': row(
+  'not-joined': row<CauseFact | 'awaited'>(
     timeout,
     (f) => `${f.node} was added, but has not caught up.`,
     (f) => because(f, detail(f, 'It receives nothing.')),
     (f) => {
-      if (String(f.remedy).includes(' rm ')) return endCause(f, '');
-      const steps = [remedy(f), `\`replab wait${c(f)} caught-up ${f.node}\``].filter((step) => step !== null);
-      return `Let it go on: ${steps.join(', then ')}. Or remove it: \`replab node${c(f)} rm ${f.node}\`.`;
+      if (f.remedy && removesNode(f.remedy)) return endCause(f, '');
+      const steps = afterRemedy(f, `\`replab wait${c(f)} caught-up ${f.node}\``);
+      return `Let it go on: ${steps}. Or remove it: \`replab node${c(f)} rm ${f.node}\`.`;
     },
     false,
   ),
@@ -49,29 +49,29 @@ export const memberErrors = {
     'A cluster needs at least one.',
     (f) => `Add another node first: \`replab node${c(f)} add\`. Or end the cluster: \`replab down${c(f)}\`.`,
   ),
-  'node-needed': row(
+  'node-needed': row<'sync' | 'instead' | 'needsAnyNode'>(
     refused,
     (f) => `The setting sync=${f.sync} needs ${f.node}.`,
     (f) => `Without ${f.node}, no write could be acknowledged.`,
     (f) =>
       `Change the setting first: \`replab set${c(f)} ${f.instead}\`.${f.needsAnyNode === true ? ` Or add another node first: \`replab node${c(f)} add\`.` : ''}`,
   ),
-  'too-few-left': row(
+  'too-few-left': row<CauseFact | 'awaited' | 'asker'>(
     refused,
     (f) => `The cluster cannot do without ${f.node} now.`,
     (f) => `${detail(f, 'Too few other nodes answer.')} ${because(f, '')}`.trim(),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'member-absent': row(
+  'member-absent': row<CauseFact | 'awaited'>(
     refused,
     (f) => `Quorum failover cannot begin without ${f.awaited}.`,
     (f) => `A node that misses this change could still take over without votes. ${because(f, '')}`.trim(),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'log-trimmed': row(
+  'log-trimmed': row<'base' | 'state'>(
     refused,
     (f) => `The log of ${f.node} begins after ${f.base}.`,
     'The node has trimmed earlier entries, or has got a snapshot instead of them.',
     'These entries are gone. A larger value of the setting log-keep keeps later ones for longer.',
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

@@ -1,11 +1,12 @@
-import { c, detail, row, wordOf, because, endCause, type ErrorRow } from './error-row.ts';
+import { c, detail, row, wordOf, because, endCause } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
+import type { CauseFact } from './facts.ts';
 
 const { refused } = exitCodes;
 
 /** Errors of clusters with several leaders. */
 export const conflictErrors = {
-  conflict: row(
+  conflict: row<'as' | 'key'>(
     refused,
     'The write would conflict with another one, so it was not made.',
     (f) => detail(f, 'Another leader has a write of this key that this one lacks.'),
@@ -18,7 +19,7 @@ export const conflictErrors = {
     (f) => `With detection=sync each write needs every region${f.detail ? `, but ${f.detail}` : ''}.`,
     (f) => `Bring the region back, or accept conflicts: \`replab set${c(f)} detection=async\`.`,
   ),
-  'not-home': row(
+  'not-home': row<CauseFact | 'writer' | 'key'>(
     refused,
     'Only the home of the key takes its writes.',
     (f) => `${detail(f, 'The write went to another region.')} ${because(f, '')}`.trim(),
@@ -28,13 +29,13 @@ export const conflictErrors = {
         f.writer ? `Write at ${f.writer}, which replab does without --at.` : `See \`replab home${c(f)}\`.`,
       ),
   ),
-  'bad-handler': row(
+  'bad-handler': row<'path'>(
     exitCodes.usage,
     (f) => `${f.path} cannot be used as a conflict handler.`,
     (f) => detail(f, 'It cannot be loaded.'),
     'Write a file such as "export default (versions) => versions[0].value". See `replab help conflicts`.',
   ),
-  'bad-edit': row(
+  'bad-edit': row<'key'>(
     refused,
     'The edit does not fit the value of the key.',
     (f) => detail(f, 'The key has another type, or the text is too short.'),
@@ -47,4 +48,4 @@ export const conflictErrors = {
       `${detail(f, 'The key has a write with a later time.')} A write that loses must not remove the edits or increments of a key.`,
     'Wait that long, write at a node whose clock is as far ahead, or use another key.',
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

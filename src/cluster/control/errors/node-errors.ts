@@ -8,17 +8,17 @@ import {
   row,
   seeEvents,
   seeStatus,
-  type ErrorRow,
   whereWritten,
   wordOf,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { Facts } from '../message.ts';
+import { advise } from '../advice.ts';
+import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { notFound, refused, unknown } = exitCodes;
 
 /** Advice after an unknown outcome: end the cause first, because a read would fail for the same reason as the write. */
-export function lookFirst(facts: Facts): string {
+export function lookFirst(facts: RowFacts<'remedy' | 'sql' | 'key'>): string {
   const end = remedy(facts);
   const first = end === null ? '' : `${end}, then `;
   if (facts.sql === true)
@@ -29,14 +29,14 @@ export function lookFirst(facts: Facts): string {
   return `Read the key before you repeat the write: ${first}${read}.`;
 }
 
-function sayServerError({ serverError }: Facts): string | null {
+function sayServerError({ serverError }: RowFacts<'serverError'>): string | null {
   return typeof serverError === 'string' ? `The error: ${serverError}.` : null;
 }
 
 /** Errors of nodes: refused operations, and operations with an unknown outcome. */
 export const nodeErrors = {
   // Nodes and leadership.
-  'node-down': row(
+  'node-down': row<CauseFact | RequestFact | 'serverError' | 'isSlow'>(
     refused,
     (f) => `Node ${f.node} ${f.serverError ? 'gives an error' : 'cannot be reached'}.`,
     (f) => sayServerError(f) ?? because(f, `It is ${f.state ?? 'not running, or a fault cuts it off'}.`),
@@ -51,13 +51,13 @@ export const nodeErrors = {
     (f) => detail(f, 'The user or its password has changed.'),
     'Restore the old password with a client of the database. Or end the cluster, and start or attach it again.',
   ),
-  'no-such-copy': row(
+  'no-such-copy': row<'name' | 'names'>(
     notFound,
     (f) => `The disk of ${f.node} has no copy called ${f.name}.`,
     (f) => `Its copies: ${f.names || 'none'}.`,
     (f) => `Save one: \`replab disk${c(f)} ${f.node} save ${f.name}\`.`,
   ),
-  'node-silent': row(
+  'node-silent': row<CauseFact | 'isSlow' | 'state' | 'serverError'>(
     refused,
     (f) => `Node ${f.node} does not answer.`,
     (f) =>
@@ -69,14 +69,14 @@ export const nodeErrors = {
       ),
     (f) => endCause(f, f.isSlow ? 'Allow more time with `--timeout`.' : seeStatus(f)),
   ),
-  'no-such-shard': row(
+  'no-such-shard': row<'shards'>(
     notFound,
     (f) => `There is no shard ${f.shard}.`,
     (f) => `The number of shards is ${f.shards}, and the first one is shard 0.`,
     'Name one of them.',
   ),
 
-  stopped: row(
+  stopped: row<CauseFact>(
     refused,
     (f) => `${f.node ?? 'This node'} does not serve clients any more.`,
     (f) => (f.detail ? `It ${f.detail}.` : 'It cannot apply the next entry of its log.'),
@@ -86,13 +86,13 @@ export const nodeErrors = {
         `Give it an empty disk, which it fills from the other nodes: \`replab kill${c(f)} ${f.node} --wipe\`, then \`replab start${c(f)} ${f.node}\`.`,
       ),
   ),
-  'turn-failed': row(
+  'turn-failed': row<CauseFact>(
     refused,
     'The node could not execute this.',
     (f) => because(f, detail(f, 'Its transaction failed and was rolled back.')),
     (f) => endCause(f, seeEvents(f)),
   ),
-  'sql-error': row(
+  'sql-error': row<'line' | 'database'>(
     refused,
     (f) =>
       `${typeof f.line === 'number' ? `Line ${f.line}` : (f.database ?? 'SQLite')}: ${f.detail ?? 'the statement failed'}`.replace(
@@ -117,25 +117,25 @@ export const nodeErrors = {
     (f) => `${detail(f, 'It ran too long.')} No statement of the request has changed anything.`,
     'Make it cheaper: look for a join without a condition, add an index, or use fewer rows. Or stop the cluster with its data kept, and start it with a higher `--sql-time-limit`.',
   ),
-  'not-an-integer': row(
+  'not-an-integer': row<'key'>(
     refused,
     (f) => `${f.key ?? 'The value'} is not an integer.`,
     '`incr` works on signed 64-bit integers in decimal.',
     (f) => `Use another key, or replace the value with a number: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
   ),
-  'wrong-type': row(
+  'wrong-type': row<'key'>(
     refused,
     (f) => `${f.key ?? 'The key'} is not a string.`,
     'Redis has a value of another type there, such as a hash or a list. replab reads and changes only strings.',
     (f) => `Use a Redis client for this key. \`replab url${c(f)}\` prints the address.`,
   ),
-  overflow: row(
+  overflow: row<'key'>(
     refused,
     'The result does not fit.',
     '`incr` works on signed 64-bit integers.',
     (f) => `Give it a smaller number first: \`replab put${c(f)} ${wordOf(f.key)} 0\`.`,
   ),
-  contended: row(
+  contended: row<'key'>(
     refused,
     (f) => `Other clients changed ${f.key} at every attempt.`,
     'A compare-and-set writes only if the value has not changed since it was read. Nothing was written.',
@@ -147,7 +147,7 @@ export const nodeErrors = {
     (f) => detail(f, 'The size of keys, values and entries is limited.'),
     'Divide it into smaller parts.',
   ),
-  unsupported: row(
+  unsupported: row<'neededMode' | 'database' | 'advice' | 'mode' | 'nodes'>(
     refused,
     'This cluster cannot do that.',
     (f) => detail(f, 'Its mode has no such operation.'),
@@ -174,46 +174,46 @@ export const nodeErrors = {
   ),
 
   // Operations of clients: the outcome is not known.
-  'not-replicated': row(
+  'not-replicated': row<CauseFact | RequestFact | 'holders' | 'copies' | 'at' | 'context'>(
     unknown,
     'The write was not acknowledged in time.',
     whereWritten,
     (f) => `The other replicas may still receive it. ${riskOfLoss(f)}${lookFirst(f)}`,
   ),
-  recovered: row(
+  recovered: row<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     'The node recovered from a failure before the write was acknowledged.',
     (f) => because(f, 'The node committed the write, but other replicas had not confirmed it yet.'),
     lookFirst,
   ),
-  'commit-failed': row(
+  'commit-failed': row<CauseFact | 'database' | 'sql' | 'key' | 'context'>(
     unknown,
     'The node failed while it committed the write.',
     (f) => (f.database && f.detail ? `${f.detail}.` : because(f, 'The write may or may not be on its disk.')),
     lookFirst,
   ),
-  'partly-done': row(
+  'partly-done': row<'context'>(
     unknown,
     (f) => `The request failed halfway: ${f.detail ?? 'a statement was refused'}`.replace(/(?<![.?])$/, '.'),
     'MariaDB commits at each change of the schema, so the statements up to the last such change stay in effect.',
     'Look at the tables, and send only the statements that are missing.',
   ),
-  'node-stopping': row(
+  'node-stopping': row<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     (f) => `${f.node ?? 'The node'} was stopped before the write was acknowledged.`,
     'Other replicas may or may not have it.',
-    (f) => lookFirst(f.node ? { ...f, remedy: `replab start${c(f)} ${f.node}` } : f),
+    (f) => lookFirst(f.node ? { ...f, remedy: advise('start', f.cluster ?? null, [f.node]) } : f),
   ),
-  'no-answer': row(
+  'no-answer': row<CauseFact | RequestFact | 'within'>(
     unknown,
     (f) => `${f.node ?? 'The node'} did not answer within ${f.within}.`,
     (f) => because(f, 'A fault may hold back the request or its answer.'),
     lookFirst,
   ),
-  'connection-lost': row(
+  'connection-lost': row<CauseFact | RequestFact | 'serverError'>(
     unknown,
     (f) => `The connection to ${f.node ?? 'the node'} broke before it answered.`,
     (f) => sayServerError(f) ?? because(f, 'The node died or was cut off; it may have done the write.'),
     lookFirst,
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

@@ -1,36 +1,37 @@
-import { c, detail, endCause, row, suggestTimeout, type ErrorRow } from './error-row.ts';
+import { c, detail, endCause, row, suggestTimeout } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
+import type { CauseFact } from './facts.ts';
 
 const { usage, notFound, refused } = exitCodes;
 
 /** Errors of sessions, including requests that a node refuses because of a session. */
 export const sessionErrors = {
-  'bad-token': row(
+  'bad-token': row<'source'>(
     usage,
     (f) => `${f.source} is not a valid token.`,
     (f) => detail(f, 'It does not have the form of a token.'),
     '`replab token export NAME` prints a token.',
   ),
-  'no-such-session': row(
+  'no-such-session': row<'as' | 'names'>(
     notFound,
     (f) => `There is no session of ${f.as}.`,
     (f) =>
       `${f.as} has read and written nothing since the cluster started, or since \`token clear\`.${f.names === '' ? '' : ` There are sessions of ${f.names}.`}`,
     (f) => `A session begins with the first command of this user: \`replab get${c(f)} --as ${f.as} x\`.`,
   ),
-  'session-unreadable': row(
+  'session-unreadable': row<'as'>(
     refused,
     (f) => `The session of ${f.as} cannot be read.`,
     (f) => detail(f, 'Its file is damaged.'),
     (f) => `Forget what ${f.as} has seen: \`replab token${c(f)} clear ${f.as}\`.`,
   ),
-  'identity-busy': row(
+  'identity-busy': row<'as' | 'within' | 'withinMs'>(
     refused,
     (f) => `Another command with \`--as ${f.as}\` is still running.`,
     (f) => `A session does one thing at a time; this command waited ${f.within} for its turn.`,
     (f) => `Wait longer: ${suggestTimeout(f)}.`,
   ),
-  'not-seen-yet': row(
+  'not-seen-yet': row<CauseFact | 'key'>(
     refused,
     (f) => `${f.node ?? 'This node'} does not yet have all entries that this session has seen.`,
     (f) => detail(f, 'Its log did not reach that position in time.'),
@@ -42,11 +43,11 @@ export const sessionErrors = {
       return end || `Wait until it has them: \`replab wait${c(f)} caught-up\`.`;
     },
   ),
-  'write-lost': row(
+  'write-lost': row<'perhaps' | 'token' | 'forkedAt'>(
     refused,
     (f) =>
       `The cluster ${f.perhaps ? 'may have lost' : 'lost'} a write that this session had made or read: ${f.token}.`,
     (f) => `The log of ${f.node ?? 'the node'} has other entries after ${f.forkedAt}.`,
     'The session goes on without it. `replab events --name discarded` lists the entries that nodes discarded.',
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

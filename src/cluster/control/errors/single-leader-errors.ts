@@ -1,18 +1,22 @@
-import { because, c, detail, endCause, remedy, row, seeStatus, type ErrorRow } from './error-row.ts';
+import { afterRemedy, because, c, detail, endCause, remedy, row, seeStatus } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { Facts } from '../message.ts';
 import { lookFirst } from './node-errors.ts';
+import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { refused, unknown } = exitCodes;
 
+/** The node that leads, or one that could. */
+export type LeaderFact = 'writer' | 'candidate' | 'alternative';
+type GapFact = 'position' | 'ahead' | 'aheadPosition';
+
 /** The advice for an operation that was sent to one node only. */
-function leaveOutAt({ writer, reads }: Facts): string {
+function leaveOutAt({ writer, reads }: RowFacts<'writer' | 'reads'>): string {
   const leads = typeof writer === 'string' ? `, ${writer}` : '';
   if (reads === true) return `Read without \`--at\`: the read then goes to the leader${leads}.`;
   return `Write without \`--at\`: the write then goes to the leader${leads}.`;
 }
 
-function findLeader(facts: Facts): string {
+function findLeader(facts: RowFacts<LeaderFact | 'remedy'>): string {
   const { candidate, writer } = facts;
   if (typeof writer === 'string' || typeof candidate !== 'string') return endCause(facts, seeStatus(facts));
   if (facts.alternative) return `${endCause(facts, '')} ${facts.alternative}`.trim();
@@ -22,25 +26,25 @@ function findLeader(facts: Facts): string {
 }
 
 /** The advice for a read: the value of a follower, which may be old. */
-function readElsewhere({ reads, candidate }: Facts): string {
+function readElsewhere({ reads, candidate }: RowFacts<'reads' | 'candidate'>): string {
   if (reads !== true || typeof candidate !== 'string') return '';
   return ` Or read the value that ${candidate} has, which may be old: \`--read ${candidate}\`.`;
 }
 
-function refusedKind({ reads }: Facts): string {
+function refusedKind({ reads }: RowFacts<'reads'>): string {
   return reads === true ? 'reads at this read level' : 'writes';
 }
 
 /** Redis refuses in this way, and does not doubt that it leads. */
-function lacksReplicas(facts: Facts): boolean {
+function lacksReplicas(facts: RowFacts): boolean {
   return String(facts.detail).includes('NOREPLICAS');
 }
 
-function inShard({ shard }: Facts): string {
+function inShard({ shard }: RowFacts): string {
   return typeof shard === 'number' ? ` --shard ${shard}` : '';
 }
 
-function entries(missing: Facts[string] | undefined): string {
+function entries(missing: string | number | null | undefined): string {
   // A real engine may count in another unit.
   if (typeof missing === 'string') return missing;
   return missing === 1 ? '1 entry' : `${missing} entries`;
@@ -48,31 +52,40 @@ function entries(missing: Facts[string] | undefined): string {
 
 /** Errors of clusters with a leader: about its role, its log and its followers. */
 export const leaderErrors = {
-  behind: row(
+  behind: row<CauseFact | GapFact>(
     refused,
     (f) => `Node ${f.node} is behind ${f.ahead}.`,
     (f) =>
       `The log of ${f.node} ends at ${f.position}, the log of ${f.ahead} at ${f.aheadPosition}: the entries in between would be lost.`,
     (f) => {
-      const lead = (node: Facts[string] | undefined): string =>
-        `\`replab promote${c(f)} ${node}${inShard(f)}\``;
+      const lead = (node: typeof f.node): string => `\`replab promote${c(f)} ${node}${inShard(f)}\``;
       // The node gets the missing entries only from a leader.
       const wait = `\`replab wait${c(f)} caught-up ${f.node}${inShard(f)}\``;
-      const steps = [remedy(f), lead(f.ahead), wait, lead(f.node)].filter((step) => step !== null);
-      return `Promote ${f.ahead}: ${lead(f.ahead)}. Or let ${f.node} catch up first: ${steps.join(', then ')}. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`;
+      const steps = afterRemedy(f, lead(f.ahead), wait, lead(f.node));
+      return `Promote ${f.ahead}: ${lead(f.ahead)}. Or let ${f.node} catch up first: ${steps}. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`;
     },
   ),
-  'still-joining': row(
+  'still-joining': row<
+    | CauseFact
+    | LeaderFact
+    | GapFact
+    | 'phase'
+    | 'leader'
+    | 'leaderPosition'
+    | 'missing'
+    | 'voters'
+    | 'needed'
+    | 'countsVotes'
+  >(
     refused,
     (f) => `Node ${f.node} cannot lead before it has caught up.`,
     (f) => `It ${f.phase}. ${because(f, '')}`.trim(),
     (f) => {
       if (!f.writer) return findLeader(f);
-      const steps = [remedy(f), `\`replab wait${c(f)} caught-up ${f.node}\``];
-      return `Let it catch up: ${steps.filter((step) => step !== null).join(', then ')}.`;
+      return `Let it catch up: ${afterRemedy(f, `\`replab wait${c(f)} caught-up ${f.node}\``)}.`;
     },
   ),
-  'no-majority': row(
+  'no-majority': row<CauseFact | 'countsVotes' | 'voters' | 'needed'>(
     refused,
     (f) => `Node ${f.node} cannot get the votes of a majority.`,
     (f) => {
@@ -86,17 +99,17 @@ export const leaderErrors = {
     },
     (f) => {
       const force = `\`replab promote${c(f)} ${f.node}${inShard(f)} --force\``;
-      const isForced = String(f.remedy).endsWith(' --force') || f.remedy === undefined;
+      const isForced = !f.remedy || f.remedy.flags['force'] === true;
       return isForced ? `Skip the votes, which may lose writes: ${force}.` : endCause(f, '');
     },
   ),
-  'no-data': row(
+  'no-data': row<'absent'>(
     refused,
     'No node that answers has the data.',
     'These nodes are empty or still joining. As the leader, one of them would make the others discard their writes.',
     (f) => `Bring the other nodes back: \`replab restart${c(f)} ${f.absent}\`.`,
   ),
-  'has-subset': row(
+  'has-subset': row<'publish' | 'writer'>(
     refused,
     (f) => (f.node ? `Node ${f.node} cannot lead.` : 'No follower can lead.'),
     (f) =>
@@ -104,19 +117,19 @@ export const leaderErrors = {
     (f) =>
       `Only ${f.writer} can lead; if it is down, start it: \`replab start${c(f)} ${f.writer}\`. A failover needs a cluster that publishes all tables.`,
   ),
-  'not-skippable': row(
+  'not-skippable': row<CauseFact>(
     refused,
     (f) => `Node ${f.node} cannot go on by leaving out one entry.`,
     (f) => `It ${f.detail}.`,
     (f) => endCause(f, seeStatus(f)),
   ),
-  'no-follower': row(
+  'no-follower': row<CauseFact>(
     refused,
     'No follower can take over.',
     (f) => because(f, 'None of the nodes that answer is a follower that may lead.'),
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-reached': row(
+  'not-reached': row<CauseFact | GapFact | 'missing' | 'leader' | 'leaderPosition'>(
     refused,
     (f) =>
       f.missing === 0
@@ -131,7 +144,7 @@ export const leaderErrors = {
       return `${endCause(f, `End all faults: \`replab heal${c(f)}\`.`)} Or ${f.missing === 0 ? 'do not wait for the leader' : 'lose those entries'}: ${force}.`;
     },
   ),
-  'leader-lost': row(
+  'leader-lost': row<GapFact | 'leader' | 'missing' | 'leaderPosition'>(
     refused,
     (f) => `${f.leader} stopped answering before ${f.node} had all of its log.`,
     (f) =>
@@ -139,20 +152,20 @@ export const leaderErrors = {
     (f) =>
       `Bring ${f.leader} back: \`replab restart${c(f)} ${f.leader}\`. Or lose those entries: \`replab promote${c(f)} ${f.node}${inShard(f)} --force\`.`,
   ),
-  'not-taken-over': row(
+  'not-taken-over': row<CauseFact | 'leader'>(
     refused,
     (f) => `Node ${f.node} did not become the leader.`,
     (f) =>
       `${because(f, detail(f, 'It stopped answering during the handover.'))} ${f.leader ? `${f.leader} is the leader, and nothing is lost.` : 'There is no leader now.'}`,
     (f) => endCause(f, seeStatus(f)),
   ),
-  'not-leader': row(
+  'not-leader': row<'writer' | 'reads' | 'leader'>(
     refused,
     (f) => `${f.node ?? 'This node'} does not accept ${refusedKind(f)}.`,
     (f) => `It is a follower${f.writer ? `; the leader is ${f.writer}` : ''}.`,
     leaveOutAt,
   ),
-  'leader-unknown': row(
+  'leader-unknown': row<CauseFact | RequestFact | LeaderFact>(
     refused,
     (f) => `${f.node} does not accept ${refusedKind(f)}, and knows no leader.`,
     (f) =>
@@ -164,7 +177,7 @@ export const leaderErrors = {
       return `${leaveOutAt(f)}${f.remedy ? ` ${endCause(f, '')}` : ''}`;
     },
   ),
-  'no-leader': row(
+  'no-leader': row<CauseFact | RequestFact | LeaderFact>(
     refused,
     (f) => {
       if (typeof f.writer === 'string' && f.because) return `Clients cannot reach the leader, ${f.writer}.`;
@@ -173,19 +186,19 @@ export const leaderErrors = {
     (f) => because(f, 'None of the nodes that answer is a leader, and no node takes over by itself.'),
     (f) => `${findLeader(f)}${readElsewhere(f)}`,
   ),
-  fenced: row(
+  fenced: row<'writer' | 'reads'>(
     refused,
     (f) => `${f.node ?? 'This node'} no longer accepts ${refusedKind(f)}.`,
     'It stepped down, because it learned of a newer leader or because no majority answered it.',
     leaveOutAt,
   ),
-  'stale-leader': row(
+  'stale-leader': row<'writer' | 'reads'>(
     refused,
     (f) => `${f.node ?? 'This node'} leads an old epoch.`,
     'This session has seen a newer epoch, which another node leads.',
     leaveOutAt,
   ),
-  'no-quorum': row(
+  'no-quorum': row<CauseFact | 'writer' | 'reads'>(
     refused,
     (f) =>
       `${f.node ?? 'The leader'} ${lacksReplicas(f) ? 'refuses writes' : 'cannot confirm that it still leads'}.`,
@@ -195,30 +208,27 @@ export const leaderErrors = {
         : `Too few followers answer it${f.because ? `: ${f.because}` : ''}. ${f.writer ? `${f.writer} has` : 'Another node may have'} replaced it.`,
     (f) => (f.writer ? leaveOutAt(f) : endCause(f, seeStatus(f))),
   ),
-  copying: row(
+  copying: row<CauseFact | 'database'>(
     refused,
     (f) => `${f.node ?? 'This node'} ${f.database ? 'cannot be read yet' : 'has no data yet'}.`,
     (f) =>
       `${f.database ? 'It has no position in the log, because it is new or has lost it in a restart. It needs' : 'Its disk is new, and it serves no reads until it has'} a complete copy from the leader${f.because ? `; ${f.because}` : ''}.`,
-    (f) => {
-      const steps = [remedy(f), `\`replab wait${c(f)} caught-up\``].filter((step) => step !== null);
-      return `Let it finish the copy: ${steps.join(', then ')}.`;
-    },
+    (f) => `Let it finish the copy: ${afterRemedy(f, `\`replab wait${c(f)} caught-up\``)}.`,
   ),
-  rewinding: row(
+  rewinding: row<CauseFact | 'keptChanging'>(
     refused,
     (f) => `${f.node ?? 'This node'} cannot be read yet.`,
     (f) =>
       `It may have entries that the leader lacks, and must discard them before it serves reads${f.because ? `; ${f.because}` : ''}.`,
     (f) => `Read from the leader, without \`--read\`.${f.remedy ? ` ${endCause(f, '')}` : ''}`,
   ),
-  'stepped-down': row(
+  'stepped-down': row<CauseFact | 'sql' | 'key' | 'context'>(
     unknown,
     'The leader stepped down before the write was acknowledged.',
     'It learned of a newer leader, or no majority answered it. The next leader may or may not have the write.',
     lookFirst,
   ),
-  'not-sent': row(
+  'not-sent': row<CauseFact | RequestFact | 'within'>(
     refused,
     (f) =>
       f.program && f.node
@@ -237,7 +247,7 @@ export const leaderErrors = {
       ),
     (f) => endCause(f, 'Give it more time: `--timeout 30s`.'),
   ),
-} as const satisfies Record<string, ErrorRow>;
+};
 
 /** Errors that say that no node leads, or that no leader was reached. */
 export const errorsWithoutWriter = [
@@ -247,9 +257,9 @@ export const errorsWithoutWriter = [
 ] as const satisfies readonly (keyof typeof leaderErrors)[];
 
 /** Errors of `promote` that `--force` overrides, at the cost of lost writes. */
-export const forcibleErrors: readonly string[] = [
+export const forcibleErrors = [
   'no-majority',
   'behind',
   'not-reached',
   'leader-lost',
-] satisfies readonly (keyof typeof leaderErrors)[];
+] as const satisfies readonly (keyof typeof leaderErrors)[];

@@ -1,4 +1,4 @@
-import { detail, row, type ErrorRow } from './error-row.ts';
+import { detail, row } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 
 const { usage, notFound, notInstalled, refused, unknown } = exitCodes;
@@ -9,25 +9,25 @@ function withRule(file: unknown): string {
 
 /** Errors of `sink`, which writes to a store outside the cluster. */
 export const sinkErrors = {
-  'sink-failed': row(
+  'sink-failed': row<'target'>(
     unknown,
     (f) => `The store ${f.target} cannot be used.`,
     (f) => detail(f, 'It did not answer.'),
     'Check the address, and that the store works. Then repeat the command: the store knows which changes it has.',
   ),
-  'sink-not-opened': row(
+  'sink-not-opened': row<'target'>(
     refused,
     (f) => `The store ${f.target} cannot be opened, so nothing was written to it.`,
     (f) => detail(f, 'It did not answer.'),
     'Check the address and the login, and that the store works. A password goes into the URL, PGPASSWORD or REDISCLI_AUTH. Then repeat the command.',
   ),
-  'no-such-store': row(
+  'no-such-store': row<'target'>(
     notFound,
     (f) => `There is no store ${f.target}.`,
     'Nothing was copied to a store with this name.',
     'Check the name. Without `show` or `edit`, the command creates the store and fills it.',
   ),
-  'sink-other-rule': row(
+  'sink-other-rule': row<'kept' | 'given'>(
     refused,
     (f) => `The store was filled ${withRule(f.kept)}, and cannot go on ${withRule(f.given)}.`,
     'Old and new documents would not fit together, and the store could get data that a rule leaves out.',
@@ -45,32 +45,32 @@ export const sinkErrors = {
     'Its position means nothing in this log.',
     'Name another store, or empty this one.',
   ),
-  'sink-newer': row(
+  'sink-newer': row<'found' | 'known'>(
     refused,
     'The store was written by a newer replab.',
     (f) =>
       `Its progress has the format ${f.found}, and this replab reads only ${f.known}. It has not changed the store.`,
     'Use the newer replab, or name a new store.',
   ),
-  'sink-misfit': row(
+  'sink-misfit': row<'fix'>(
     refused,
     'The contents of the store cannot be used.',
     (f) => detail(f, 'Another program has damaged them, or two leaders have changed the same table.'),
     'Repair the store, or name a new one.',
   ),
-  'no-such-document': row(
+  'no-such-document': row<'document'>(
     notFound,
     (f) => `There is no document ${f.document}.`,
     'No row was copied to it, or it was deleted.',
     'The action `show` without a name lists all documents.',
   ),
-  'bad-rule': row(
+  'bad-rule': row<'file'>(
     usage,
     (f) => `The rule ${f.file} does not work.`,
     (f) => detail(f, 'It cannot be loaded, or one of its functions failed.'),
     'Correct the file, and repeat the command: it goes on where it stopped. `replab help sink` explains rules.',
   ),
-  'not-installed': row(
+  'not-installed': row<'database' | 'program' | 'onlyIn' | 'debian' | 'brew'>(
     notInstalled,
     (f) => `${f.database ?? `The program ${f.program}`} ${f.onlyIn ? 'was not found' : 'is not installed'}.`,
     (f) =>
@@ -80,4 +80,4 @@ export const sinkErrors = {
     (f) =>
       `${f.onlyIn ? 'Add the folder of its programs to REPLAB_ENGINE_PATH, or unset the variable. If the machine lacks it, install' : 'Install'} it: \`apt-get install ${f.debian}\` on Debian and Ubuntu, \`brew install ${f.brew}\` on macOS.`,
   ),
-} as const satisfies Record<string, ErrorRow>;
+};

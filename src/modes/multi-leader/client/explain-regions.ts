@@ -2,17 +2,19 @@ import { clientPlace } from '../../../model/place.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findHome } from '../../../replication/multi-leader/homes.ts';
 import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { Facts } from '../../../cluster/control/message.ts';
 import { troubleOf } from '../../../cluster/client/trouble.ts';
 import { readRegionSettings, withRegions } from './view.ts';
+import { advise } from '../../../cluster/control/advice.ts';
+import type { ErrorFacts, CauseFact } from '../../../cluster/control/errors/facts.ts';
 
 /** The cause of an error that comes from a region without a leader. Null: the error has another cause. */
 export function explainRegions(
   snapshot: Snapshot,
-  { code, facts: { key, node } }: ReplabError,
-): Facts | null {
+  { code, facts }: ReplabError,
+): ErrorFacts<CauseFact | 'writer'> | null {
+  const { node } = facts;
   const { regions, cluster, nodes } = withRegions(snapshot);
-  const home = code === 'not-home' ? findHome(readRegionSettings(snapshot), String(key)) : null;
+  const home = code === 'not-home' ? findHome(readRegionSettings(snapshot), String(facts.key)) : null;
   const region = regions.find((one) =>
     home === null ? code === 'leader-unknown' && one.nodes.includes(String(node)) : one.name === home,
   );
@@ -22,5 +24,5 @@ export function explainRegions(
     return { writer: leader, ...troubleOf(leader, snapshot, home === null ? String(node) : clientPlace) };
   const candidate = nodes.find(({ id, role }) => region.nodes.includes(id) && role !== null)?.id;
   if (candidate === undefined) return { ...troubleOf(region.nodes[0]!, snapshot, clientPlace) };
-  return { because: `The region ${name} has no leader`, remedy: `replab promote -c ${cluster} ${candidate}` };
+  return { because: `The region ${name} has no leader`, remedy: advise('promote', cluster, [candidate]) };
 }

@@ -9,13 +9,14 @@ import { comparePositions, parsePosition } from '../../../replication/position.t
 import type { Answered } from '../../../cluster/client/key-value.ts';
 import { withLeaders } from './snapshot.ts';
 import { chooseLog } from './choose-log.ts';
+import type { ErrorFacts, RequestFact } from '../../../cluster/control/errors/facts.ts';
 
 export const singleLeaderClient: ClientRules = {
   hasCommonLog: true,
   writer: {
     noun: 'leader',
     find: findWriter,
-    missing: (facts) => new ReplabError('no-leader', facts),
+    missing: (facts: ErrorFacts<RequestFact>) => new ReplabError('no-leader', facts),
     refusals: ['no-leader', 'fenced', 'stale-leader'],
     succession: {
       errors: errorsDuringElection,

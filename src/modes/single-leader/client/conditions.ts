@@ -16,6 +16,7 @@ import {
   type Unmet,
 } from '../../../cluster/client/condition.ts';
 import { withLeaders } from './snapshot.ts';
+import { advise } from '../../../cluster/control/advice.ts';
 
 /** The conditions that `wait` knows only for clusters with a leader. */
 export const leaderConditions = {
@@ -36,14 +37,12 @@ export const leaderConditions = {
         ),
       ),
     remedy: ({ cluster, node, shard }) =>
-      node === null
-        ? null
-        : `replab promote -c ${cluster} ${node}${shard === null ? '' : ` --shard ${shard}`}`,
+      node === null ? null : advise('promote', cluster, [node], { shard: shard ?? false }),
   },
   'no-leader': {
     summary: 'none of the nodes that answer is a leader',
     create: () => noLeader,
-    remedy: ({ cluster }) => `replab kill -c ${cluster} @leader`,
+    remedy: ({ cluster }) => advise('kill', cluster, ['@leader']),
   },
   transactions: {
     summary: 'every transaction of `sql --hold` has committed or failed',

@@ -69,7 +69,7 @@ export async function diffLogs(snapshot: Snapshot, { shard }: DiffContext): Prom
 
 function reasonOf(error: ReplabError): string {
   const { code, facts } = error;
-  if (facts['keptChanging'] === true) return 'its keys change faster than replab reads them';
+  if (code === 'rewinding' && facts.keptChanging) return 'its keys change faster than replab reads them';
   if (code === 'rewinding') return 'it has yet to compare its log with the leader';
   if (code === 'log-trimmed') return 'it trims its log faster than replab reads its keys';
   if (code === 'copying') return 'it has no data until it has copied them from the leader';

@@ -2,10 +2,11 @@ import { connectivityOf } from '../../../faults/connectivity.ts';
 import { someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findElectionFinding } from '../../../replication/single-leader/observer/leadership-findings.ts';
-import type { Facts } from '../../../cluster/control/message.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
 import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../../../cluster/client/trouble.ts';
 import { withLeaders } from './snapshot.ts';
+import { advise, formatAdvice, type Advice } from '../../../cluster/control/advice.ts';
+import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
 /** Why automatic failover has not given a shard a leader yet; null if it is the user's turn to promote a node. */
 export function findElectionTrouble(snapshot: Snapshot): Trouble | null {
@@ -44,13 +45,13 @@ export function findVoterTrouble(
   if (down.length > 1)
     return {
       because: `${someOf(down)} are down`,
-      remedy: `replab start -c ${snapshot.cluster} ${down.join()}`,
+      remedy: advise('start', snapshot.cluster, [down]),
     };
   const [trouble] = others.flatMap(({ id }) => troubleOf(id, snapshot, node ?? id) ?? []);
   if (trouble !== undefined || node === null) return trouble ?? null;
   return {
     because: 'A new disk votes once it has caught up',
-    remedy: `replab wait -c ${snapshot.cluster} caught-up`,
+    remedy: advise('wait', snapshot.cluster, ['caught-up']),
   };
 }
 
@@ -66,13 +67,17 @@ export function findMissingMajority(snapshot: Snapshot, node: string): Trouble |
 }
 
 /** The advice for users who may expect a follower to take over. `flags` name the shard. */
-export function offerFailover(snapshot: Snapshot, candidate: string, flags: readonly string[]): Facts {
+export function offerFailover(
+  snapshot: Snapshot,
+  candidate: string,
+  flags: Advice['flags'],
+): ErrorFacts<'alternative'> {
   const { cluster, options, nodes } = withLeaders(snapshot, 'failover');
   const mayLead = nodes.some(
     ({ id, member, keptOut }) => id === candidate && member === 'full' && keptOut !== true,
   );
   if (options['failover'] !== 'manual' || !mayLead) return {};
-  const line = ['replab failover -c', cluster, ...flags].join(' ');
+  const line = formatAdvice(advise('failover', cluster, [], flags));
   return {
     alternative: `Failover is manual, so no follower takes over until you run \`${line}\`, which loses writes that only the old leader has.`,
   };

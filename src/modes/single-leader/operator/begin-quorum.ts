@@ -1,4 +1,3 @@
-import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
 import type { AnsweredNode } from '../../../replication/single-leader/operator/promotion.ts';
@@ -7,6 +6,7 @@ import type { OperatorDependencies } from '../../../cluster/supervisor/operator.
 import { beginPauses } from '../../../cluster/control/growing-pause.ts';
 import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
+import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 
 type ShardLeader = AnsweredNode & { readonly shard: number };
 
@@ -53,7 +53,7 @@ export async function awaitQuorumEverywhere(
     throw new ReplabError('timeout', {
       cluster: spec.name,
       what,
-      within: formatDuration(confirmMs),
+      ...describeLimit(confirmMs),
       awaited,
       // The limit is fixed, so a longer --timeout would not help.
       alternative: `The change is complete after \`replab wait -c ${spec.name} caught-up\`.`,

@@ -1,5 +1,5 @@
 import { errorOfOutcome, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { Facts, Methods } from '../../../cluster/control/message.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
 import { formatPosition, parseEpoch } from '../../../replication/position.ts';
 import { newestLeader } from '../../../replication/single-leader/operator/promotion.ts';
 import type { OperatorCommand } from '../../../replication/protocol.ts';
@@ -136,7 +136,7 @@ async function operate(
   command: OperatorCommand,
 ): Promise<Outcome & { readonly type: 'ok' }> {
   const outcome = (await node.process?.operate(command, shard, operateMs)) ?? null;
-  const facts: Facts = { cluster: spec.name, node: node.id };
+  const facts = { cluster: spec.name, node: node.id };
   if (outcome === null) throw new ReplabError('no-answer', { ...facts, within: `${operateMs / 1000}s` });
   if (outcome.type === 'ok') return outcome;
   throw errorOfOutcome(outcome, facts)!;

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { errorOfOutcome, ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { Facts, Methods } from '../../../cluster/control/message.ts';
+import { errorOfOutcome, ReplabError, hasErrorCode } from '../../../cluster/control/errors/errors.ts';
+import type { Methods } from '../../../cluster/control/message.ts';
 import type { MethodCall } from '../../../cluster/control/server.ts';
 import { forcibleErrors } from '../../../cluster/control/errors/single-leader-errors.ts';
 import { describeJoin, viewJoin } from '../../../replication/single-leader/observer/join-view.ts';
@@ -30,6 +30,7 @@ import type { OperatorDependencies, SettingTexts } from '../../../cluster/superv
 import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { findRunning, shardField } from './running-node.ts';
+import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
 export interface PromoteOptions {
   readonly settings?: SettingTexts;
@@ -170,7 +171,7 @@ async function carryOut(
 
 /** A node that still joins may have no data at all, so its error must not offer `--force`. */
 async function blameJoin(look: Look, error: ReplabError): Promise<ReplabError> {
-  if (!forcibleErrors.includes(error.code)) return error;
+  if (!hasErrorCode(error, ...forcibleErrors)) return error;
   const answered = await look();
   const own = answered.find(({ id }) => id === error.facts['node']);
   if (own === undefined) return error;
@@ -179,12 +180,12 @@ async function blameJoin(look: Look, error: ReplabError): Promise<ReplabError> {
   // If no other node has as much, force may be the only way to a leader.
   const isLastResort = best === own && error.code === 'no-majority';
   if (isLastResort || (join.copy === null && join.member !== 'joining')) return error;
-  return new ReplabError('still-joining', { ...error.facts, phase: describeJoin(join, null) });
+  return new ReplabError('still-joining', { ...error.given, phase: describeJoin(join, null) });
 }
 
 type Failed = Exclude<Promoted, { readonly type: 'promoted' | 'led-already' }>;
 
-function errorOf(failed: Failed, facts: Facts): ReplabError {
+function errorOf(failed: Failed, facts: ErrorFacts): ReplabError {
   switch (failed.type) {
     case 'silent':
       return new ReplabError('node-silent', facts);

@@ -25,7 +25,7 @@ describe('the error table', () => {
     ['1m', '2m'],
     ['1m 38s', '196s'],
   ] as const)('after a timeout of %s, the advice is %s', ([within, longer]) => {
-    expect(describeError(new ReplabError('timeout', { within })).fix).toContain(`--timeout ${longer}`);
+    expect(describeError(errorFromWire('timeout', { within })).fix).toContain(`--timeout ${longer}`);
   });
 
   test.for(rows)(

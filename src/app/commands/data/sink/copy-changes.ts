@@ -107,6 +107,6 @@ async function* withOwnAdvice<T>(log: AsyncIterable<T>): AsyncGenerator<T> {
     if (!(error instanceof ReplabError) || error.code !== 'position-discarded') throw error;
     const fix =
       'Repeat the command to go on with the new log. The discarded changes stay in the store; a new store does not get them.';
-    throw new ReplabError(error.code, { ...error.facts, fix });
+    throw new ReplabError(error.code, { ...error.given, fix });
   }
 }
