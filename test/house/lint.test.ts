@@ -88,6 +88,34 @@ describe('types of pure folders', () => {
   });
 });
 
+describe('facts of errors', () => {
+  // `FACT` is a fact of the error, a misspelt one, or one of another error.
+  const uses = {
+    literal: `new ReplabError('no-answer', { FACT: 'x' })`,
+    variable: `new ReplabError('no-answer', facts)`,
+    spread: `new ReplabError('no-answer', { node: 'n1', ...(Date.now() > 0 ? facts : {}) })`,
+    helper: `errorOfOutcome({ type: 'refused', code: 'overflow' }, facts)`,
+    row: `row<'key'>(8, (f) => String(f.FACT), '', '')`,
+    reader: `(error: ReplabError) => error.code === 'no-answer' && error.facts['FACT']`,
+  };
+  const source = join(root, 'src/cluster/control/errors');
+  const files = Object.entries(uses).flatMap(([name, use]) =>
+    ['key', 'kye', 'selector'].map((fact) => ({
+      path: `src/${name}/${fact}.ts`,
+      code: `import { row } from '${source}/error-row.ts';
+        import { errorOfOutcome, ReplabError } from '${source}/errors.ts';
+        const facts = { cluster: 'c1', FACT: 'x' };
+        export const used = [row, errorOfOutcome, ReplabError, facts, ${use}];`.replaceAll('FACT', fact),
+    })),
+  );
+  const faulty = typeErrors(plantHouse(files), 'tsconfig.json');
+
+  test.for(Object.keys(uses))('a %s compiles only with a fact of its error', (name) => {
+    const refused = faulty.filter((path) => path.startsWith(`src/${name}/`));
+    expect(refused).toEqual([`src/${name}/kye.ts`, `src/${name}/selector.ts`]);
+  });
+});
+
 /** A tree with this repository's settings, and nothing but what is planted in it. */
 function plantHouse(files: readonly { readonly path: string; readonly code: string }[]): string {
   const dir = tempDir();

@@ -6,6 +6,7 @@ import { randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { PortShortage } from '../control/errors/errors.ts';
 
 export interface PortRange {
   readonly first: number;
@@ -30,7 +31,7 @@ export async function reservePorts(
     if (await reserve(port, signal)) ports.push(port);
   }
   if (ports.length === count) return ports;
-  throw new Error(`too few of the ports ${range.first} to ${range.first + range.count - 1} are free`);
+  throw new PortShortage(`too few of the ports ${range.first} to ${range.first + range.count - 1} are free`);
 }
 
 /** The UDP port with the same number is the lock: it does not hinder the server, and it ends with its process. */

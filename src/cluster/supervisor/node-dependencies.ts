@@ -1,5 +1,5 @@
 import { codeOfStoreError } from '../servers/disk-failure.ts';
-import { ReplabError, saysNoFreePort } from '../control/errors/errors.ts';
+import { ReplabError, isPortShortage } from '../control/errors/errors.ts';
 import { BootError, type NodeRunner, type LostUnsynced } from '../servers/node-runner.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
@@ -55,7 +55,7 @@ export interface DiskActed {
 export function whyNotBooted(error: unknown, facts: ErrorFacts<'starting'>): ReplabError {
   if (error instanceof ReplabError) return error;
   const store = error instanceof BootError ? error.store : null;
-  const failure = saysNoFreePort(String(error)) ? 'no-free-port' : 'node-failed';
+  const failure = isPortShortage(error) ? 'no-free-port' : 'node-failed';
   const code = store === null ? failure : codeOfStoreError(store);
   const detail = messageOf(error);
   return new ReplabError(code, { ...facts, detail }, { cause: error });

@@ -17,6 +17,7 @@ test('a port that no server has bound yet is given again only after its release'
   const [port] = await reservePorts(1, held.signal, { first: 25_000, count: 500 });
   const again = () => reservePorts(1, holder().signal, { first: port!, count: 1 });
   await expect(again()).rejects.toThrow(`too few of the ports ${port} to ${port} are free`);
+  expect(await again().catch(toReplabError)).toMatchObject({ code: 'no-free-port' });
   held.abort();
   expect(await again()).toEqual([port]);
 });

@@ -139,14 +139,17 @@ export function toReplabError(error: unknown): ReplabError {
   const message = messageOf(error);
   if (error instanceof Error && 'syscall' in error && error.syscall === 'uv_cwd')
     return new ReplabError('usage', { message: 'The current folder no longer exists.' }, { cause: error });
-  if (saysNoFreePort(message)) return new ReplabError('no-free-port', {}, { cause: error });
+  if (isPortShortage(error)) return new ReplabError('no-free-port', {}, { cause: error });
   const kind = error instanceof InvariantError ? 'broken invariant: ' : '';
   return new ReplabError('internal', { message: `${kind}${message}` }, { cause: error });
 }
 
-/** Only the message of such an error leaves the proxy or a node. It names no port if any port would have done. */
-export function saysNoFreePort(message: string): boolean {
-  return /listen EADDR(?:INUSE|NOTAVAIL): [a-z ]+ 127\.0\.0\.1(?!:)|too few of the ports/.test(message);
+export class PortShortage extends Error {}
+
+export function isPortShortage(error: unknown): boolean {
+  // Only the message of Node's error leaves the proxy or a node. It names no port if any port would have done.
+  const ofListen = /listen EADDR(?:INUSE|NOTAVAIL): [a-z ]+ 127\.0\.0\.1(?!:)/;
+  return error instanceof PortShortage || ofListen.test(messageOf(error));
 }
 
 /** The error for a file or folder in the state directory that cannot be written. */

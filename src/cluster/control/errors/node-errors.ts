@@ -4,7 +4,7 @@ import {
   detail,
   endCause,
   riskOfLoss,
-  remedy,
+  afterRemedy,
   row,
   seeEvents,
   seeStatus,
@@ -12,21 +12,19 @@ import {
   wordOf,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import { advise } from '../advice.ts';
+import { advise, formatAdvice } from '../advice.ts';
 import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { notFound, refused, unknown } = exitCodes;
 
 /** Advice after an unknown outcome: end the cause first, because a read would fail for the same reason as the write. */
 export function lookFirst(facts: RowFacts<'remedy' | 'sql' | 'key'>): string {
-  const end = remedy(facts);
-  const first = end === null ? '' : `${end}, then `;
+  const look = (command: string, ...words: string[]): string =>
+    afterRemedy(facts, `\`${formatAdvice(advise(command, facts.cluster ?? null, words))}\``);
   if (facts.sql === true)
-    return `A second transaction could change the rows again. Before you repeat it, read them with a SELECT or look for its entry: ${first}\`replab log${c(facts)}\`.`;
-  if (typeof facts.key !== 'string')
-    return `Check before you repeat it: ${first}\`replab status${c(facts)}\`.`;
-  const read = `\`replab get${c(facts)} ${wordOf(facts.key)}\``;
-  return `Read the key before you repeat the write: ${first}${read}.`;
+    return `A second transaction could change the rows again. Before you repeat it, read them with a SELECT or look for its entry: ${look('log')}.`;
+  if (typeof facts.key !== 'string') return `Check before you repeat it: ${look('status')}.`;
+  return `Read the key before you repeat the write: ${look('get', wordOf(facts.key))}.`;
 }
 
 function sayServerError({ serverError }: RowFacts<'serverError'>): string | null {

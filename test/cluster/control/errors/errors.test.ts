@@ -12,6 +12,8 @@ import {
 import { exitCodes } from '../../../../src/cluster/control/errors/exit-codes.ts';
 import { InvariantError } from '../../../../src/lib/assert.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
+import { advise } from '../../../../src/cluster/control/advice.ts';
+import { describeLimit } from '../../../../src/cluster/control/errors/facts.ts';
 
 const rows = Object.entries(errorTable);
 
@@ -82,6 +84,18 @@ describe('the error table', () => {
 });
 
 describe('errors from elsewhere', () => {
+  test.for([
+    [new ReplabError('timeout', describeLimit(90_500)), { within: '1m 31s' }],
+    [new ReplabError('bad-fault', { text: 'link n1 x', fault: ['link', 'n1', 'x'] }), { text: 'link n1 x' }],
+    [
+      new ReplabError('stopped', { remedy: advise('kill', 'c1', ['n2'], { wipe: true }) }),
+      { remedy: 'replab kill -c c1 n2 --wipe' },
+    ],
+  ] as const)('%s publishes only released facts, which give the same texts', ([error, facts]) => {
+    expect(error.facts).toEqual(facts);
+    expect(describeError(errorFromWire(error.code, facts))).toEqual(describeError(error));
+  });
+
   test('a turn that failed is refused before the commit, unknown from the commit on', () => {
     const before = errorOfOutcome({ type: 'refused', code: 'turn-failed', detail: 'disk full' });
     const during = errorOfOutcome({ type: 'unknown', code: 'turn-failed' });
