@@ -7,7 +7,7 @@ import { encodeLine } from '../../cluster/control/framing.ts';
 import type { Chance } from '../../lib/chance.ts';
 import { fold } from '../../lib/fold.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import { formatAdviceFor } from '../../cluster/control/advice.ts';
+import { formatAdvice } from '../../cluster/control/advice.ts';
 
 /** Results go to standard output, everything else to standard error. */
 export interface Output {
@@ -45,12 +45,7 @@ export function printDocument(result: DocumentResult, output: Output): void {
   if (note !== '') output.err(`${output.style.dim(note)}\n`);
   if (output.suggests !== false && result.next !== undefined && result.next.length > 0) {
     const called = output.calledAs?.();
-    const lines = new Set(
-      result.next.map(
-        (advice) =>
-          `  ${typeof advice === 'string' ? adaptCommands(`\`${advice}\``, output).slice(1, -1) : formatAdviceFor(advice, called)}`,
-      ),
-    );
+    const lines = new Set(result.next.map((advice) => `  ${formatAdvice(advice, called)}`));
     output.err(output.style.dim(`next:\n${[...lines].join('\n')}\n`));
   }
 }

@@ -174,7 +174,7 @@ export interface DocumentResult {
   /** Facts that scripts do not want in the text. They are printed on standard error. */
   note?(style: Style): string;
   /** Commands that are useful after this one. One that occurs twice is printed once. */
-  readonly next?: readonly (string | Advice)[];
+  readonly next?: readonly Advice[];
 }
 
 /** Items that are printed as they arrive: as lines for people, or as one JSON document per line. */

@@ -26,7 +26,7 @@ import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
-import { decodeAdvice, formatAdviceFor } from '../../cluster/control/advice.ts';
+import { decodeAdvice, formatAdvice } from '../../cluster/control/advice.ts';
 
 export interface ScreenFrame {
   readonly lines: readonly Line[];
@@ -179,9 +179,10 @@ function adviceOf({ snapshot, health, state, called }: Scene): Line {
   if (snapshot.phase !== 'ready' || next === null) return [];
   const advice = decodeAdvice(next, null);
   // The key `m` cannot give an option such as `--shard`.
-  const [node] = advice.command === 'promote' && Object.keys(advice.flags).length === 0 ? advice.words : [];
+  const [node] =
+    advice.command === 'promote' && Object.keys(advice.flags).length === 0 ? advice.words.flat() : [];
   const key = node === undefined ? '' : node === state.selected ? ' (m)' : ` (m on ${node})`;
-  return [['caution', ` next: ${formatAdviceFor(advice, called)}${key}`]];
+  return [['caution', ` next: ${formatAdvice(advice, called)}${key}`]];
 }
 
 /**

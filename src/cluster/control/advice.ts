@@ -19,15 +19,8 @@ export function advise(
   return { command, cluster, words, flags };
 }
 
-export function formatAdvice(advice: Advice): string {
-  return formatAdviceFor(advice);
-}
-
 /** `called`: how this user starts replab; empty where the user types commands without it. */
-export function formatAdviceFor(
-  { command, cluster, words, flags }: Advice,
-  called: string = 'replab',
-): string {
+export function formatAdvice({ command, cluster, words, flags }: Advice, called: string = 'replab'): string {
   const options = Object.entries(flags)
     .filter(([, value]) => value !== false)
     .map(([name, value]) => (value === true ? `--${name}` : `--${name} ${value}`));
@@ -44,7 +37,9 @@ export function formatAdviceFor(
 export function decodeAdvice(next: string, cluster: string | null): Advice {
   const [head = '', ...options] = next.split(' --');
   const [command = '', ...words] = head.split(' ');
-  const flags = options.map((option) => option.split(' ')).map(([name, value]) => [name, value ?? true]);
+  const flags = options
+    .map((option) => option.split(' '))
+    .map(([name, value]) => [name!, value ?? true] as const);
   return advise(
     command,
     cluster,

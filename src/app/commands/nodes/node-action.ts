@@ -42,11 +42,7 @@ interface ActionCommand {
   readonly randomOf?: readonly NodeState[];
   /** The cluster may refuse writes after the action. The result then suggests commands that solve this. */
   readonly mayStopWrites?: true;
-  next?(
-    cluster: ClusterConnection,
-    nodes: readonly NodeId[],
-    remedies: readonly (string | Advice)[],
-  ): readonly (string | Advice)[];
+  next?(cluster: ClusterConnection, nodes: readonly NodeId[], remedies: readonly Advice[]): readonly Advice[];
 }
 
 const selectorsNote = `You can name nodes by:\n${selectorForms.map(([form, means]) => `  ${form.padEnd(18)}${means}`).join('\n')}`;
@@ -107,10 +103,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
 }
 
 /** The commands that solve the problems that the action may have left. */
-async function findRemedies(
-  spec: ActionCommand,
-  cluster: ClusterConnection,
-): Promise<readonly (string | Advice)[]> {
+async function findRemedies(spec: ActionCommand, cluster: ClusterConnection): Promise<readonly Advice[]> {
   if (spec.mayStopWrites === true)
     return listRemedies(await cluster.freshSnapshot(), (one) => one.level === 'bad' || needsSetting(one));
   return spec.returns === true ? listRemedies(await cluster.recentSnapshot(), needsSetting) : [];

@@ -204,9 +204,6 @@ function showHalts(
             ]),
       ].join('\n\n'),
     note: () => blind,
-    next: [
-      ...halts.slice(0, 1).map(({ node }) => `replab skip -c ${cluster} ${node}`),
-      `replab diff -c ${cluster}`,
-    ],
+    next: [...halts.slice(0, 1).map(({ node }) => advise('skip', cluster, [node])), advise('diff', cluster)],
   };
 }
