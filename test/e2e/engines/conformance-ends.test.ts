@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { chmodSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
@@ -62,11 +62,16 @@ async function expectCleanDeath({ name }: Engine): Promise<void> {
 
 async function expectCleanInterrupt(engine: Engine): Promise<void> {
   const stateHome = tempDir();
-  const server = realpathSync((await engine.database?.find(process.env))?.server ?? process.execPath);
+  const server = (await engine.database?.find(process.env))?.server ?? process.execPath;
   // With `--foreground`, the signal also ends a cluster that gets ready before it.
   const up = shell(stateHome).start(['up', '--engine', engine.name, '--nodes', '2', '--foreground']);
-  const readProgram = (): string => readlinkSync(`/proc/${findRecord(stateHome).nodes[0]!.process!.pid}/exe`);
-  await until('the first server', () => readProgram() === server, {
+  const runsServer = (): boolean => {
+    const proc = `/proc/${findRecord(stateHome).nodes[0]!.process!.pid}`;
+    // A server that is a script shows as the first argument of its interpreter.
+    const [, script] = readFileSync(`${proc}/cmdline`, 'utf8').split('\0');
+    return readlinkSync(`${proc}/exe`) === realpathSync(server) || script === server;
+  };
+  await until('the first server', runsServer, {
     deadlineMs: 60_000,
     show: () => up.seen,
   });
