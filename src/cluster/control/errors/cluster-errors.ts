@@ -25,7 +25,7 @@ export const clusterErrors = {
   // The command line.
   usage: row<'message' | 'usage' | 'command'>(
     usage,
-    (f) => `${f.message ?? 'The command line cannot be run.'}`,
+    (f) => f.message ?? 'The command line cannot be run.',
     (f) => `The usage is \`replab ${f.usage ?? 'COMMAND [arguments] [options]'}\`.`,
     (f) => (f.command ? `See \`replab ${f.command} --help\`.` : 'See `replab --help`.'),
   ),
@@ -42,7 +42,8 @@ export const clusterErrors = {
     (f) =>
       f.isTaken === true
         ? 'Choose another name with `-c NAME`.'
-        : `${f.advice ?? 'Check the URL, and that the server accepts this login from this machine. `replab help attaching` lists the rights that the user needs.'}`,
+        : (f.advice ??
+          'Check the URL, and that the server accepts this login from this machine. `replab help attaching` lists the rights that the user needs.'),
   ),
   'bad-setting': row<SettingFact>(
     usage,

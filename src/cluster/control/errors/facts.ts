@@ -11,6 +11,8 @@ type ClusterFlag = 'starting' | 'ending' | 'exists' | 'keepsData' | 'needsAnyNod
 type FactTypes = Record<Count | Limit, number> &
   Record<RequestFlag | ClusterFlag | `is${Capitalize<string>}`, boolean> &
   Record<'nodes' | 'needed' | 'missing' | 'found' | 'known', number | string> & {
+    /** The releases declare any scalar for it. */
+    detail: string | number | boolean;
     remedy: Advice;
     fault: readonly [kind: string, ...words: string[]];
   };

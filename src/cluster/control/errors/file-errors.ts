@@ -74,6 +74,6 @@ export const fileErrors = {
     refused,
     (f) => `${f.path} cannot be trusted.`,
     (f) => detail(f, 'Others could put their own socket there.'),
-    (f) => `${f.fix ?? 'Make it yours with mode 0700, or remove it.'}`,
+    (f) => f.fix ?? 'Make it yours with mode 0700, or remove it.',
   ),
 };

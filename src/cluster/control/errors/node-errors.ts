@@ -155,7 +155,7 @@ export const nodeErrors = {
       if (f.database && /NOPERM|permission denied/.test(String(f.detail)))
         return 'Give the user this right. `replab help attaching` lists the rights that replab needs.';
       if (f.database && !f.advice) return '`replab help databases` says what real engines can do.';
-      return String(f.advice ?? '`replab modes` lists the modes; a cluster of another one may be able to.');
+      return f.advice ?? '`replab modes` lists the modes; a cluster of another one may be able to.';
     },
   ),
   overloaded: row(
