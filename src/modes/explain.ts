@@ -3,7 +3,7 @@ import { ofShard } from '../model/shard-view.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { ErrorCode, FactsOf } from '../cluster/control/errors/error-table.ts';
 import { ReplabError } from '../cluster/control/errors/errors.ts';
-import { errorsWithoutWriter, type LeaderFact } from '../cluster/control/errors/single-leader-errors.ts';
+import { errorsWithoutLeader, type LeaderFact } from '../cluster/control/errors/single-leader-errors.ts';
 import type { ClusterConnection } from '../cluster/client/cluster-connection.ts';
 import { isDown } from '../cluster/client/cluster-view.ts';
 import {
@@ -22,7 +22,7 @@ import { advise } from '../cluster/control/advice.ts';
 import type { ErrorFacts, CauseFact } from '../cluster/control/errors/facts.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
-const ofWriter: readonly ErrorCode[] = [...errorsWithoutWriter, 'selector-empty', 'still-joining'];
+const ofLeader: readonly ErrorCode[] = [...errorsWithoutLeader, 'selector-empty', 'still-joining'];
 /** Errors that say that too few replicas of a key were reached. */
 const ofReplicas: readonly ErrorCode[] = ['unavailable', 'versions-missing'];
 /** Errors about one node, `facts.node`. */
@@ -43,8 +43,8 @@ const ofNode: readonly ErrorCode[] = [
   'not-taken-over',
   'behind',
 ];
-/** In these errors a node lacks entries that it gets from the writer. */
-const fromWriter: readonly ErrorCode[] = ['rewinding', 'copying', 'not-seen-yet', 'not-reached'];
+/** In these errors a node lacks entries that it gets from the leader. */
+const fromLeader: readonly ErrorCode[] = ['rewinding', 'copying', 'not-seen-yet', 'not-reached'];
 
 /**
  * These errors come when the time is up, so there is no time to ask the nodes again. A silent node has then been silent
@@ -90,7 +90,7 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   if (code === 'selector-empty' && selector !== '@leader') return null;
   if (code === 'no-majority' || code === 'no-follower')
     return (snapshot) => ({ ...findVoterTrouble(snapshot, typeof node === 'string' ? node : null) });
-  if (ofWriter.includes(code)) return (snapshot, from) => writerFacts(snapshot, node ?? null, from);
+  if (ofLeader.includes(code)) return (snapshot, from) => leaderFacts(snapshot, node ?? null, from);
   // In a mode where any node takes writes, the answer names the nodes that have this write.
   if (code === 'not-replicated' && holders === undefined) return silentReplicaFacts;
   if (code === 'not-replicated' || ofReplicas.includes(code))
@@ -110,11 +110,11 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
         typeof asker === 'string' ? asker : (otherThan(awaited, snapshot) ?? from),
       ),
     });
-  // The command waited for the whole cluster: for a writer, or for followers to catch up.
+  // The command waited for the whole cluster: for a leader, or for followers to catch up.
   if (code === 'timeout' && node === undefined) {
     return (snapshot, from) =>
-      onlyWriter(snapshot) === null
-        ? writerFacts(snapshot, null, from)
+      onlyLeader(snapshot) === null
+        ? leaderFacts(snapshot, null, from)
         : silentReplicaFacts(withoutDown(snapshot));
   }
   if (typeof node !== 'string') return null;
@@ -124,31 +124,31 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   if (!ofNode.includes(code)) return null;
   return (snapshot, from) => {
     // The node gets its missing entries from the node that is ahead, once that one leads.
-    const writer = fromWriter.includes(code) ? onlyWriter(snapshot) : null;
+    const leader = fromLeader.includes(code) ? onlyLeader(snapshot) : null;
     // A server cannot get its copy while no node takes writes.
-    if (code === 'copying' && writer === null && facts['database'] !== undefined)
-      return writerFacts(snapshot, node, from);
-    const hears = typeof ahead === 'string' ? ahead : (writer ?? from);
-    // A writer with a full disk sends nothing, and cannot hand over.
+    if (code === 'copying' && leader === null && facts['database'] !== undefined)
+      return leaderFacts(snapshot, node, from);
+    const hears = typeof ahead === 'string' ? ahead : (leader ?? from);
+    // A leader with a full disk sends nothing, and cannot hand over.
     const trouble =
-      troubleOf(node, snapshot, hears) ?? (writer === null ? null : diskTrouble(writer, snapshot));
+      troubleOf(node, snapshot, hears) ?? (leader === null ? null : diskTrouble(leader, snapshot));
     return { ...trouble };
   };
 }
 
 /**
- * Facts about the cause if no writer was found. `node`: the node that was asked and knows no writer, if there was one.
+ * Facts about the cause if no leader was found. `node`: the node that was asked and knows no leader, if there was one.
  */
-function writerFacts(snapshot: Snapshot, node: string | null, from: ClientPlace): Cause {
-  const writer = onlyWriter(snapshot);
-  if (writer !== null) {
-    const trouble = troubleOf(writer, snapshot, typeof node === 'string' ? node : from);
-    const isThere = snapshot.nodes.some(({ id, state }) => id === writer && state === 'running');
-    return { ...(isThere ? { writer } : candidateFacts(snapshot)), ...trouble };
+function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientPlace): Cause {
+  const leader = onlyLeader(snapshot);
+  if (leader !== null) {
+    const trouble = troubleOf(leader, snapshot, typeof node === 'string' ? node : from);
+    const isThere = snapshot.nodes.some(({ id, state }) => id === leader && state === 'running');
+    return { ...(isThere ? { writer: leader } : candidateFacts(snapshot)), ...trouble };
   }
   const election = findElectionTrouble(snapshot);
   if (election !== null) return { ...election };
-  const last = lastWriterOf(snapshot);
+  const last = lastLeaderOf(snapshot);
   const trouble = last === null ? nobodyTells(snapshot, from) : troubleOf(last, snapshot, from);
   return { ...candidateFacts(snapshot), ...trouble };
 }
@@ -197,19 +197,19 @@ function withoutDown(snapshot: Snapshot): Snapshot {
   return { ...snapshot, nodes };
 }
 
-/** The newest writer, unless it is `id`. A follower gets its missing entries from there. */
+/** The newest leader, unless it is `id`. A follower gets its missing entries from there. */
 function otherThan(id: string, snapshot: Snapshot): string | null {
-  const writer = onlyWriter(snapshot);
-  return writer === id ? null : writer;
+  const leader = onlyLeader(snapshot);
+  return leader === id ? null : leader;
 }
 
 /** The node that takes the writes; null if there is none, or if there are several. */
-function onlyWriter({ health }: Snapshot): string | null {
+function onlyLeader({ health }: Snapshot): string | null {
   const [writers] = health.shards.map((shard) => shard.writers);
   return writers?.length === 1 ? writers[0]! : null;
 }
 
-function lastWriterOf({ health, nodes }: Snapshot): string | null {
+function lastLeaderOf({ health, nodes }: Snapshot): string | null {
   return health.shards[0]?.lastWriter ?? (nodes.length === 1 ? nodes[0]!.id : null);
 }
 
@@ -223,7 +223,7 @@ function candidateFacts(snapshot: Snapshot): Cause {
   return { candidate, ...offerFailover(snapshot, candidate, promotion.flags) };
 }
 
-/** The reason why other nodes do not answer `node`, and the node that has replaced it as the writer, if one has. */
+/** The reason why other nodes do not answer `node`, and the node that has replaced it as the leader, if one has. */
 function quorumFacts(node: string, snapshot: Snapshot): Cause {
   const others = snapshot.nodes.filter(({ id }) => id !== node);
   const [trouble] = others.flatMap(({ id }) => troubleOf(id, snapshot, node) ?? []);
@@ -232,9 +232,9 @@ function quorumFacts(node: string, snapshot: Snapshot): Cause {
 
 /** The trouble of the first follower that cannot acknowledge writes. */
 function silentReplicaFacts(snapshot: Snapshot): Cause {
-  const writer = onlyWriter(snapshot);
+  const leader = onlyLeader(snapshot);
   const troubles = snapshot.nodes.flatMap(({ id }): readonly Trouble[] => {
-    const trouble = id === writer || writer === null ? null : troubleOf(id, snapshot, writer);
+    const trouble = id === leader || leader === null ? null : troubleOf(id, snapshot, leader);
     return trouble === null ? [] : [trouble];
   });
   return { ...troubles[0] };

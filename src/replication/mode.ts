@@ -78,7 +78,7 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   readonly roles: Readonly<Record<string, string>>;
   /**
    * The roles in which replicas answer reads, with words for reports: 3 reads `at the leader`. Empty: all replicas are
-   * alike. The first role is that of the writer. The last one is also for replicas that have none of the others.
+   * alike. The first role is that of the leader. The last one is also for replicas that have none of the others.
    */
   readonly readRoles: Readonly<Record<string, string>>;
   readonly fields: ModeFields;

@@ -60,7 +60,7 @@ export interface ObservedCluster {
   /** The settings and the layout in force, in modes whose host keeps them. */
   readConfiguration?(): Configuration | undefined;
   /** The node that the supervisor has chosen to take the writes of a real engine; null if its servers choose. */
-  readWriter?(): NodeId | null;
+  readChosenLeader?(): NodeId | null;
   /** Disks that nodes lost before `up`, and that other disks replaced. */
   readonly replaced: readonly DiskId[];
 }
@@ -97,7 +97,7 @@ export interface ShardReport {
    * changed.
    */
   readonly fingerprint: string;
-  /** Nodes that take writes, the best first. */
+  /** Nodes that take writes, the best first: leaders, or any replica. This name and the next are released JSON. */
   readonly writers: readonly NodeId[];
   /** If no node takes writes: the node that took them last, if it is known. */
   readonly lastWriter: NodeId | null;

@@ -223,7 +223,7 @@ export type Outcome =
   | {
       readonly type: 'refused';
       readonly code: RefusedCode;
-      readonly writer?: NodeId | null;
+      readonly leader?: NodeId | null;
       readonly detail?: string;
       /** For `unavailable`: the replicas that the node suspects, if that is the reason. */
       readonly suspects?: readonly NodeId[];

@@ -54,14 +54,14 @@ export class Writers {
       if (exchange.type !== 'unreachable') this.unknown += 1;
       return null;
     }
-    const { outcome, writerAddress } = exchange;
+    const { outcome, leaderAddress } = exchange;
     if (outcome.type === 'ok') {
       this.acknowledged.set(key, { value, at: formatPosition(outcome.at) });
       return connection;
     }
     if (outcome.type === 'unknown') this.unknown += 1;
     else this.refused += 1;
-    return writerAddress === null ? null : openReplabConnection(writerAddress);
+    return leaderAddress === null ? null : openReplabConnection(leaderAddress);
   }
 
   async #connect(): Promise<NodeConnection | null> {

@@ -3,7 +3,7 @@ export interface Glyphs {
   readonly rule: string;
   readonly more: string;
   readonly selected: string;
-  readonly writer: string;
+  readonly leader: string;
   readonly replica: string;
   readonly down: string;
   readonly paused: string;
@@ -31,7 +31,7 @@ export const unicodeGlyphs: Glyphs = {
   rule: '─',
   more: '…',
   selected: '›',
-  writer: '★',
+  leader: '★',
   replica: '○',
   down: '✕',
   paused: '‖',
@@ -57,7 +57,7 @@ export const asciiGlyphs: Glyphs = {
   rule: '-',
   more: '~',
   selected: '>',
-  writer: '*',
+  leader: '*',
   replica: 'o',
   down: 'x',
   paused: '=',

@@ -16,7 +16,7 @@ export interface Key {
   /** The keys in the footer, if the row stands there for its opposite too. */
   readonly label?: string;
   /** The key works only in modes where one node takes the writes. */
-  readonly isForWriter?: true;
+  readonly isForLeader?: true;
   press(scene: Scene): Pressed;
 }
 
@@ -121,7 +121,7 @@ export const keyBindings: readonly Key[] = [
     group: 'node',
     does: 'promote it to the leader of a new epoch; asks if entries would be lost',
     footer: 'promote',
-    isForWriter: true,
+    isForLeader: true,
     press: onNode('promote'),
   },
   {
@@ -255,7 +255,7 @@ export const keyBindings: readonly Key[] = [
 
 /** The keys that work in a cluster of this mode. */
 export function keysFor({ leaderPer }: ModeFace): readonly Key[] {
-  return leaderPer === 'shard' ? keyBindings : keyBindings.filter(({ isForWriter }) => !isForWriter);
+  return leaderPer === 'shard' ? keyBindings : keyBindings.filter(({ isForLeader }) => !isForLeader);
 }
 
 /** The keys that are always in the footer. */

@@ -42,20 +42,20 @@ function spanOf(cell: Cell): Span {
 }
 
 /**
- * Says in a word whether the connection between a node and the writer is cut. Without a single writer, says only
+ * Says in a word whether the connection between a node and the leader is cut. Without a single leader, says only
  * whether the node is alone.
  */
 export function wireOf({ id, state }: NodeView, { snapshot, wires }: Scene): Span {
   if (state === 'killed' || state === 'stopped') return ['dim', '-'];
   const { writers } = snapshot.health.shards[0]!;
-  const [writer] = writers;
-  if (writer === undefined || writers.length > 1 || writer === id) {
+  const [leader] = writers;
+  if (leader === undefined || writers.length > 1 || leader === id) {
     const alone =
       wires.groups.some((group) => group.length === 1 && group[0] === id) && wires.groups.length > 1;
     return alone ? ['bad', 'alone'] : ['dim', '-'];
   }
-  const hears = wires.cutBy(writer, id).length === 0;
-  const isHeard = wires.cutBy(id, writer).length === 0;
+  const hears = wires.cutBy(leader, id).length === 0;
+  const isHeard = wires.cutBy(id, leader).length === 0;
   if (hears && isHeard) return ['dim', 'ok'];
   return ['bad', hears ? 'cut out' : isHeard ? 'cut in' : 'cut'];
 }

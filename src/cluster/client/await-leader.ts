@@ -9,20 +9,20 @@ const shortestAttemptMs = 100;
 
 export interface Attempt {
   readonly end: number;
-  /** Later attempts ask the nodes for the writer, because the snapshot may still show the one that has failed. */
+  /** Later attempts ask the nodes for the leader, because the snapshot may still show the one that has failed. */
   readonly isFirst: boolean;
 }
 
 /**
- * Repeats an operation at the writer while the cluster chooses another writer by itself, until `end` on the clock of
+ * Repeats an operation at the leader while the cluster chooses another leader by itself, until `end` on the clock of
  * `performance.now`. It repeats only after errors that say that the operation did not happen.
  */
-export async function awaitWriter<T>(
+export async function awaitLeader<T>(
   cluster: ClusterConnection,
   end: number,
   attempt: (state: Attempt) => Promise<T>,
 ): Promise<T> {
-  const succession = cluster.kind.rules.writer?.succession;
+  const succession = cluster.kind.rules.leader?.succession;
   for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
     try {
       return await attempt({ end, isFirst: pauseMs === firstPauseMs });

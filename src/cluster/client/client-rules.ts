@@ -39,7 +39,7 @@ export interface ClientRules {
   /**
    * For modes in which one node takes the writes of a shard and the others follow it. Null: clients may use any node.
    */
-  readonly writer: WriterRules | null;
+  readonly leader: LeaderRules | null;
   /** For a real engine whose nodes share one log. */
   readonly places?: PlaceRules;
   /** For modes in which each region has one node that takes writes. */
@@ -72,17 +72,15 @@ export interface ClientRules {
   leavesValues?(op: WriteOp, answered: Answered): boolean;
 }
 
-export interface WriterSearch {
+export interface LeaderSearch {
   readonly shard: number;
   readonly place: ClientPlace;
   readonly withinMs: number;
 }
 
-export interface WriterRules {
-  /** The word for this node in output. */
-  readonly noun: string;
+export interface LeaderRules {
   /** Looks for the node that takes the writes if no snapshot shows it. Null: there is none. */
-  find(cluster: ClusterConnection, search: WriterSearch): Promise<ClientTarget | null>;
+  find(cluster: ClusterConnection, search: LeaderSearch): Promise<ClientTarget | null>;
   /** The error if no node takes the writes. */
   missing<Given>(facts: OnlyFacts<Given, RequestFact>): ReplabError;
   /** For these reasons a node refuses writes that another node may take. */
@@ -93,7 +91,7 @@ export interface WriterRules {
     readonly progress: string;
     isPossible(snapshot: Snapshot): boolean;
   };
-  /** A warning if the writer has newer data than the answer to a read; else null. */
+  /** A warning if the leader has newer data than the answer to a read; else null. */
   ahead(answered: Answered, snapshot: Snapshot): string | null;
 }
 

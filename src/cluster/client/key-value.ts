@@ -5,7 +5,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { RefusedCode, WriteOp } from '../../replication/request.ts';
 import { ReplabError } from '../control/errors/errors.ts';
-import { awaitWriter, type Attempt } from './await-leader.ts';
+import { awaitLeader, type Attempt } from './await-leader.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { byDistance, isDown, placeIn, targetIn, byPreference, type ClientTarget } from './cluster-view.ts';
 import { errorOfExchange, errorOfRead } from './exchange-errors.ts';
@@ -48,8 +48,8 @@ export interface WriteOptions extends AskOptions {
 }
 
 export interface ReadOptions extends AskOptions {
-  /** `writer`: the node that takes writes, which may have to be found first. */
-  readonly at: NodeId | 'writer';
+  /** `leader`: the node that takes writes, which may have to be found first. */
+  readonly at: NodeId | 'leader';
   /** The snapshot by which the caller chose the node. Without it the client asks the supervisor for one. */
   readonly snapshot?: Snapshot;
 }
@@ -59,7 +59,7 @@ export interface Answered extends Omit<OkAnswer, 'type'> {
   readonly shard: number;
 }
 
-/** If the writer moves more often than this while one write looks for it, the write fails. */
+/** If the leader moves more often than this while one write looks for it, the write fails. */
 const maxHops = 5;
 
 /** `region`: where the client is, which decides the links that it uses; null: it is beside the nodes. */
@@ -91,13 +91,13 @@ class LinkedClient implements KeyValueClient {
   write(op: WriteOp, options: WriteOptions): Promise<Answered> {
     const end = performance.now() + options.withinMs;
     if (options.at !== null) return this.#write(op, options, { end, isFirst: true });
-    return awaitWriter(this.#cluster, end, (attempt) => this.#write(op, options, attempt));
+    return awaitLeader(this.#cluster, end, (attempt) => this.#write(op, options, attempt));
   }
 
   read(op: ClientRead, options: ReadOptions): Promise<Answered> {
     const end = performance.now() + options.withinMs;
-    if (options.at !== 'writer') return this.#read(op, options, { end, isFirst: true });
-    return awaitWriter(this.#cluster, end, (attempt) => this.#read(op, options, attempt));
+    if (options.at !== 'leader') return this.#read(op, options, { end, isFirst: true });
+    return awaitLeader(this.#cluster, end, (attempt) => this.#read(op, options, attempt));
   }
 
   async #write(op: WriteOp, options: WriteOptions, { end, isFirst }: Attempt): Promise<Answered> {
@@ -105,14 +105,14 @@ class LinkedClient implements KeyValueClient {
     const shard = this.#shardOf(op);
     const snapshot = ofShard(await this.#cluster.recentSnapshot(), shard);
     const home = this.#rules.regional?.findHomeNodes(snapshot, keysOf(op)[0]!) ?? [];
-    const known = isFirst ? this.#writers(snapshot, home.length > 0 ? home : options.near) : [];
-    const writers = at === null ? known : [await this.#targetOf(at, snapshot)];
+    const known = isFirst ? this.#writable(snapshot, home.length > 0 ? home : options.near) : [];
+    const writable = at === null ? known : [await this.#targetOf(at, snapshot)];
     /** Why a node refused the write for now. It is the error if no other node takes the write. */
     let refusal: ReplabError | null = null;
     let named: ClientTarget | null = null;
     for (let hops = 0; ;) {
       const target: ClientTarget | null =
-        named ?? writers.shift() ?? (await this.#findWriter(shard, end - performance.now()));
+        named ?? writable.shift() ?? (await this.#searchLeader(shard, end - performance.now()));
       // A timer may fire a millisecond early, so a search that took all the time may end just before `end`.
       if (performance.now() >= end - 1) throw refusal ?? this.#notSent(shard, withinMs, target);
       if (target === null || hops > maxHops) throw refusal ?? this.#notTaken(shard);
@@ -126,12 +126,12 @@ class LinkedClient implements KeyValueClient {
         withinMs,
       );
       const mayMove: boolean = at === null && target.node !== refusal?.facts['node'];
-      const next: ClientTarget | 'another' | null = mayMove ? this.#nextWriter(exchange) : null;
+      const next: ClientTarget | 'another' | null = mayMove ? this.#nextTarget(exchange) : null;
       if (next === null) throw error;
       if (isRefusedForNow(exchange)) refusal = error;
       named = next === 'another' ? null : next;
-      // The writers of the snapshot are tried once each; only a search can go on for ever.
-      if (named !== null || writers.length === 0) hops += 1;
+      // The nodes of the snapshot are tried once each; only a search can go on for ever.
+      if (named !== null || writable.length === 0) hops += 1;
     }
   }
 
@@ -140,7 +140,7 @@ class LinkedClient implements KeyValueClient {
     const shard = this.#shardOf(op);
     const seen = ofShard(snapshot ?? (await this.#cluster.recentSnapshot()), shard);
     const targets =
-      at === 'writer' ? this.#writersToRead(seen, shard, attempt) : [await this.#targetOf(at, seen)];
+      at === 'leader' ? this.#leadersToRead(seen, shard, attempt) : [await this.#targetOf(at, seen)];
     let failure = this.#notTaken(shard, { reads: true });
     for await (const target of targets) {
       // The node has refused just now, perhaps after a long wait, and no other node leads a newer epoch.
@@ -162,37 +162,37 @@ class LinkedClient implements KeyValueClient {
   }
 
   /**
-   * The nodes to ask, in order, for a read at the writer. The snapshot is nearly always right, so its nodes come first.
+   * The nodes to ask, in order, for a read at the leader. The snapshot is nearly always right, so its nodes come first.
    */
-  async *#writersToRead(snapshot: Snapshot, shard: number, attempt: Attempt): AsyncGenerator<ClientTarget> {
-    if (attempt.isFirst) yield* this.#writers(snapshot);
-    const found = await this.#findWriter(shard, attempt.end - performance.now());
+  async *#leadersToRead(snapshot: Snapshot, shard: number, attempt: Attempt): AsyncGenerator<ClientTarget> {
+    if (attempt.isFirst) yield* this.#writable(snapshot);
+    const found = await this.#searchLeader(shard, attempt.end - performance.now());
     if (found !== null) yield found;
   }
 
-  #writers(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
-    const targets = writersOf(snapshot).flatMap((id) => targetIn(snapshot, id, this.#place) ?? []);
-    if (this.#rules.writer !== null) return targets;
+  #writable(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
+    const targets = listWritable(snapshot).flatMap((id) => targetIn(snapshot, id, this.#place) ?? []);
+    if (this.#rules.leader !== null) return targets;
     const nearer = byDistance(snapshot, this.#place);
     return targets.toSorted((a, b) => byPreference(preferred)(a.node, b.node) || nearer(a.node, b.node));
   }
 
-  async #findWriter(shard: number, withinMs: number): Promise<ClientTarget | null> {
+  async #searchLeader(shard: number, withinMs: number): Promise<ClientTarget | null> {
     const search = { shard, place: this.#place, withinMs };
-    return (await this.#rules.writer?.find(this.#cluster, search)) ?? null;
+    return (await this.#rules.leader?.find(this.#cluster, search)) ?? null;
   }
 
   /**
-   * The next node for a write that definitely did not happen: the writer that the node names, or another one. Null: the
+   * The next node for a write that definitely did not happen: the leader that the node names, or another one. Null: the
    * write must not go on.
    */
-  #nextWriter(exchange: Exchange): ClientTarget | 'another' | null {
+  #nextTarget(exchange: Exchange): ClientTarget | 'another' | null {
     if (exchange.type === 'unreachable') return 'another';
     if (exchange.type !== 'answer' || exchange.outcome.type !== 'refused') return null;
-    const { outcome, writerAddress } = exchange;
-    const writer = outcome.writer ?? null;
-    if (writer !== null && writerAddress !== null) return { node: writer, address: writerAddress };
-    const elsewhere = [...forNow, ...((this.#rules.writer ?? this.#rules.regional)?.refusals ?? [])];
+    const { outcome, leaderAddress } = exchange;
+    const leader = outcome.leader ?? null;
+    if (leader !== null && leaderAddress !== null) return { node: leader, address: leaderAddress };
+    const elsewhere = [...forNow, ...((this.#rules.leader ?? this.#rules.regional)?.refusals ?? [])];
     return elsewhere.includes(outcome.code) ? 'another' : null;
   }
 
@@ -228,8 +228,8 @@ class LinkedClient implements KeyValueClient {
 
   /** The error if no node was found that could take the operation. */
   #notTaken(shard: number, facts: ErrorFacts<'reads'> = {}): ReplabError {
-    const { writer } = this.#rules;
-    if (writer !== null) return writer.missing({ ...this.#factsOf(shard), ...facts });
+    const { leader } = this.#rules;
+    if (leader !== null) return leader.missing({ ...this.#factsOf(shard), ...facts });
     return new ReplabError('unavailable', {
       ...this.#factsOf(shard),
       detail:
@@ -240,7 +240,7 @@ class LinkedClient implements KeyValueClient {
   }
 
   #notSent(shard: number, withinMs: number, target: ClientTarget | null): ReplabError {
-    if (this.#rules.writer !== null)
+    if (this.#rules.leader !== null)
       return errorOfExchange(
         { type: 'late' },
         { ...this.#factsOf(shard), ...(target && { node: target.node }) },
@@ -260,7 +260,7 @@ class LinkedClient implements KeyValueClient {
 }
 
 /** The nodes that take writes, best first, as the supervisor last saw them. */
-function writersOf({ health }: Snapshot): readonly NodeId[] {
+function listWritable({ health }: Snapshot): readonly NodeId[] {
   return health.shards[0]!.writers;
 }
 

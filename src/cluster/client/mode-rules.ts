@@ -22,7 +22,7 @@ export function keyRulesOf({ kind, spec }: Pick<ClusterConnection, 'kind' | 'spe
     hasContexts: kind.face.accepted.parts.includes('context'),
     replicas: kind.face.replicasOfKey(spec.options, spec.nodes),
     hasSiblings,
-    dropsWrites: kind.rules.writer === null && !hasSiblings,
+    dropsWrites: kind.rules.leader === null && !hasSiblings,
   };
 }
 

@@ -45,8 +45,8 @@ export type Exchange =
   | {
       readonly type: 'answer';
       readonly outcome: Outcome;
-      /** The address at which this client reaches the writer that a refusal names. */
-      readonly writerAddress: string | null;
+      /** The address at which this client reaches the leader that a refusal names. */
+      readonly leaderAddress: string | null;
     }
   | Unanswered;
 

@@ -210,6 +210,6 @@ function roleOrState({ role, state }: NodeView): string {
 }
 
 /** The selector for the node that takes the writes of a shard, for completion. */
-export function writerSelector(shard: number): { readonly word: string; readonly means: string } {
+export function leaderSelector(shard: number): { readonly word: string; readonly means: string } {
   return { word: `@leader:${shard}`, means: `the leader of shard ${shard}` };
 }

@@ -154,11 +154,11 @@ class ClusterSession implements Session {
     const { nodes, home } = this.#order(policy, shardFor(selector, snapshot, shard));
     const moved: Moved[] = [];
     const waited: ReadWait[] = [];
-    let asked: NodeId | 'writer' | null = null;
+    let asked: NodeId | 'leader' | null = null;
     const { answered, lost } = await this.#unlessLost('read', op, (after) =>
       readInOrder(nodes, {
-        // A read that must not show old data may also go to the writer, even if the policy prefers other nodes.
-        toWriter: this.#rules.writer !== null && this.#kindsFor('read').length > 0,
+        // A read that must not show old data may also go to the leader, even if the policy prefers other nodes.
+        toLeader: this.#rules.leader !== null && this.#kindsFor('read').length > 0,
         waitMs: after.length === 0 ? 0 : (this.#options.waitMs ?? defaultWaitMs),
         withinMs: options.withinMs,
         patienceMs: silentReadMs + longestRoundTripMs(this.#cluster.spec.regions),
@@ -168,7 +168,7 @@ class ClusterSession implements Session {
           // After the first attempt the snapshot may be old.
           const seen = asked === null ? { snapshot } : {};
           asked = node;
-          const isLocal = this.#rules.writer !== null && node !== 'writer' && readsOwnState(policy);
+          const isLocal = this.#rules.leader !== null && node !== 'leader' && readsOwnState(policy);
           const own = describeSession(this.#options, this.#state, { shard, after, waitMs, isLocal });
           const parts = { ...options.parts, ...own };
           return this.#ask(op, { at: node, withinMs, parts, ...seen });
@@ -176,7 +176,7 @@ class ClusterSession implements Session {
       }),
     );
     const { writers } = ofShard(snapshot, shard).health.shards[0]!;
-    const leads = asked === 'writer' || writers.includes(answered.node);
+    const leads = asked === 'leader' || writers.includes(answered.node);
     const role = Object.keys(this.#cluster.kind.face.readRoles).at(leads ? 0 : -1) ?? 'replica';
     this.#count({
       readsAt: { [role]: 1 },
@@ -248,7 +248,7 @@ class ClusterSession implements Session {
   }
 
   #order(policy: ReadPolicy, snapshot: Snapshot): ReadOrder {
-    if (this.#rules.writer === null && snapshot.nodes.every(({ role }) => role === null))
+    if (this.#rules.leader === null && snapshot.nodes.every(({ role }) => role === null))
       throw new ReplabError('unavailable', { cluster: this.#cluster.name, detail: 'no node can be reached' });
     const { wroteAt, turn } = this.#state;
     const reader = {
@@ -257,7 +257,7 @@ class ClusterSession implements Session {
       sinceWriteMs: wroteAt === null ? null : Date.now() - wroteAt,
       place: this.#place,
       near: this.#options.near,
-      prefersWritable: this.#rules.writer === null,
+      prefersWritable: this.#rules.leader === null,
       chance: this.#chance,
     };
     const order = readOrder(policy, reader, snapshot);

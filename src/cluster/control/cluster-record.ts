@@ -68,7 +68,7 @@ export interface ClusterRecord {
   readonly configuration?: Configuration;
   /** The `life` in which the nodes have served. While it differs, the servers of a real engine start for the first time. */
   readonly servedLife?: string;
-  readonly writers?: WriterRecord;
+  readonly writers?: LeaderRecord;
   /** The process that cleans up after the servers of a real engine if the supervisor dies. */
   readonly reaper?: ProcessIdentity;
   /** The server program of a real engine at the last start. */
@@ -81,7 +81,7 @@ export interface ClusterRecord {
 }
 
 /** The server of a real engine that should take the writes. It counts only for the data of `life`. */
-export interface WriterRecord {
+export interface LeaderRecord {
   readonly life: string;
   readonly node: NodeId;
   readonly disk: DiskId;

@@ -126,7 +126,7 @@ function observeCluster(face: ModeFace, record: RecordFile, replaced: readonly D
     options,
     replaced,
     readConfiguration: () => record.now.configuration,
-    readWriter: () => (record.now.writers?.isElected === false ? record.now.writers.node : null),
+    readChosenLeader: () => (record.now.writers?.isElected === false ? record.now.writers.node : null),
   });
 }
 

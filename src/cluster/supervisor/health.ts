@@ -158,10 +158,10 @@ function cutText(surroundings: Surroundings, { shards }: ClusterReport): string 
 }
 
 /** If a single node takes all writes, the text names the nodes that it cannot reach, and no other pairs. */
-function apartText(apart: Connectivity['apart'], writer: NodeId | null): string {
-  const unreached = apart.flatMap(([a, b]) => (a === writer ? [b] : b === writer ? [a] : []));
+function apartText(apart: Connectivity['apart'], leader: NodeId | null): string {
+  const unreached = apart.flatMap(([a, b]) => (a === leader ? [b] : b === leader ? [a] : []));
   if (unreached.length > 0)
-    return `${someOf(unreached)} ${unreached.length === 1 ? 'is' : 'are'} cut off from ${writer}`;
+    return `${someOf(unreached)} ${unreached.length === 1 ? 'is' : 'are'} cut off from ${leader}`;
   const [[a, b], ...more] = apart as [Connectivity['apart'][number], ...Connectivity['apart']];
   return `${a} and ${b} are cut off from each other${more.length === 0 ? '' : `, and ${count(more.length, 'more pair')}`}`;
 }

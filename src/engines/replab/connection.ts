@@ -68,7 +68,7 @@ export function openReplabConnection(address: string): ReplabConnection {
       const exchange = await connection.ask(command, withinMs, prefaces);
       if (exchange.type !== 'reply') return exchange;
       if (exchange.value.kind === 'error') return answerOfError(exchange.value.text);
-      return { type: 'answer', outcome: readOkReply(op, exchange.value), writerAddress: null };
+      return { type: 'answer', outcome: readOkReply(op, exchange.value), leaderAddress: null };
     },
     who: (shard, withinMs) =>
       tell(
@@ -173,11 +173,11 @@ const noSuchForm: Exchange = {
     code: 'unsupported',
     detail: 'these options are possible only for operations on one key',
   },
-  writerAddress: null,
+  leaderAddress: null,
 };
 
 function answerOfError(text: string): Exchange {
-  const { failure, writerPort } = parseFailure(text);
-  const writerAddress = writerPort === null ? null : `127.0.0.1:${writerPort}`;
-  return { type: 'answer', outcome: failure, writerAddress };
+  const { failure, leaderPort } = parseFailure(text);
+  const leaderAddress = leaderPort === null ? null : `127.0.0.1:${leaderPort}`;
+  return { type: 'answer', outcome: failure, leaderAddress };
 }

@@ -30,12 +30,12 @@ export function formatFailure(failure: Failure, self: NodeId, ports: ClientPorts
     const seen = context === undefined ? '' : `CONTEXT ${Buffer.from(context).toString('base64url')} `;
     return `UNKNOWN ${code} ${at} ${copies} ${on}${seen}it may have happened, or may yet`;
   }
-  const { code, writer, detail, lost, suspects } = failure;
+  const { code, leader, detail, lost, suspects } = failure;
   if (code === 'no-leader') return `CLUSTERDOWN ${self} knows no leader`;
-  if (code === 'not-leader') return formatRedirect(self, writer ?? null, ports);
+  if (code === 'not-leader') return formatRedirect(self, leader ?? null, ports);
   const where = lost === undefined ? '' : `${formatPosition(lost.token)} ${formatPosition(lost.forkedAt)} `;
   const suspected = suspects === undefined ? '' : `SUSPECTS ${suspects.join(',')} `;
-  const home = code === 'not-home' && writer ? `; ask ${writer} at 127.0.0.1:${ports[writer]}` : '';
+  const home = code === 'not-home' && leader ? `; ask ${leader} at 127.0.0.1:${ports[leader]}` : '';
   return `REFUSED ${code} ${where}${suspected}${detail ?? sentences[code]}${home}`;
 }
 
@@ -59,10 +59,10 @@ export function formatOverload({ self }: { readonly self: NodeId }, detail: stri
   return formatFailure({ type: 'refused', code: 'overloaded', detail }, self, {});
 }
 
-function formatRedirect(self: NodeId, writer: NodeId | null, ports: ClientPorts): string {
-  const port = writer === null ? undefined : ports[writer];
-  if (writer === null || port === undefined) return `CLUSTERDOWN ${self} knows no leader`;
-  return `READONLY ${self} is a follower; the leader is ${writer} at 127.0.0.1:${port}`;
+function formatRedirect(self: NodeId, leader: NodeId | null, ports: ClientPorts): string {
+  const port = leader === null ? undefined : ports[leader];
+  if (leader === null || port === undefined) return `CLUSTERDOWN ${self} knows no leader`;
+  return `READONLY ${self} is a follower; the leader is ${leader} at 127.0.0.1:${port}`;
 }
 
 const sentences = {
@@ -110,8 +110,8 @@ const unknownCodes: Readonly<Record<UnknownCode, true>> = {
 
 export interface ParsedFailure {
   readonly failure: Failure;
-  /** The port on 127.0.0.1 at which clients reach the writer that the failure names. */
-  readonly writerPort: number | null;
+  /** The port on 127.0.0.1 at which clients reach the leader that the failure names. */
+  readonly leaderPort: number | null;
 }
 
 /**
@@ -123,25 +123,25 @@ export function parseFailure(text: string): ParsedFailure {
     case 'READONLY':
       return parseRedirect(text);
     case 'CLUSTERDOWN':
-      return noWriter;
+      return noLeader;
     case 'REFUSED':
-      return { failure: parseRefusal(text), writerPort: null };
+      return { failure: parseRefusal(text), leaderPort: null };
     case 'UNKNOWN':
-      return { failure: parseUnknown(text), writerPort: null };
+      return { failure: parseUnknown(text), leaderPort: null };
     default:
       // The node did not understand the command, and did not execute it.
-      return { failure: { type: 'refused', code: 'unsupported', detail: text }, writerPort: null };
+      return { failure: { type: 'refused', code: 'unsupported', detail: text }, leaderPort: null };
   }
 }
 
-const noWriter: ParsedFailure = { failure: { type: 'refused', code: 'no-leader' }, writerPort: null };
+const noLeader: ParsedFailure = { failure: { type: 'refused', code: 'no-leader' }, leaderPort: null };
 
 function parseRedirect(text: string): ParsedFailure {
   const match = / the leader is (n\d+) at 127\.0\.0\.1:(\d+)$/.exec(text);
-  if (match === null) return noWriter;
+  if (match === null) return noLeader;
   return {
-    failure: { type: 'refused', code: 'not-leader', writer: match[1]! },
-    writerPort: Number(match[2]),
+    failure: { type: 'refused', code: 'not-leader', leader: match[1]! },
+    leaderPort: Number(match[2]),
   };
 }
 

@@ -28,7 +28,7 @@ export class Operator {
   }
 
   /** The node that gets the last write, when the cluster is whole. */
-  writer(): NodeId {
+  writableNode(): NodeId {
     return this.#world.ids[0]!;
   }
 

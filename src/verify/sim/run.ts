@@ -142,7 +142,7 @@ class Run {
   }
 
   #lastWrite(): Outcome | null {
-    const node = this.own.operator.writer();
+    const node = this.own.operator.writableNode();
     let outcome: Outcome | null = null;
     const id = this.#world.expectReply(node, (answer) => void (outcome = answer));
     this.#world.node(node).request(id, { op: { kind: 'put', key: 'last', value: `last.${id}` } });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitWriter } from '../../../src/cluster/client/await-leader.ts';
+import { awaitLeader } from '../../../src/cluster/client/await-leader.ts';
 import { errorsDuringElection } from '../../../src/modes/single-leader/client/elections.ts';
 import type { ErrorCode } from '../../../src/cluster/control/errors/error-table.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
@@ -10,7 +10,7 @@ import { sample } from './sample.ts';
 function attemptWith(failover: string, codes: readonly ErrorCode[], withinMs = 30_000): Promise<string> {
   const recentSnapshot = () => Promise.resolve({ ...sample(), options: { failover } });
   const left = [...codes];
-  return awaitWriter({ ...clusterAt({}, null), recentSnapshot }, performance.now() + withinMs, () =>
+  return awaitLeader({ ...clusterAt({}, null), recentSnapshot }, performance.now() + withinMs, () =>
     left.length === 0 ? Promise.resolve('done') : Promise.reject(new ReplabError(left.shift()!)),
   ).catch((error: unknown) => (error as ReplabError).code);
 }
@@ -37,7 +37,7 @@ test('a client says that it waits for an election, and does not wait for one tha
       recentSnapshot: () => Promise.resolve(snapshot),
       progress: (line: string) => void lines.push(line),
     };
-    await awaitWriter(cluster, Infinity, ({ isFirst }) =>
+    await awaitLeader(cluster, Infinity, ({ isFirst }) =>
       isFirst ? Promise.reject(new ReplabError('no-leader')) : Promise.resolve(),
     ).catch(() => lines.push('refused'));
     return lines;

@@ -14,7 +14,7 @@ const written = okOf({ kind: 'written' }, 7, 2);
 const notLeader = (leader: string | null): Outcome => ({
   type: 'refused',
   code: 'not-leader',
-  writer: leader,
+  leader: leader,
 });
 
 /** A client of nodes at these ports, and the leader a snapshot shows. */
@@ -218,7 +218,7 @@ describe('writes', () => {
     for (const withinMs of [0, -5]) {
       const error = await keys.write(put, { at: null, withinMs }).catch((thrown: unknown) => thrown);
       expect(error).toMatchObject({ code: 'not-sent', definite: true });
-      await expect(keys.read(get, { at: 'writer', withinMs })).rejects.toMatchObject({
+      await expect(keys.read(get, { at: 'leader', withinMs })).rejects.toMatchObject({
         code: 'timeout',
       });
     }
@@ -246,7 +246,7 @@ describe('reads', () => {
     const [n1, n2] = nodes.map(({ clientPort }) => clientPort);
     const keys = client({ n1: n1!, n2: n2! }, 'n1');
     for (const [at, node] of [
-      ['writer', 'n1'],
+      ['leader', 'n1'],
       ['n2', 'n2'],
     ] as const)
       expect(await keys.read(get, { at, withinMs: 2000 })).toMatchObject({ node, result: { value: node } });
@@ -275,7 +275,7 @@ describe('reads', () => {
       });
       const read = client({ n1: n1.clientPort }, 'n1').read(
         { kind: 'query', sql: 'select 1' },
-        { at: 'writer', withinMs: 5000 },
+        { at: 'leader', withinMs: 5000 },
       );
       await expect(read).rejects.toMatchObject({ code });
       expect(n1.asked).toHaveLength(1);
@@ -285,10 +285,10 @@ describe('reads', () => {
   test('a leader that is gone is looked for; a silent one is not replaced', async () => {
     const leader = await lonelyLeader();
     const keys = client({ n1: leader.clientPort, n2: await deadPort() }, 'n2');
-    expect((await keys.read(get, { at: 'writer', withinMs: 2000 })).node).toBe('n1');
+    expect((await keys.read(get, { at: 'leader', withinMs: 2000 })).node).toBe('n1');
     const mute = await listen(() => {});
     const other = client({ n1: leader.clientPort, n2: portOf(mute) }, 'n2');
-    await expect(other.read(get, { at: 'writer', withinMs: 60 })).rejects.toMatchObject({
+    await expect(other.read(get, { at: 'leader', withinMs: 60 })).rejects.toMatchObject({
       code: 'timeout',
     });
   });

@@ -51,7 +51,7 @@ describe('where a read goes', () => {
 
   test('leader-for: the leader while the write is young', () => {
     const at = (sinceWriteMs: number | null) => orderOf('leader-for:10s', { sinceWriteMs });
-    expect(at(9999)).toMatchObject({ nodes: ['writer'], turned: false });
+    expect(at(9999)).toMatchObject({ nodes: ['leader'], turned: false });
     expect(at(10_000)).toMatchObject({ nodes: ['n2', 'n3', 'n4', 'n5'], turned: true });
     expect(at(null).nodes[0]).toBe('n2');
   });

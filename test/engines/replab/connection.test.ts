@@ -68,7 +68,7 @@ test.for<readonly [ClientOp, RequestParts, Result]>([
   } as Outcome;
   const node = await scriptedNode(() => outcome);
   const exchange = await speakTo(node.clientPort).ask(op, parts, withinMs);
-  expect(exchange).toEqual({ type: 'answer', outcome, writerAddress: null });
+  expect(exchange).toEqual({ type: 'answer', outcome, leaderAddress: null });
   expect(node.asked.map(({ request }) => request)).toEqual([{ op, ...parts }]);
 });
 

@@ -86,7 +86,7 @@ describe('replies leave in the order of their requests', () => {
 describe('outcomes that are no results', () => {
   test.each<readonly [Outcome, string]>([
     [
-      { type: 'refused', code: 'not-leader', writer: 'n2' },
+      { type: 'refused', code: 'not-leader', leader: 'n2' },
       '-READONLY n1 is a follower; the leader is n2 at 127.0.0.1:41002',
     ],
     [{ type: 'refused', code: 'no-leader' }, '-CLUSTERDOWN n1 knows no leader'],

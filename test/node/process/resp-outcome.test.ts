@@ -11,17 +11,17 @@ function told(failure: Failure) {
 }
 
 test('a follower names the leader and the port at which clients reach it', () => {
-  const failure: Failure = { type: 'refused', code: 'not-leader', writer: 'n1' };
+  const failure: Failure = { type: 'refused', code: 'not-leader', leader: 'n1' };
   expect(formatFailure(failure, 'n2', ports)).toBe(
     'READONLY n2 is a follower; the leader is n1 at 127.0.0.1:41001',
   );
-  expect(told(failure)).toEqual({ failure, writerPort: 41_001 });
+  expect(told(failure)).toEqual({ failure, leaderPort: 41_001 });
 });
 
 test('without a leader to name it is CLUSTERDOWN', () => {
   const failure: Failure = { type: 'refused', code: 'no-leader' };
-  expect(told({ type: 'refused', code: 'not-leader', writer: null })).toEqual({ failure, writerPort: null });
-  expect(told(failure)).toEqual({ failure, writerPort: null });
+  expect(told({ type: 'refused', code: 'not-leader', leader: null })).toEqual({ failure, leaderPort: null });
+  expect(told(failure)).toEqual({ failure, leaderPort: null });
 });
 
 test.for<Failure>([
@@ -34,7 +34,7 @@ test.for<Failure>([
   { type: 'unknown', code: 'not-replicated', holders: [] },
   { type: 'unknown', code: 'turn-failed', context: '' },
 ])('a failure is read as it was written: %j', (failure) => {
-  expect(told(failure)).toEqual({ failure, writerPort: null });
+  expect(told(failure)).toEqual({ failure, leaderPort: null });
 });
 
 test('a refusal without a detail explains itself', () => {

@@ -72,7 +72,7 @@ test('a transaction does not commit during a switchover, and its client learns t
   pair.run(200);
   expect(pair.command('n1', { kind: 'promise', epoch: { number: 2, disk: 2 }, at })?.type).toBe('ok');
   pair.promote('n2', 2);
-  for (const answer of answers) expect(answer()).toMatchObject({ code: 'not-leader', writer: 'n2' });
+  for (const answer of answers) expect(answer()).toMatchObject({ code: 'not-leader', leader: 'n2' });
   expect(pair.ran).toEqual([]);
 });
 

@@ -163,7 +163,7 @@ function wayOut(
       ? (kind.access.adviseOnHalt?.(awaited, snapshot) ?? null)
       : null;
   if (alternative !== null) return { awaited, alternative };
-  // With several writers, the cause is often not at the node that lacks something.
+  // With several leaders, the cause is often not at the node that lacks something.
   const { next } =
     kind.rules.regional === undefined
       ? {}

@@ -2,7 +2,7 @@ import { historyValue, historyValues } from '../../../cluster/client/manual-hist
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
-import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { Session, SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
 import { siblingsIn, valueIn } from '../../../cluster/client/node-connection.ts';
 import { count } from '../../../lib/text.ts';
@@ -74,7 +74,7 @@ export const getCommand = defineCommand({
       refuseReplicaOptions({ r: options.r, replicas: options.replicas, all: options.all }, cluster);
       if (policy !== null) refusePolicy(policy, cluster);
       // The one snapshot that the command needs: it shows which nodes can answer, and how far the leader's log goes.
-      const needsNone = policy === null || asksWriter(policy);
+      const needsNone = policy === null || asksLeader(policy);
       const snapshot = needsNone && options.replicas === null ? null : await cluster.freshSnapshot();
       const replicas = options.replicas === null ? null : selectNodes([options.replicas], snapshot!, context);
       const asked: SessionReadOptions = {
@@ -123,8 +123,8 @@ async function warnOfOldData(
   cluster: ClusterConnection,
   fresh: Snapshot | null,
 ): Promise<readonly string[]> {
-  const { writer, regional } = cluster.kind.rules;
-  if (regional === undefined) return [(fresh && writer?.ahead(read, fresh)) ?? []].flat();
+  const { leader, regional } = cluster.kind.rules;
+  if (regional === undefined) return [(fresh && leader?.ahead(read, fresh)) ?? []].flat();
   const outage = regional.describeOutage(fresh ?? (await cluster.recentSnapshot()), read.node);
   if (outage !== null) return [outage];
   const behind = fresh?.nodes.find(({ id }) => id === read.node)?.behind ?? 0;

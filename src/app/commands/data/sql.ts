@@ -1,5 +1,5 @@
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
-import { asksWriter, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
+import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { checkSqlScript } from '../../../cluster/client/sql-script.ts';
 import { parseSqlText, requireTables, summarizeSql, onlyReadsAtServer } from '../../../cluster/client/sql.ts';
@@ -166,7 +166,7 @@ async function query(
 ): Promise<DocumentResult> {
   const policy = chooseReadPolicy('sql', given);
   if (policy !== null) refusePolicy(policy, cluster);
-  const snapshot = policy === null || asksWriter(policy) ? null : await cluster.freshSnapshot();
+  const snapshot = policy === null || asksLeader(policy) ? null : await cluster.freshSnapshot();
   context.progress('waiting for the rows');
   const read = await session.read(
     { kind: 'query', ...asked },
@@ -175,7 +175,7 @@ async function query(
   const answer = summarizeSql(resultAs('sql', read));
   const { node, role, lost, waited, moved } = read;
   const at = viewAnswerPlace(cluster, read.at);
-  const ahead = (snapshot && cluster.kind.rules.writer?.ahead(read, snapshot)) ?? [];
+  const ahead = (snapshot && cluster.kind.rules.leader?.ahead(read, snapshot)) ?? [];
   const clauses = [
     `${count(answer.count, 'row')} from ${node}${at === null ? '' : ` at ${at.text}`}`,
     ahead,

@@ -30,7 +30,7 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
       snapshot.options['fencing'] === 'off' && snapshot.health.shards[shard]!.writers.length > 0,
     );
     const missing =
-      asked.force && cluster.kind.rules.writer !== null
+      asked.force && cluster.kind.rules.leader !== null
         ? findMissingMajority(ofShard(await cluster.recentSnapshot(), shard), answer.node)
         : null;
     const warnings =

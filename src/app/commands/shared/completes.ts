@@ -8,7 +8,7 @@ import { summarizeClusters } from '../../../cluster/control/attach.ts';
 import { labRoots } from '../../../cluster/control/lab-cluster.ts';
 import { shardsOf } from '../../../replication/shard.ts';
 import { labNames, labsHere, ownLabs } from './lab-names.ts';
-import { selectorForms, selectorFormsIn, writerSelector } from '../../../cluster/client/selectors.ts';
+import { selectorForms, selectorFormsIn, leaderSelector } from '../../../cluster/client/selectors.ts';
 import { findMode } from '../../../replication/modes.ts';
 
 /** A word that completion offers, and its meaning. */
@@ -157,7 +157,7 @@ function nodesAndSelectors(known: Known): readonly Candidate[] {
     ...forms.filter(([word]) => /^@[^:]+$/.test(word)).map(([word, means]) => ({ word, means })),
     ...shardsKnown(known)
       .slice(1)
-      .map((shard) => writerSelector(shard)),
+      .map((shard) => leaderSelector(shard)),
     ...regionsKnown(known).map((name) => ({ word: `@region:${name}`, means: `the nodes in ${name}` })),
   ];
 }

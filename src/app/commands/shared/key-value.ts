@@ -200,14 +200,14 @@ export async function writeKeys(
     refuseReplicaOptions({ w: input.w }, cluster);
     const { rules, face } = cluster.kind;
     const { replicas: of } = keyRulesOf(cluster);
-    const hasWriter = (rules.writer ?? rules.regional) !== undefined;
+    const hasLeader = (rules.leader ?? rules.regional) !== undefined;
     const shard = shardOfOp(op, cluster.spec.shards);
     const at = input.at === null ? null : await nodeNamed(input.at, cluster, shard, context);
     const region = at === null ? input.region : null;
     // This comes first, because a failed question must not turn an acknowledged write into an error.
     const outage =
       region === null ? null : rules.regional?.describeOutage(await cluster.recentSnapshot(), region);
-    const awaited = at ?? `the ${rules.writer?.noun ?? 'replicas'}`;
+    const awaited = at ?? (rules.leader === null ? 'the replicas' : 'the leader');
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
     const write = () => session.write(op, { at, withinMs: context.timeoutMs, parts });
@@ -246,7 +246,7 @@ export async function writeKeys(
         position !== null &&
         samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
-          : `${nameWrite(cluster, answered)}, ${hasWriter ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasWriter ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
+          : `${nameWrite(cluster, answered)}, ${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };

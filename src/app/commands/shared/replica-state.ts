@@ -7,7 +7,7 @@ export interface ShownState {
   readonly text: string;
   readonly paint: 'good' | 'caution' | 'bad' | null;
   /** The glyph that screens put before the text. */
-  readonly sign: 'down' | 'paused' | 'busy' | 'unknown' | 'writer' | 'replica';
+  readonly sign: 'down' | 'paused' | 'busy' | 'unknown' | 'leader' | 'replica';
   /** It still has the role of a leader, because it does not know yet that another node has taken over. */
   readonly isReplaced?: true;
 }
@@ -26,9 +26,9 @@ export function judgeState(
   if (node.probeError != null) return { text: 'error', paint: 'caution', sign: 'unknown' };
   if (role === null) return { text: `silent ${formatMs(busyMs)}`, paint: 'caution', sign: 'unknown' };
   const { writers } = shard.health.shards[0]!;
-  if (leaderPer !== null && writers.includes(id)) return { text: role, paint: 'good', sign: 'writer' };
+  if (leaderPer !== null && writers.includes(id)) return { text: role, paint: 'good', sign: 'leader' };
   if (leaderPer === 'shard' && shard.nodes.some((one) => writers.includes(one.id) && one.role === role))
-    return { text: role, paint: 'bad', sign: 'writer', isReplaced: true };
+    return { text: role, paint: 'bad', sign: 'leader', isReplaced: true };
   const [trouble] = troubles ?? [];
   return trouble === undefined
     ? { text: role, paint: null, sign: 'replica' }

@@ -142,8 +142,8 @@ function roleWord(node: NodeView, snapshot: Snapshot, glyphs: Glyphs): Line {
       ? ['caution', glyphs.paused]
       : state !== 'running' || stopped !== null
         ? ['bad', glyphs.down]
-        : shown.sign === 'writer'
-          ? [shown.isReplaced ? 'bad' : 'bold', glyphs.writer]
+        : shown.sign === 'leader'
+          ? [shown.isReplaced ? 'bad' : 'bold', glyphs.leader]
           : glyphs.replica;
   const facts = [
     state === 'running' ? (stopped === null ? (role ?? '?') : 'halted') : state,

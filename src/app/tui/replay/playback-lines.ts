@@ -54,7 +54,7 @@ function drawBar({ glyphs }: Scene, { run, marks, playback }: ReplayView, width:
   // If marks share a cell, the last of these kinds is shown.
   const signs: readonly (readonly [TimelineMark['kind'], Span])[] = [
     ['repair', ['good', glyphs.replica]],
-    ['promotion', ['good', glyphs.writer]],
+    ['promotion', ['good', glyphs.leader]],
     ['fault', ['bad', glyphs.cut]],
   ];
   for (const [kind, sign] of signs)

@@ -77,7 +77,7 @@ export function isNamedIn(faultText: string, id: string): boolean {
 }
 
 function signOf({ name }: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
-  if (name === 'promoted' || name === 'ready') return ['good', glyphs.writer];
+  if (name === 'promoted' || name === 'ready') return ['good', glyphs.leader];
   if (name === 'killed' || name === 'stopped' || name === 'exited') return ['bad', glyphs.down];
   if ([...Object.keys(faultKinds), 'discarded', 'stepped-down'].includes(name)) return ['bad', glyphs.cut];
   if (name === 'suspected') return ['caution', glyphs.unknown];

@@ -41,7 +41,7 @@ function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonl
     [['bold', 'The marks beside the position']],
     ...explained(glyphs.cut, 'a fault begins, or a node dies or freezes', columns),
     ...explained(glyphs.replica, 'a fault ends, or a frozen node continues', columns),
-    ...(kind.face.leaderPer === 'shard' ? explained(glyphs.writer, 'a node is promoted', columns) : []),
+    ...(kind.face.leaderPer === 'shard' ? explained(glyphs.leader, 'a node is promoted', columns) : []),
     [],
   ];
 }
@@ -51,10 +51,10 @@ const linkMeans =
 
 function columnWords({
   kind: { face },
-  glyphs: { writer },
+  glyphs: { leader },
 }: Scene): readonly (readonly [title: string, means: string])[] {
   return [
-    ...(face.leaderPer === 'shard' ? [[writer, 'the node takes the writes'] as const] : []),
+    ...(face.leaderPer === 'shard' ? [[leader, 'the node takes the writes'] as const] : []),
     ...screenColumnsOf(face).flatMap(({ title, means }) =>
       means === undefined ? [] : [[title.toLowerCase(), means] as const],
     ),

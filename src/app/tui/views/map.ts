@@ -12,7 +12,7 @@ const mostDrawn = 16;
 /** The largest number of groups that are drawn side by side. */
 const mostParts = 3;
 /**
- * The largest number of nodes with a line between each pair. With more nodes, only the links of the writer and the
+ * The largest number of nodes with a line between each pair. With more nodes, only the links of the leader and the
  * links that are cut have a line.
  */
 const mostMeshed = 6;

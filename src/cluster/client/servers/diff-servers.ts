@@ -61,7 +61,7 @@ export async function diffServers(
 
 function diffOnce(rules: ClientRules, snapshot: Snapshot, read: ReadServer): Promise<ClusterDiff> {
   return diffWithLeader(snapshot, {
-    leader: rules.writer === null ? undefined : snapshot.health.shards[0]!.writers[0],
+    leader: rules.leader === null ? undefined : snapshot.health.shards[0]!.writers[0],
     read,
     byNewest: (a, b) =>
       rules.hasCommonLog

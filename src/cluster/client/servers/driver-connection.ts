@@ -130,8 +130,8 @@ export class DriverConnection implements NodeConnection {
     const resolve = async (place: LogPlace): Promise<Position> =>
       (await rules.places?.resolve(this.#cluster, snapshot, place)) ?? zeroPosition;
     if (outcome.type === 'refused') {
-      const writer = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
-      return rules.writer?.refusals.includes(outcome.code) === true ? { ...outcome, writer } : outcome;
+      const leader = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
+      return rules.leader?.refusals.includes(outcome.code) === true ? { ...outcome, leader } : outcome;
     }
     if (outcome.type === 'ok') {
       const { place, ...rest } = outcome;
@@ -143,7 +143,7 @@ export class DriverConnection implements NodeConnection {
 }
 
 function answerWith(outcome: Outcome): Exchange {
-  return { type: 'answer', outcome, writerAddress: null };
+  return { type: 'answer', outcome, leaderAddress: null };
 }
 
 export function findOptionsInForce({ options }: Snapshot, atStart: ModeOptions): ModeOptions {

@@ -16,8 +16,8 @@ export interface ReadWait {
 }
 
 export interface InOrder {
-  /** Also asks the writer, after two other replicas and before the rest. */
-  readonly toWriter: boolean;
+  /** Also asks the leader, after two other replicas and before the rest. */
+  readonly toLeader: boolean;
   /** The longest wait at each replica that is behind. */
   readonly waitMs: number;
   readonly withinMs: number;
@@ -25,7 +25,7 @@ export interface InOrder {
   readonly patienceMs: number;
   readonly moved: Moved[];
   readonly waited: ReadWait[];
-  ask(node: NodeId | 'writer', waitMs: number, withinMs: number): Promise<Answered>;
+  ask(node: NodeId | 'leader', waitMs: number, withinMs: number): Promise<Answered>;
 }
 
 /** After these errors another replica may still serve the read. */
@@ -45,16 +45,16 @@ const movable: readonly ErrorCode[] = [
 ];
 
 /**
- * Asks the chosen replica, then another one, then the writer, and then the rest, and waits at each. If the log of a
- * replica has lost data that the session has seen, only the writer is asked after that. The data is lost only if the
- * writer has lost it too, or if there is no writer.
+ * Asks the chosen replica, then another one, then the leader, and then the rest, and waits at each. If the log of a
+ * replica has lost data that the session has seen, only the leader is asked after that. The data is lost only if the
+ * leader has lost it too, or if there is no leader.
  */
 export async function readInOrder(
-  nodes: readonly (NodeId | 'writer')[],
+  nodes: readonly (NodeId | 'leader')[],
   options: InOrder,
 ): Promise<Answered> {
   const end = performance.now() + options.withinMs;
-  const left = options.toWriter && !nodes.includes('writer') ? withWriter(nodes) : [...nodes];
+  const left = options.toLeader && !nodes.includes('leader') ? withLeader(nodes) : [...nodes];
   const failures: ReplabError[] = [];
   while (left.length > 0) {
     const node = left.shift()!;
@@ -69,8 +69,8 @@ export async function readInOrder(
       if (!(error instanceof ReplabError) || error.code === 'sql-time-limit') throw error;
       if (!movable.includes(error.code) && failures.length === 0) throw error;
       failures.push(error);
-      if (node !== 'writer') options.moved.push({ node, why: error.code });
-      if (error.code === 'write-lost') keepWriter(left);
+      if (node !== 'leader') options.moved.push({ node, why: error.code });
+      if (error.code === 'write-lost') keepLeader(left);
       if (performance.now() >= end) break;
     }
   }
@@ -78,14 +78,14 @@ export async function readInOrder(
   throw failures.findLast(({ code }) => code === 'write-lost') ?? failures.at(-1)!;
 }
 
-function withWriter(nodes: readonly (NodeId | 'writer')[]): (NodeId | 'writer')[] {
-  return [...nodes.slice(0, 2), 'writer', ...nodes.slice(2)];
+function withLeader(nodes: readonly (NodeId | 'leader')[]): (NodeId | 'leader')[] {
+  return [...nodes.slice(0, 2), 'leader', ...nodes.slice(2)];
 }
 
-function keepWriter(left: (NodeId | 'writer')[]): void {
-  const hasWriter = left.includes('writer');
+function keepLeader(left: (NodeId | 'leader')[]): void {
+  const hasLeader = left.includes('leader');
   left.length = 0;
-  if (hasWriter) left.push('writer');
+  if (hasLeader) left.push('leader');
 }
 
 interface Times {
@@ -95,7 +95,7 @@ interface Times {
 
 /** Asks once without a wait first, so that it is known whether the read had to wait. */
 async function askAndWait(
-  node: NodeId | 'writer',
+  node: NodeId | 'leader',
   { tryMs, restMs }: Times,
   { ask, waitMs, waited, patienceMs }: InOrder,
 ): Promise<Answered> {

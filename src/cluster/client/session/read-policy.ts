@@ -45,7 +45,7 @@ export function parseReadPolicy(text: string): ReadPolicy {
 }
 
 /** True if the node that takes writes answers, so there is nothing to choose. */
-export function asksWriter({ kind }: ReadPolicy): boolean {
+export function asksLeader({ kind }: ReadPolicy): boolean {
   return kind === 'leader';
 }
 
@@ -59,8 +59,8 @@ export function needsUser({ kind }: ReadPolicy): boolean {
   return kind === 'sticky' || kind === 'leader-for';
 }
 
-export function defaultPolicy({ writer }: ClientRules): ReadPolicy {
-  return { kind: writer !== null ? 'leader' : 'nearest' };
+export function defaultPolicy({ leader }: ClientRules): ReadPolicy {
+  return { kind: leader !== null ? 'leader' : 'nearest' };
 }
 
 function needsLeader({ kind }: ReadPolicy): boolean {
@@ -69,7 +69,7 @@ function needsLeader({ kind }: ReadPolicy): boolean {
 
 /** Throws `unsupported` for a policy that needs a leader, if the cluster has none. */
 export function refusePolicy(policy: ReadPolicy, { name: cluster, spec, kind }: ClusterConnection): void {
-  if (!needsLeader(policy) || kind.rules.writer !== null) return;
+  if (!needsLeader(policy) || kind.rules.leader !== null) return;
   const detail = `\`--read ${policy.kind}\` needs ${kind.rules.regional === undefined ? `a leader, and the mode ${spec.mode} has none` : 'a single leader'}; \`any\`, \`nearest\`, \`sticky\` and nodes work`;
   throw new ReplabError('unsupported', {
     cluster,
@@ -92,16 +92,16 @@ export interface Reader {
   readonly chance: Chance;
 }
 
-/** The nodes to try, in order; `writer` stands for the node that takes writes. */
+/** The nodes to try, in order; `leader` stands for the node that takes writes. */
 export interface ReadOrder {
-  readonly nodes: readonly (NodeId | 'writer')[];
+  readonly nodes: readonly (NodeId | 'leader')[];
   /** The node that the user belongs to under `sticky`; null under other policies. */
   readonly home: NodeId | null;
   /** True if the read took a turn of the round robin. */
   readonly turned: boolean;
 }
 
-const atLeader: ReadOrder = order(['writer']);
+const atLeader: ReadOrder = order(['leader']);
 
 /** The node that a read goes to first, and the nodes to try next if that one cannot serve the read. */
 export function readOrder(policy: ReadPolicy, reader: Reader, snapshot: Snapshot): ReadOrder {

@@ -207,9 +207,9 @@ export function errorOfOutcome<Given>(
     case 'refused':
       return new ReplabError(refusedCodes[outcome.code], {
         ...facts,
-        writer: outcome.writer ?? null,
+        writer: outcome.leader ?? null,
         ...(outcome.code === 'node-stopping' && { state: 'stopping' }),
-        leader: outcome.writer ?? null,
+        leader: outcome.leader ?? null,
         ...(outcome.detail === undefined ? {} : { detail: outcome.detail }),
         ...(outcome.suspects === undefined ? {} : { suspects: outcome.suspects.join(',') }),
         ...(outcome.lost === undefined ? {} : lostFacts(outcome.lost)),

@@ -250,7 +250,7 @@ export const leaderErrors = {
 };
 
 /** Errors that say that no node leads, or that no leader was reached. */
-export const errorsWithoutWriter = [
+export const errorsWithoutLeader = [
   'no-leader',
   'leader-unknown',
   'not-sent',

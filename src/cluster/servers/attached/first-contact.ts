@@ -45,7 +45,7 @@ export async function contactServers(
   const [anyWorks, enough] = [Promise.withResolvers<void>(), new AbortController()];
   void anyWorks.promise.then(() => wait(timeoutMs / 3, null, { ref: false })).then(() => enough.abort());
   await refuseDoubles(servers.map(({ endpoint }) => endpoint));
-  const writers = new Set<NodeId>();
+  const leaders = new Set<NodeId>();
   let needsTable = false;
   const visits = await Promise.all(
     spec.nodes.map(async (id, i) => {
@@ -55,7 +55,7 @@ export async function contactServers(
         contact,
         AbortSignal.any([late, enough.signal]),
         async (driver) => {
-          if ((await driver.locate()).leads) writers.add(id);
+          if ((await driver.locate()).leads) leaders.add(id);
           needsTable = mayWrite && driver.createKeyTable !== undefined;
         },
       );
@@ -69,9 +69,9 @@ export async function contactServers(
     (failures.length === visits.length ? failures[0] : undefined);
   if (fatal !== undefined) throw new ReplabError('attach-failed', { detail: fatal.text });
   if (needsTable) {
-    const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${writers.size} do`;
-    if (writers.size !== 1) throw new ReplabError('attach-failed', { detail });
-    const { id, endpoint } = visits.find((one) => writers.has(one.id))!;
+    const detail = `\`--write\` needs one server that takes writes, for replab's table, but ${leaders.size} do`;
+    if (leaders.size !== 1) throw new ReplabError('attach-failed', { detail });
+    const { id, endpoint } = visits.find((one) => leaders.has(one.id))!;
     const { failure } = await visitServer(id, { endpoint, fallbacks: [] }, contact, late, (driver) =>
       driver.createKeyTable!(),
     );

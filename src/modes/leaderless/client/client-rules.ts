@@ -14,7 +14,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 export const leaderlessClient: ClientRules = {
   hasCommonLog: false,
   needsRepair,
-  writer: null,
+  leader: null,
   losses: null,
   back: 'suspects',
   chaosCommands: ['repair'],

@@ -14,7 +14,7 @@ import { readRegionSettings, regionOfNode, withRegions } from './view.ts';
 
 export const multiLeaderClient: ClientRules = {
   hasCommonLog: false,
-  writer: null,
+  leader: null,
   losses: null,
   back: 'caught-up',
   chaosCommands: [],

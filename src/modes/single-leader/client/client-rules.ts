@@ -1,7 +1,7 @@
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { canElect, errorsDuringElection } from './elections.ts';
-import { findWriter } from './find-leader.ts';
+import { searchLeader } from './find-leader.ts';
 import { listLost, lossesSince } from './losses.ts';
 import { ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -13,9 +13,8 @@ import type { ErrorFacts, RequestFact } from '../../../cluster/control/errors/fa
 
 export const singleLeaderClient: ClientRules = {
   hasCommonLog: true,
-  writer: {
-    noun: 'leader',
-    find: findWriter,
+  leader: {
+    find: searchLeader,
     missing: (facts: ErrorFacts<RequestFact>) => new ReplabError('no-leader', facts),
     refusals: ['no-leader', 'fenced', 'stale-leader'],
     succession: {
@@ -23,7 +22,7 @@ export const singleLeaderClient: ClientRules = {
       progress: 'found no leader; waiting for an election',
       isPossible: canElect,
     },
-    ahead: writerAhead,
+    ahead: leaderAhead,
   },
   chooseLog: (snapshot, named) => chooseLog(withLeaders(snapshot, 'log'), named),
   losses: {
@@ -40,7 +39,7 @@ export const singleLeaderClient: ClientRules = {
 };
 
 /** A warning if the leader's log is newer than the answer to a read; else null. */
-function writerAhead({ shard, at }: Answered, whole: Snapshot): string | null {
+function leaderAhead({ shard, at }: Answered, whole: Snapshot): string | null {
   const { leaders, nodes } = withLeaders(ofShard(whole, shard), 'leader');
   const leader = leaders.find(({ newest }) => newest)?.id;
   const last = nodes.find(({ id }) => id === leader)?.received ?? null;

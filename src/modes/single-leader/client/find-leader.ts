@@ -3,7 +3,7 @@ import { compareEpochs } from '../../../replication/position.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { targetIn, type ClientTarget } from '../../../cluster/client/cluster-view.ts';
-import type { WriterSearch } from '../../../cluster/client/client-rules.ts';
+import type { LeaderSearch } from '../../../cluster/client/client-rules.ts';
 
 /**
  * The time that a node has to answer, in addition to the round trip. A node that is paused, or whose messages are held
@@ -12,9 +12,9 @@ import type { WriterSearch } from '../../../cluster/client/client-rules.ts';
 const answerMs = 500;
 
 /** Asks every node whether it leads a shard, and takes the leader of the highest epoch. Null: there is none. */
-export async function findWriter(
+export async function searchLeader(
   cluster: ClusterConnection,
-  { shard, place, withinMs }: WriterSearch,
+  { shard, place, withinMs }: LeaderSearch,
 ): Promise<ClientTarget | null> {
   const snapshot = await cluster.recentSnapshot();
   const { access } = cluster.kind;

@@ -20,7 +20,7 @@ import {
   type LiveServer,
   type ServersLook,
 } from './look.ts';
-import { readWriters, recordWriter } from './writers.ts';
+import { readLeaderRecord, recordLeader } from './writers.ts';
 import { messageOf } from '../../../lib/text.ts';
 
 export type LeaderChange = Methods['promote']['params'] & {
@@ -51,7 +51,7 @@ export async function changeServerLeader(world: ChangeWorld, change: LeaderChang
   const { leader, servers } = look;
   if (node !== null && findServer(look, node) === null)
     throw new ReplabError('node-silent', { cluster, node });
-  if (leader?.id === node && (leader.control.elect !== undefined || readWriters(world).node === node))
+  if (leader?.id === node && (leader.control.elect !== undefined || readLeaderRecord(world).node === node))
     return { ...describeChange(world, look, leader), changed: false };
   if (servers.length === 0) throw new ReplabError('no-follower', { cluster });
   const { elect, steps } = (leader ?? servers[0]!).control;
@@ -60,7 +60,7 @@ export async function changeServerLeader(world: ChangeWorld, change: LeaderChang
     throw new ReplabError('unsupported', {
       cluster,
       detail: 'With these options, no follower of this engine can become the leader',
-      advice: `If the leader is down, start it again: \`replab start -c ${cluster} ${readWriters(world).node}\`.`,
+      advice: `If the leader is down, start it again: \`replab start -c ${cluster} ${readLeaderRecord(world).node}\`.`,
     });
   if (way === 'switchover' && leader === null) throw new ReplabError('no-leader', { cluster });
   const handsOver = leader !== null && leader.id !== node && !force && way !== 'failover';
@@ -123,7 +123,7 @@ async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | n
     world.handedOver.add(old.id);
     return { ...promoted, from: old.id, replaced: old.id, heldMs: Math.round(performance.now() - heldAtMs) };
   } catch (error) {
-    if (readWriters(world).node === old.id)
+    if (readLeaderRecord(world).node === old.id)
       await finishStep(old.control.steps!.holdWrites(false)).catch(() => {});
     throw error;
   }
@@ -151,7 +151,7 @@ async function takeOver(
   change: LeaderChange,
 ): Promise<ChangedLeader> {
   const { nodes, detached, spec } = world;
-  const replaced = readWriters(world).node;
+  const replaced = readLeaderRecord(world).node;
   refuseIfBehind(world, first, chooseHeir(world, first, change), change);
   const old = nodes.find(({ id }) => id === replaced && id !== change.node);
   const killed =
@@ -198,7 +198,7 @@ async function promoteServer(
   const { id, control, status } = heir;
   const event = world.events.append(id, 'promote', fields);
   // The record comes first. If the step fails halfway, the node may lead, so the choice stands.
-  recordWriter(world, id, false);
+  recordLeader(world, id, false);
   world.detached.delete(id);
   const taken = before.lineage.map(({ branch }) => branch);
   // An old leader that stays out holds its writes back.

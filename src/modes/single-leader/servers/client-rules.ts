@@ -3,7 +3,7 @@ import { singleLeaderClient } from '../client/client-rules.ts';
 import { awaitBranch, compareServerLogs, findUnseen, locateIn, resolvePlace } from './places.ts';
 import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
 
-const writer = singleLeaderClient.writer!;
+const leader = singleLeaderClient.leader!;
 
 /** The mode `single-leader` on a real engine. */
 export const leaderServerClient: ClientRules = {
@@ -21,5 +21,5 @@ export const leaderServerClient: ClientRules = {
     compare: compareServerLogs,
   },
   // A follower does not tell clients the address of its leader.
-  writer: { ...writer, refusals: [...writer.refusals, 'not-leader'] },
+  leader: { ...leader, refusals: [...leader.refusals, 'not-leader'] },
 };

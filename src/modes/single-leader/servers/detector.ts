@@ -4,7 +4,7 @@ import { listHeirs } from '../../../replication/single-leader/servers/servers.ts
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import type { LiveServer, ServersLook } from './look.ts';
-import { readWriters } from './writers.ts';
+import { readLeaderRecord } from './writers.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
 
 /** Followers that have lost their leader, and that are enough for a failover. */
@@ -56,7 +56,7 @@ export class LeaderLossDetector {
 
   /** A follower that is still connecting to a healthy leader does not miss it, nor does one that hears an old leader. */
   #noteContact({ id, status }: LiveServer, look: ServersLook, nowMs: number): Contact {
-    const { node: leader } = readWriters(this.#dependencies);
+    const { node: leader } = readLeaderRecord(this.#dependencies);
     const known = this.#contacts.get(id);
     const before =
       known?.leader === leader ? known : { hasHeard: false, goodMs: nowMs, missingSinceMs: null };

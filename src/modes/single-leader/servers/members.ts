@@ -10,7 +10,7 @@ import type {
 } from '../../../cluster/supervisor/operator.ts';
 import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
-import { readWriters } from './writers.ts';
+import { readLeaderRecord } from './writers.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
 import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 
@@ -30,7 +30,7 @@ export function createServerMembers(
     // An old leader is no source: it lacks the writes of the chosen one.
     if (
       leader === null ||
-      (leader.control.elect === undefined && leader.id !== readWriters(dependencies).node)
+      (leader.control.elect === undefined && leader.id !== readLeaderRecord(dependencies).node)
     )
       throw new ReplabError('no-leader', { cluster });
     return { ...look, leader };

@@ -16,7 +16,7 @@ import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
-import { planServerStart, readWriters, recordWriter, refuseLeaderDisk } from './writers.ts';
+import { planServerStart, readLeaderRecord, recordLeader, refuseLeaderDisk } from './writers.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
 
@@ -40,7 +40,7 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
       if (now.phase !== 'ready') beginClientFact(dir, 'password-is-secret');
       const look = await awaitFirstLeader(dependencies);
       if (look.leader === null) return [];
-      recordWriter(dependencies, look.leader.id, look.leader.control.elect !== undefined);
+      recordLeader(dependencies, look.leader.id, look.leader.control.elect !== undefined);
       return [{ shard: 0, node: look.leader.id, epoch: epochOfServer(look, look.leader) }];
     },
     finishEarlier: () => Promise.resolve(),
@@ -140,7 +140,7 @@ class LeaderKeeper {
   #act(look: ServersLook): void {
     const isElecting = look.servers.some(({ control }) => control.elect !== undefined);
     if (isElecting) this.#noteElection(look);
-    else if (look.leader?.id === readWriters(this.#world).node) this.#remember(look);
+    else if (look.leader?.id === readLeaderRecord(this.#world).node) this.#remember(look);
     if (isElecting || this.#waiting > 0) return;
     this.#reconciler.reconcile(look);
     const detection = this.#world.record.now.phase === 'ready' ? this.#detector.detect(look) : null;
@@ -165,7 +165,7 @@ class LeaderKeeper {
     this.#remember(look);
     if (before?.epoch === epoch) return;
     try {
-      recordWriter(this.#world, leader.id, true);
+      recordLeader(this.#world, leader.id, true);
     } catch (error) {
       console.error(error);
     }
@@ -184,7 +184,7 @@ class LeaderKeeper {
 
   async #failOver({ among, ms }: LeaderLoss, look: ServersLook): Promise<void> {
     const { events } = this.#world;
-    const { node: old } = readWriters(this.#world);
+    const { node: old } = readLeaderRecord(this.#world);
     const from = this.#seen?.id === old ? this.#seen.epoch : (look.lineage.at(-1)?.epoch.text ?? '0@-');
     const by = look.options['failover']!;
     let sinceMs = performance.now();

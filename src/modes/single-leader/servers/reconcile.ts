@@ -3,7 +3,7 @@ import { judgeServer } from '../../../replication/single-leader/servers/servers.
 import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
-import { readWriters, recordFollower } from './writers.ts';
+import { readLeaderRecord, recordFollower } from './writers.ts';
 import { messageOf } from '../../../lib/text.ts';
 
 /** A server has this long to connect to its source. Then it gets the order again. */
@@ -31,7 +31,7 @@ export class Reconciler {
 
   reconcile(look: ServersLook): void {
     const { leader, servers } = look;
-    const { node: chosen } = readWriters(this.#world);
+    const { node: chosen } = readLeaderRecord(this.#world);
     if (leader?.id !== chosen) return this.#releaseDetached(look, chosen);
     for (const server of servers) {
       const { id, status } = server;

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { WriterRecord } from '../../../cluster/control/cluster-record.ts';
+import type { LeaderRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
@@ -7,23 +7,23 @@ import { readConfiguration } from '../../../cluster/supervisor/configuration.ts'
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 
 /** With new data, the first node leads. */
-export function readWriters({ record }: OperatorDependencies): WriterRecord {
+export function readLeaderRecord({ record }: OperatorDependencies): LeaderRecord {
   const { writers, life, nodes } = record.now;
   if (writers?.life === life) return writers;
   return { life, node: nodes[0]!.id, disk: nodes[0]!.disk, isElected: false, former: [] };
 }
 
 /** The previous leader stays among the former ones until it follows. */
-export function recordWriter(dependencies: OperatorDependencies, node: NodeId, isElected: boolean): void {
+export function recordLeader(dependencies: OperatorDependencies, node: NodeId, isElected: boolean): void {
   const { record, nodes } = dependencies;
-  const before = readWriters(dependencies);
+  const before = readLeaderRecord(dependencies);
   const { disk } = nodes.find(({ id }) => id === node)!;
   const former = isElected ? [] : [...before.former, before.disk].filter((one) => one !== disk);
   record.change({ writers: { ...before, node, disk, isElected, former } });
 }
 
 export function recordFollower(dependencies: OperatorDependencies, disk: number): void {
-  const before = readWriters(dependencies);
+  const before = readLeaderRecord(dependencies);
   if (!before.former.includes(disk)) return;
   dependencies.record.change({ writers: { ...before, former: before.former.filter((one) => one !== disk) } });
 }
@@ -35,18 +35,18 @@ export function planServerStart(
   control: LeaderControl,
 ): Pick<ServerNode, 'source' | 'leads'> {
   const { nodes, spec } = dependencies;
-  const writers = readWriters(dependencies);
+  const chosen = readLeaderRecord(dependencies);
   const { disk } = nodes.find((node) => node.id === id)!;
   const asLeader = { source: null, leads: true };
-  if (id !== writers.node) {
+  if (id !== chosen.node) {
     const isUnfenced = readConfiguration(dependencies).options['fencing'] === 'off';
-    if (isUnfenced && writers.former.includes(disk)) return asLeader;
+    if (isUnfenced && chosen.former.includes(disk)) return asLeader;
     recordFollower(dependencies, disk);
-    return { source: writers.node, leads: false };
+    return { source: chosen.node, leads: false };
   }
-  if (disk === writers.disk || control.elect !== undefined) return asLeader;
+  if (disk === chosen.disk || control.elect !== undefined) return asLeader;
   if (nodes.length === 1) {
-    recordWriter(dependencies, id, false);
+    recordLeader(dependencies, id, false);
     return asLeader;
   }
   throw new ReplabError('unsupported', {
@@ -59,7 +59,7 @@ export function planServerStart(
 /** A restore restarts a node that runs. The leader would stop, and then be refused. */
 export function refuseLeaderDisk(dependencies: OperatorDependencies, id: NodeId): void {
   const { nodes, spec } = dependencies;
-  const { node, isElected } = readWriters(dependencies);
+  const { node, isElected } = readLeaderRecord(dependencies);
   const runs = nodes.some((one) => one.id === id && one.process !== null);
   if (id !== node || isElected || !runs || nodes.length === 1) return;
   throw new ReplabError('unsupported', {

@@ -104,7 +104,7 @@ export class ClientGate {
       ? { otherwise: refusalOf('not-home', 'the home of the key is moving') }
       : {
           ...refusalOf('not-home', `the home of the key is ${home}`),
-          writer: exchange.findLeader(home)?.node ?? null,
+          leader: exchange.findLeader(home)?.node ?? null,
         };
   }
 

@@ -128,8 +128,8 @@ function* takeOver(
     if (aheadNow !== null) return { type: 'behind', ahead: aheadNow, own: ownNow };
     const hasNotPromised = ({ id, status }: AnsweredNode): boolean =>
       id !== plan.node && status.role === 'follower' && compareEpochs(status.epoch, epoch) < 0;
-    const oneWriter = currentLeader(now.answered) !== null;
-    if (mayRepeat && (oneWriter || now.answered.some(hasNotPromised))) return 'again';
+    const oneLeader = currentLeader(now.answered) !== null;
+    if (mayRepeat && (oneLeader || now.answered.some(hasNotPromised))) return 'again';
   }
   return yield* beginLeadership(plan, epoch, null, isFirst(seen, own) ? seen : null);
 }

@@ -122,7 +122,7 @@ export class Answers {
   abandon(): void {
     for (const { id, at } of this.#pending.takeAll()) this.#replyUnknown(id, 'stepped-down', at);
     for (const { id } of [...this.#reads.splice(0), ...this.#copiesWaits.splice(0)])
-      this.#core.reply(id, { type: 'refused', code: 'fenced', writer: null });
+      this.#core.reply(id, { type: 'refused', code: 'fenced', leader: null });
   }
 
   #write(id: RequestId, { client, seq }: Request, op: WriteOp): boolean {

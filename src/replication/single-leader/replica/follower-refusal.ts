@@ -13,18 +13,18 @@ interface FollowerFacts {
 
 /** Null if a follower answers this request itself. That is always a read. */
 export function findFollowerRefusal(core: Core, follower: FollowerFacts, request: Request): Outcome | null {
-  const { knownLeader: writer, halt, rewinding } = follower;
+  const { knownLeader: leader, halt, rewinding } = follower;
   const { op } = request;
   if (isWrite(op) || op.kind === 'copies' || leavesToLeader(core, request)) {
-    if (writer !== null) return { type: 'refused', code: 'not-leader', writer };
+    if (leader !== null) return { type: 'refused', code: 'not-leader', leader };
     // A leader that stepped down for lack of a majority knows no later epoch.
     const deposed = follower.deposed && core.voted.disk !== core.disk;
-    return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', writer };
+    return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', leader };
   }
   if (halt !== null) return { type: 'refused', code: 'stopped', detail: describeHalt(halt) };
-  if (rewinding) return { type: 'refused', code: 'rewinding', writer };
+  if (rewinding) return { type: 'refused', code: 'rewinding', leader };
   // An empty disk cannot know that a key does not exist.
-  if (core.store.state.applied().index === 0) return { type: 'refused', code: 'copying', writer };
+  if (core.store.state.applied().index === 0) return { type: 'refused', code: 'copying', leader };
   return null;
 }
 

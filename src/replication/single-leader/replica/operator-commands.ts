@@ -166,5 +166,5 @@ function unsupported(detail: string): Outcome {
 }
 
 function notLeader({ follower }: Roles): Outcome {
-  return { type: 'refused', code: 'not-leader', writer: follower?.knownLeader ?? null };
+  return { type: 'refused', code: 'not-leader', leader: follower?.knownLeader ?? null };
 }

@@ -136,7 +136,7 @@ export class SingleLeaderReplica implements Replica {
   #onRequest(id: RequestId, request: Request): void {
     if (this.#fencing.admitClient(request.epochSeen))
       this.#gate.serve(id, request, this.#core.now + (request.waitMs ?? 0));
-    else this.#core.reply(id, { type: 'refused', code: 'stale-leader', writer: null });
+    else this.#core.reply(id, { type: 'refused', code: 'stale-leader', leader: null });
   }
 
   #onTimer(name: string): void {

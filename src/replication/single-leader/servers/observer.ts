@@ -36,7 +36,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   /** The epochs that did not begin with a handover, so that their leaders may lack acknowledged writes. */
   #uncertain: readonly string[] = [];
   #samples: readonly LogSample[] = [];
-  #lastWriter: NodeId | null = null;
+  #lastLeader: NodeId | null = null;
   #isMoving = false;
   /** The last answer of each disk. */
   readonly #heard = new Map<DiskId, ServerStatus>();
@@ -80,7 +80,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const end = leader === undefined ? null : endOfServer(leader.status);
     const hasGrown =
       end !== null && this.#addSample(end, answers.find(({ id }) => id === leader!.id)!.atMs[0]!);
-    this.#lastWriter = leader?.id ?? this.#lastWriter;
+    this.#lastLeader = leader?.id ?? this.#lastLeader;
     this.#isMoving =
       end === null ||
       hasGrown ||
@@ -100,7 +100,7 @@ export class ServerObserver implements Observer<ServerStatus> {
   }
 
   forget(): void {
-    [this.#lineage, this.#uncertain, this.#samples, this.#lastWriter] = [[], [], [], null];
+    [this.#lineage, this.#uncertain, this.#samples, this.#lastLeader] = [[], [], [], null];
     this.#failovers.forget();
     this.#heard.clear();
     this.#caughtUp.clear();
@@ -118,7 +118,7 @@ export class ServerObserver implements Observer<ServerStatus> {
       const status = replicas === null ? this.#heard.get(disk) : undefined;
       return status === undefined ? [] : [{ id, status }];
     });
-    const chosen = this.#cluster.readWriter?.() ?? null;
+    const chosen = this.#cluster.readChosenLeader?.() ?? null;
     const seen = {
       nodes,
       answered,
@@ -144,16 +144,16 @@ export class ServerObserver implements Observer<ServerStatus> {
       notes: this.#uncertain.length === 0 ? [] : [unsure],
       options,
       summary: shard.summary,
-      shards: [{ ...shard, lastWriter: leading.length === 0 ? this.#lastWriter : null }],
+      shards: [{ ...shard, lastWriter: leading.length === 0 ? this.#lastLeader : null }],
     };
   }
 
   #listLeading(answered: readonly AnsweredServer[]): readonly AnsweredServer[] {
-    return listLeading(answered, this.#lineage, this.#cluster.readWriter?.() ?? null);
+    return listLeading(answered, this.#lineage, this.#cluster.readChosenLeader?.() ?? null);
   }
 
   #viewLost(leading: readonly AnsweredServer[]): LostView {
-    const unseen = leading.length > 0 || this.#lastWriter === null ? [] : [this.#lastWriter];
+    const unseen = leading.length > 0 || this.#lastLeader === null ? [] : [this.#lastLeader];
     const isRewritten = this.#lineage.some((one) => one.isRewritten === true);
     const complete = this.#uncertain.length === 0 && leading.length > 0 && !isRewritten;
     const total = complete ? 0 : null;

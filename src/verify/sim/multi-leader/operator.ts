@@ -56,7 +56,7 @@ export class RegionOperator extends Operator {
     this.#replaceLeaders();
   }
 
-  override writer(): NodeId {
+  override writableNode(): NodeId {
     const home = findHome(this.settings, 'last');
     return this.readRound().regions.find(({ name }) => name === home)!.leader!;
   }

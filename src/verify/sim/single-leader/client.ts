@@ -101,7 +101,7 @@ export class SingleLeaderClient implements TrialClient {
       return;
     }
     if (this.#isPinned) return;
-    const named = answer?.type === 'refused' ? answer.writer : null;
+    const named = answer?.type === 'refused' ? answer.leader : null;
     this.#node = named ?? this.#rng.pick(this.#cluster.nodes());
   }
 

@@ -125,8 +125,8 @@ export class SingleLeaderOperator extends Operator {
     return leaders.length > 0 && rng.chance(0.5) ? rng.pick(leaders) : super.victim(rng);
   }
 
-  override writer(): NodeId {
-    return this.leaders()[0] ?? super.writer();
+  override writableNode(): NodeId {
+    return this.leaders()[0] ?? super.writableNode();
   }
 
   override act(action: string, rng: Rng): boolean {

@@ -33,7 +33,7 @@ export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions
     return {
       judge,
       operator,
-      outlastFault: () => lastCut !== null && outlastCut(world, operator.writer(), lastCut),
+      outlastFault: () => lastCut !== null && outlastCut(world, operator.writableNode(), lastCut),
       createClient: (name, rng) => new SingleLeaderClient(name, rng, cluster, workload),
     };
   },

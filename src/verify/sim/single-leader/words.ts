@@ -35,7 +35,7 @@ class SingleLeaderWords extends SimWords {
     const words = super.outcome(outcome);
     if (outcome.type === 'ok') return `${words} at ${formatPosition(outcome.at)}, copies ${outcome.copies}`;
     if (outcome.type === 'refused')
-      return outcome.writer == null ? words : `${words}, the leader is ${outcome.writer}`;
+      return outcome.leader == null ? words : `${words}, the leader is ${outcome.leader}`;
     return outcome.at === undefined ? words : `${words}, it is at ${formatPosition(outcome.at)}`;
   }
 

@@ -140,7 +140,7 @@ export const follower: readonly Planted[] = [
     edits: [
       [
         'replication/single-leader/replica/follower-refusal.ts',
-        "return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', writer };",
+        "return { type: 'refused', code: deposed ? 'fenced' : 'no-leader', leader };",
         "return { type: 'ok', at: core.durable, copies: 1, result: { kind: 'written' } };",
       ],
     ],
