@@ -20,7 +20,7 @@ import {
   type LiveServer,
   type ServersLook,
 } from './look.ts';
-import { readLeaderRecord, recordLeader } from './writers.ts';
+import { readLeaderRecord, recordLeader } from './chosen-leader.ts';
 import { messageOf } from '../../../lib/text.ts';
 
 export type LeaderChange = Methods['promote']['params'] & {

@@ -4,7 +4,7 @@ import { listHeirs } from '../../../replication/single-leader/servers/servers.ts
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import type { LiveServer, ServersLook } from './look.ts';
-import { readLeaderRecord } from './writers.ts';
+import { readLeaderRecord } from './chosen-leader.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
 
 /** Followers that have lost their leader, and that are enough for a failover. */

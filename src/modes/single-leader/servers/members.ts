@@ -10,7 +10,7 @@ import type {
 } from '../../../cluster/supervisor/operator.ts';
 import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
-import { readLeaderRecord } from './writers.ts';
+import { readLeaderRecord } from './chosen-leader.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
 import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 

@@ -16,7 +16,7 @@ import { epochOfServer, lookUntil, lookAtRound, type ServersLook } from './look.
 import { createServerMembers } from './members.ts';
 import { Reconciler } from './reconcile.ts';
 import { skipAtFollower } from './skip-transaction.ts';
-import { planServerStart, readLeaderRecord, recordLeader, refuseLeaderDisk } from './writers.ts';
+import { planServerStart, readLeaderRecord, recordLeader, refuseLeaderDisk } from './chosen-leader.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { messageOf } from '../../../lib/text.ts';
 

@@ -3,7 +3,7 @@ import { judgeServer } from '../../../replication/single-leader/servers/servers.
 import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
-import { readLeaderRecord, recordFollower } from './writers.ts';
+import { readLeaderRecord, recordFollower } from './chosen-leader.ts';
 import { messageOf } from '../../../lib/text.ts';
 
 /** A server has this long to connect to its source. Then it gets the order again. */
