@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { SingleLeaderSnapshot } from '../../src/modes/single-leader/client/view.ts';
-import { withLeaders } from '../../src/modes/single-leader/client/snapshot.ts';
+import { type SingleLeaderSnapshot, withLeaders } from '../../src/modes/single-leader/client/view.ts';
 import type { ControlClient } from '../../src/cluster/control/client.ts';
 import { markOf, readRecord, type ClusterRecord } from '../../src/cluster/control/cluster-record.ts';
 import {

@@ -1,10 +1,9 @@
-import { withLeaders } from '../../../src/modes/single-leader/client/snapshot.ts';
 import {
   buildSnapshot,
   type NodeObservation,
   type Observations,
 } from '../../../src/cluster/supervisor/snapshot.ts';
-import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
+import { type SingleLeaderSnapshot, withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import type { NodeId } from '../../../src/replication/node-id.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';

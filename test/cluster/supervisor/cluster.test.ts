@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { snapshotShape } from '../../../src/model/snapshot-shape.ts';
-import { withLeaders } from '../../../src/modes/single-leader/client/snapshot.ts';
+import { withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import { attach } from '../../../src/cluster/control/attach.ts';
 import { misfitsOf } from '../../support/misfits.ts';
 import { until } from '../../support/until.ts';

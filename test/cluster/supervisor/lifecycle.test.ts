@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { withLeaders } from '../../../src/modes/single-leader/client/snapshot.ts';
+import { withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import { attach, summarizeClusters } from '../../../src/cluster/control/attach.ts';
 import {
   identify,

@@ -1,9 +1,12 @@
 import { createConnection } from 'node:net';
 import { afterAll, beforeAll, onTestFinished, TestRunner } from 'vitest';
 import type { ClusterEvent } from '../../../src/model/event.ts';
-import type { SingleLeaderNode, SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
+import {
+  type SingleLeaderNode,
+  type SingleLeaderSnapshot,
+  withLeaders,
+} from '../../../src/modes/single-leader/client/view.ts';
 import type { ClusterSpec } from '../../../src/model/spec.ts';
-import { withLeaders } from '../../../src/modes/single-leader/client/snapshot.ts';
 import { readRecord, type ClusterRecord } from '../../../src/cluster/control/cluster-record.ts';
 import { killIdentity, type ProcessIdentity } from '../../../src/cluster/control/process-identity.ts';
 import { processesOf } from '../../../src/cluster/control/leftovers.ts';

@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { withLeaders } from '../../../src/modes/single-leader/client/snapshot.ts';
 import {
   buildSnapshot,
   type NodeObservation,
   type Observations,
 } from '../../../src/cluster/supervisor/snapshot.ts';
-import type { SingleLeaderSnapshot } from '../../../src/modes/single-leader/client/view.ts';
+import { type SingleLeaderSnapshot, withLeaders } from '../../../src/modes/single-leader/client/view.ts';
 import { snapshotShape } from '../../../src/model/snapshot-shape.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import { epochOf, statusOf } from '../../replication/single-leader/statuses.ts';

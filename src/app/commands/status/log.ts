@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-leader/client/snapshot.ts';
+import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';

@@ -9,7 +9,7 @@ import { formatLost } from './lost/lost-text.ts';
 import { restoreKept } from './lost/restore.ts';
 import { advise } from '../../../cluster/control/advice.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
-import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/snapshot.ts';
+import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { describeBody } from '../shared/entry-line.ts';
 
 const lacked = 'log that shows lost writes; `replab check` finds them in a history';

@@ -21,7 +21,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { catchTrimmed, openNodeReader, type NodeReader } from '../../../engines/replab/node-reader.ts';
 import { chooseLog } from './choose-log.ts';
-import { withLeaders } from './snapshot.ts';
+import { withLeaders } from './view.ts';
 
 /** Keys are rows of the table `kv`. Under the trigger log, `old` has only the primary key. */
 export interface ChangedRow {

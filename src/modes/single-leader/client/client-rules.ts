@@ -7,7 +7,7 @@ import { ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { comparePositions, parsePosition } from '../../../replication/position.ts';
 import type { Answered } from '../../../cluster/client/key-value.ts';
-import { withLeaders } from './snapshot.ts';
+import { withLeaders } from './view.ts';
 import { chooseLog } from './choose-log.ts';
 import type { ErrorFacts, RequestFact } from '../../../cluster/control/errors/facts.ts';
 

@@ -1,5 +1,5 @@
 import { count, someOf } from '../../../lib/text.ts';
-import type { SingleLeaderNode, SingleLeaderSnapshot } from './view.ts';
+import { type SingleLeaderNode, type SingleLeaderSnapshot, withLeaders } from './view.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PositionView } from '../../../replication/position-view.ts';
 import { whyNotServing } from '../../../replication/single-leader/observer/leadership-findings.ts';
@@ -15,7 +15,6 @@ import {
   unmet,
   type Unmet,
 } from '../../../cluster/client/condition.ts';
-import { withLeaders } from './snapshot.ts';
 import { advise } from '../../../cluster/control/advice.ts';
 
 /** The conditions that `wait` knows only for clusters with a leader. */

@@ -2,7 +2,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { compareText } from '../../../lib/text.ts';
 import { comparePositions, samePosition } from '../../../replication/position.ts';
 import type { LogContents } from './diff-contents.ts';
-import { hidesKeyChanges, keyChanges } from './key-changes.ts';
+import { hidesKeyChanges, keyChanges } from './key-writes.ts';
 import {
   catchTrimmed,
   readEntries,

@@ -2,7 +2,7 @@ import { compareText } from '../../../lib/text.ts';
 import type { Entry } from '../../../replication/entry.ts';
 import { formatPosition, type Position } from '../../../replication/position.ts';
 import type { KeyDiff, NodeDiff } from '../../../cluster/client/diff-cluster.ts';
-import { hidesKeyChanges, keyChanges } from './key-changes.ts';
+import { hidesKeyChanges, keyChanges } from './key-writes.ts';
 
 /** All keys of one node at one position of its log. */
 export interface LogContents {

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { findElectionFinding } from '../../../replication/single-leader/observer/leadership-findings.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
 import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../../../cluster/client/trouble.ts';
-import { withLeaders } from './snapshot.ts';
+import { withLeaders } from './view.ts';
 import { advise, formatAdvice, type Advice } from '../../../cluster/control/advice.ts';
 import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { isAutomatic } from '../../../replication/single-leader/failover-options.ts';
 import type { ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { isDown } from '../../../cluster/client/cluster-view.ts';
-import { withLeaders } from './snapshot.ts';
+import { withLeaders } from './view.ts';
 
 /** Clients get these errors while the leader changes. All are definite, so the operation can be sent again. */
 export const errorsDuringElection: readonly ErrorCode[] = [

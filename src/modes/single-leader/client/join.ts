@@ -9,7 +9,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { isDown } from '../../../cluster/client/cluster-view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { leaderConditions } from './conditions.ts';
-import { withLeaders } from './snapshot.ts';
+import { withLeaders } from './view.ts';
 
 /** The snapshot that a new node got for one shard. */
 export interface CopyReport {

@@ -1,6 +1,6 @@
-import type { EntryBody, Row } from '../../../replication/entry.ts';
+import type { EntryBody, Row, Entry } from '../../../replication/entry.ts';
 import type { KeyWriteOp } from '../../../replication/request.ts';
-import { changesOf, writesKeys } from '../../../replication/rows.ts';
+import { changesOf, writesKeys, asKeyChange, type KeyChange } from '../../../replication/rows.ts';
 
 /** The write of one key, as far as an entry shows it. */
 export interface KeyWrite {
@@ -42,4 +42,15 @@ function readOperation(op: KeyWriteOp): readonly KeyWrite[] {
     return [{ ...unknown, key: op.key, value: op.value, was: op.expected, wasKnown: true }];
   const value = op.kind === 'incr' ? op.by : JSON.stringify(op.edit);
   return [{ ...unknown, key: op.key, value, operation: op.kind }];
+}
+
+/** The changes that an entry made to keys, in order. Empty for an entry that changes no key. */
+export function keyChanges(entry: Entry): readonly KeyChange[] {
+  return entry.body.kind === 'rows' ? entry.body.changes.flatMap((change) => asKeyChange(change) ?? []) : [];
+}
+
+/** True if the entry may change keys, and does not have their old and new values. */
+export function hidesKeyChanges({ body }: Entry): boolean {
+  if (body.kind === 'changes') return body.changes.some(({ table }) => table === 'kv');
+  return body.kind === 'operation' || body.kind === 'pages';
 }

@@ -1,7 +1,6 @@
-import { withLeaders } from './snapshot.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { Losses } from '../../../cluster/client/client-rules.ts';
-import type { SingleLeaderSnapshot } from './view.ts';
+import { type SingleLeaderSnapshot, withLeaders } from './view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { lossLines } from '../../../replication/single-leader/observer/loss-lines.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';

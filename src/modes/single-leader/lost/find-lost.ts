@@ -1,8 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withLeaders } from '../client/snapshot.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { LostChange, LostReport } from '../../../model/lost-report.ts';
-import type { SingleLeaderSnapshot } from '../client/view.ts';
+import { type SingleLeaderSnapshot, withLeaders } from '../client/view.ts';
 import { isWriteEntry } from '../../../replication/entry.ts';
 import {
   comparePositions,

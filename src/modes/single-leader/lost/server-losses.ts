@@ -4,7 +4,7 @@ import { unmetIfOutdated } from '../../../cluster/client/condition.ts';
 import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { awaitBranch } from '../servers/places.ts';
-import { withLeaders } from '../client/snapshot.ts';
+import { withLeaders } from '../client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import { explainUnseenClients } from '../../../cluster/control/unseen-clients.ts';

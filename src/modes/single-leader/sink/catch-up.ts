@@ -9,7 +9,7 @@ import { inspectRows } from '../../../node/store/inspect-disk.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { streamChanges } from '../client/change-stream.ts';
 import { chooseLog } from '../client/choose-log.ts';
-import { withLeaders } from '../client/snapshot.ts';
+import { withLeaders } from '../client/view.ts';
 import { applySnapshot, type SinkSnapshot } from './apply-snapshot.ts';
 import { applyTransactions, UnfinishedSnapshot, type Sink, type SinkStep } from './apply.ts';
 import { findResumption, readSinkProgress } from './progress.ts';

@@ -9,7 +9,7 @@ import { StoreTransaction } from '../../../../modes/single-leader/sink/store-tra
 import { findAbandoned, readSinkProgress } from '../../../../modes/single-leader/sink/progress.ts';
 import { loadSinkRule } from '../../../../modes/single-leader/sink/rule.ts';
 import { type SinkStore } from '../../../../modes/single-leader/sink/store.ts';
-import { withLeaders } from '../../../../modes/single-leader/client/snapshot.ts';
+import { withLeaders } from '../../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
 import { positionView } from '../../../../replication/position-view.ts';
