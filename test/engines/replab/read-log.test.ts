@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { followLog } from '../../../../src/engines/replab/read-log.ts';
-import type { LogItem } from '../../../../src/cluster/client/engine-access.ts';
-import { ReplabError } from '../../../../src/cluster/control/errors/errors.ts';
-import type { Entry } from '../../../../src/replication/entry.ts';
+import { followLog } from '../../../src/engines/replab/read-log.ts';
+import type { LogItem } from '../../../src/cluster/client/engine-access.ts';
+import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
+import type { Entry } from '../../../src/replication/entry.ts';
 
 function entry(index: number, chain: number): Entry {
   return { at: { epoch: { number: 1, disk: 1 }, index }, chain, wall: 0, body: { kind: 'epochStart' } };
