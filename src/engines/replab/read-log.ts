@@ -6,6 +6,8 @@ import type { AskedLog, LogItem } from '../../cluster/client/engine-access.ts';
 import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
 import type { NodeView } from '../../model/snapshot.ts';
 
+export type EntryItem = Exclude<LogItem, { readonly kind: 'record' }>;
+
 const pollMs = 50;
 const readBytes = 256 * 1024;
 
@@ -13,7 +15,7 @@ export async function* readNodeLog(
   cluster: ClusterConnection,
   view: NodeView & { readonly received?: { readonly index: number } | null },
   { shard, after, limit, follow, signal }: AskedLog,
-): AsyncGenerator<LogItem> {
+): AsyncGenerator<EntryItem> {
   const last = view.received?.index ?? 0;
   const from = after === 'end' ? last : Math.max(after, last - (limit ?? last));
   const reader = openNodeReader(view, { cluster: cluster.name, shard });
@@ -32,7 +34,7 @@ export async function* followLog(
   reader: Pick<NodeReader, 'log'>,
   index: number,
   signal: AbortSignal,
-): AsyncGenerator<LogItem> {
+): AsyncGenerator<EntryItem> {
   let shown: Shown[] = [];
   for (let after = index; ;) {
     signal.throwIfAborted();
@@ -63,7 +65,7 @@ export async function* listLog(
   reader: Pick<NodeReader, 'log'>,
   index: number,
   last: number,
-): AsyncGenerator<LogItem> {
+): AsyncGenerator<EntryItem> {
   for (let after = index; after < last;) {
     const read = await reader.log(after, readBytes).catch(catchTrimmed);
     if ('base' in read) {

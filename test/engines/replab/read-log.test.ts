@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { followLog } from '../../../src/engines/replab/read-log.ts';
-import type { LogItem } from '../../../src/cluster/client/engine-access.ts';
+import { followLog, type EntryItem } from '../../../src/engines/replab/read-log.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import type { Entry } from '../../../src/replication/entry.ts';
 
@@ -33,7 +32,7 @@ async function follow(
     },
   };
   const seen: string[] = [];
-  const note = (item: LogItem): number =>
+  const note = (item: EntryItem): number =>
     seen.push(
       item.kind === 'entry'
         ? `${item.entry.at.index}:${item.entry.chain}`
