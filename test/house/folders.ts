@@ -18,6 +18,7 @@ const contracts = [
   'cluster/control',
   'node/process',
   'node/store',
+  'verify/history',
   ...model,
 ];
 const records = ['verify/checkers', 'verify/workloads', 'verify/history'];
@@ -107,7 +108,7 @@ export const folders: Readonly<Record<string, Folder>> = {
       'lib',
     ],
   },
-  modes: { from: ['engines', 'cluster/load', ...contracts, 'verify/history'], packages: ['valibot'] },
+  modes: { from: ['engines', 'cluster/load', ...contracts, 'verify/workloads'], packages: ['valibot'] },
   engines: { from: contracts, packages: ['pg', 'pg-connection-string', 'mysql2', 'mysql2/promise'] },
   'cluster/recording': {
     from: ['cluster/control', 'node/process', 'verify/history', ...model],
