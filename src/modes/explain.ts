@@ -3,7 +3,7 @@ import { ofShard } from '../model/shard-view.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { ErrorCode, FactsOf } from '../cluster/control/errors/error-table.ts';
 import { ReplabError } from '../cluster/control/errors/errors.ts';
-import { errorsWithoutLeader, type LeaderFact } from '../cluster/control/errors/single-leader-errors.ts';
+import { errorsWithoutLeader } from '../cluster/control/errors/single-leader-errors.ts';
 import type { ClusterConnection } from '../cluster/client/cluster-connection.ts';
 import { isDown } from '../cluster/client/cluster-view.ts';
 import {
@@ -17,9 +17,11 @@ import {
   troubleOf,
   type Trouble,
   troubleIn,
+  checkCause,
+  type FoundCause,
 } from '../cluster/client/trouble.ts';
 import { advise } from '../cluster/control/advice.ts';
-import type { ErrorFacts, CauseFact } from '../cluster/control/errors/facts.ts';
+import type { ErrorFacts } from '../cluster/control/errors/facts.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */
 const ofLeader: readonly ErrorCode[] = [...errorsWithoutLeader, 'selector-empty', 'still-joining'];
@@ -78,8 +80,7 @@ export async function explained(
 }
 
 type AnyFacts = ErrorFacts<FactsOf<ErrorCode>>;
-type Cause = ErrorFacts<CauseFact | LeaderFact | 'countsVotes'>;
-type Find = (snapshot: Snapshot, from: ClientPlace) => Cause;
+type Find = (snapshot: Snapshot, from: ClientPlace) => FoundCause;
 
 function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   const { node, selector, remedy, awaited, asker, ahead, holders } = facts;
@@ -89,12 +90,13 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   if (code === 'not-home') return () => ({});
   if (code === 'selector-empty' && selector !== '@leader') return null;
   if (code === 'no-majority' || code === 'no-follower')
-    return (snapshot) => ({ ...findVoterTrouble(snapshot, typeof node === 'string' ? node : null) });
+    return (snapshot) =>
+      checkCause({ ...findVoterTrouble(snapshot, typeof node === 'string' ? node : null) });
   if (ofLeader.includes(code)) return (snapshot, from) => leaderFacts(snapshot, node ?? null, from);
   // In a mode where any node takes writes, the answer names the nodes that have this write.
   if (code === 'not-replicated' && holders === undefined) return silentReplicaFacts;
   if (code === 'not-replicated' || ofReplicas.includes(code))
-    return (snapshot, from) => ({ ...suspectTrouble(facts, snapshot, from) });
+    return (snapshot, from) => checkCause({ ...suspectTrouble(facts, snapshot, from) });
   if (code === 'no-quorum' && typeof node === 'string') return (snapshot) => quorumFacts(node, snapshot);
   // `wait` and `node` name the node that they waited for.
   if (
@@ -103,13 +105,14 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
     ) &&
     typeof awaited === 'string'
   )
-    return (snapshot, from) => ({
-      ...troubleOf(
-        awaited,
-        snapshot,
-        typeof asker === 'string' ? asker : (otherThan(awaited, snapshot) ?? from),
-      ),
-    });
+    return (snapshot, from) =>
+      checkCause({
+        ...troubleOf(
+          awaited,
+          snapshot,
+          typeof asker === 'string' ? asker : (otherThan(awaited, snapshot) ?? from),
+        ),
+      });
   // The command waited for the whole cluster: for a leader, or for followers to catch up.
   if (code === 'timeout' && node === undefined) {
     return (snapshot, from) =>
@@ -119,8 +122,8 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
   }
   if (typeof node !== 'string') return null;
   if (code === 'stopped' || code === 'not-skippable')
-    return (snapshot) => ({ ...findingTrouble(node, snapshot) });
-  if (code === 'store-unusable') return (snapshot) => ({ ...diskTrouble(node, snapshot) });
+    return (snapshot) => checkCause({ ...findingTrouble(node, snapshot) });
+  if (code === 'store-unusable') return (snapshot) => checkCause({ ...diskTrouble(node, snapshot) });
   if (!ofNode.includes(code)) return null;
   return (snapshot, from) => {
     // The node gets its missing entries from the node that is ahead, once that one leads.
@@ -132,25 +135,25 @@ function finderOf(code: ErrorCode, facts: AnyFacts): Find | null {
     // A leader with a full disk sends nothing, and cannot hand over.
     const trouble =
       troubleOf(node, snapshot, hears) ?? (leader === null ? null : diskTrouble(leader, snapshot));
-    return { ...trouble };
+    return checkCause({ ...trouble });
   };
 }
 
 /**
  * Facts about the cause if no leader was found. `node`: the node that was asked and knows no leader, if there was one.
  */
-function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientPlace): Cause {
+function leaderFacts(snapshot: Snapshot, node: string | null, from: ClientPlace): FoundCause {
   const leader = onlyLeader(snapshot);
   if (leader !== null) {
     const trouble = troubleOf(leader, snapshot, typeof node === 'string' ? node : from);
     const isThere = snapshot.nodes.some(({ id, state }) => id === leader && state === 'running');
-    return { ...(isThere ? { writer: leader } : candidateFacts(snapshot)), ...trouble };
+    return checkCause({ ...(isThere ? { writer: leader } : candidateFacts(snapshot)), ...trouble });
   }
   const election = findElectionTrouble(snapshot);
-  if (election !== null) return { ...election };
+  if (election !== null) return checkCause({ ...election });
   const last = lastLeaderOf(snapshot);
   const trouble = last === null ? nobodyTells(snapshot, from) : troubleOf(last, snapshot, from);
-  return { ...candidateFacts(snapshot), ...trouble };
+  return checkCause({ ...candidateFacts(snapshot), ...trouble });
 }
 
 /** The reason why the node that was asked, if there was one, does not hear replicas of the key. */
@@ -214,28 +217,28 @@ function lastLeaderOf({ health, nodes }: Snapshot): string | null {
 }
 
 /** The node that can be promoted without a loss, according to the supervisor. */
-function candidateFacts(snapshot: Snapshot): Cause {
+function candidateFacts(snapshot: Snapshot): FoundCause {
   const promotion = snapshot.health.shards[0]?.findings
     .map((finding) => troubleIn(finding, snapshot)?.remedy)
     .find((remedy) => remedy?.command === 'promote');
   if (promotion === undefined) return {};
   const candidate = String(promotion.words[0]);
-  return { candidate, ...offerFailover(snapshot, candidate, promotion.flags) };
+  return checkCause({ candidate, ...offerFailover(snapshot, candidate, promotion.flags) });
 }
 
 /** The reason why other nodes do not answer `node`, and the node that has replaced it as the leader, if one has. */
-function quorumFacts(node: string, snapshot: Snapshot): Cause {
+function quorumFacts(node: string, snapshot: Snapshot): FoundCause {
   const others = snapshot.nodes.filter(({ id }) => id !== node);
   const [trouble] = others.flatMap(({ id }) => troubleOf(id, snapshot, node) ?? []);
-  return { ...trouble, writer: otherThan(node, snapshot) };
+  return checkCause({ ...trouble, writer: otherThan(node, snapshot) });
 }
 
 /** The trouble of the first follower that cannot acknowledge writes. */
-function silentReplicaFacts(snapshot: Snapshot): Cause {
+function silentReplicaFacts(snapshot: Snapshot): FoundCause {
   const leader = onlyLeader(snapshot);
   const troubles = snapshot.nodes.flatMap(({ id }): readonly Trouble[] => {
     const trouble = id === leader || leader === null ? null : troubleOf(id, snapshot, leader);
     return trouble === null ? [] : [trouble];
   });
-  return { ...troubles[0] };
+  return checkCause({ ...troubles[0] });
 }

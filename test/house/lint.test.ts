@@ -95,6 +95,7 @@ describe('facts of errors', () => {
     variable: `new ReplabError('no-answer', facts)`,
     spread: `new ReplabError('no-answer', { node: 'n1', ...(Date.now() > 0 ? facts : {}) })`,
     helper: `errorOfOutcome({ type: 'refused', code: 'overflow' }, facts)`,
+    branch: `(other: ErrorFacts<'sql'>) => new ReplabError('no-answer', { ...(other.sql ? { FACT: 'x' } : other) })`,
     row: `row<'key'>(8, (f) => String(f.FACT), '', '')`,
     reader: `(error: ReplabError) => error.code === 'no-answer' && error.facts['FACT']`,
   };
@@ -104,6 +105,8 @@ describe('facts of errors', () => {
       path: `src/${name}/${fact}.ts`,
       code: `import { row } from '${source}/error-row.ts';
         import { errorOfOutcome, ReplabError } from '${source}/errors.ts';
+        import type { ErrorFacts } from '${source}/facts.ts';
+        export type Used = ErrorFacts;
         const facts = { cluster: 'c1', FACT: 'x' };
         export const used = [row, errorOfOutcome, ReplabError, facts, ${use}];`.replaceAll('FACT', fact),
     })),

@@ -5,12 +5,22 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
 import { decodeFault } from '../../faults/faults.ts';
 import { advise, decodeAdvice, type Advice } from '../control/advice.ts';
+import type { LeaderFact } from '../control/errors/single-leader-errors.ts';
+import type { ErrorFacts, CauseFact, OnlyFacts } from '../control/errors/facts.ts';
 
 /** The reason why a node does not do its part, and the command that ends it. */
 export interface Trouble {
   /** As a clause: `n1 is paused`. */
   readonly because: string;
   readonly remedy: Advice;
+}
+
+type FoundFact = CauseFact | LeaderFact | 'countsVotes';
+export type FoundCause = ErrorFacts<FoundFact>;
+
+/** Checks the names in spreads, which a return type alone does not. */
+export function checkCause<Given>(facts: OnlyFacts<Given, FoundFact>): FoundCause {
+  return facts;
 }
 
 /** The outermost known reason why a node does not answer `from`; null if none is known. */

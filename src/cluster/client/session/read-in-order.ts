@@ -106,7 +106,7 @@ async function askAndWait(
     if (!behind) throw error;
     const from = performance.now();
     const told = (): void => {
-      waited.push({ node: String(error.facts['node'] ?? node), ms: Math.round(performance.now() - from) });
+      waited.push({ node: error.facts.node ?? node, ms: Math.round(performance.now() - from) });
     };
     return await ask(node, Math.min(waitMs, restMs), Math.min(waitMs + patienceMs, restMs)).finally(told);
   }

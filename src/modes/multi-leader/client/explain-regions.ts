@@ -2,16 +2,12 @@ import { clientPlace } from '../../../model/place.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { findHome } from '../../../replication/multi-leader/homes.ts';
 import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { troubleOf } from '../../../cluster/client/trouble.ts';
+import { troubleOf, checkCause, type FoundCause } from '../../../cluster/client/trouble.ts';
 import { readRegionSettings, withRegions } from './view.ts';
 import { advise } from '../../../cluster/control/advice.ts';
-import type { ErrorFacts, CauseFact } from '../../../cluster/control/errors/facts.ts';
 
 /** The cause of an error that comes from a region without a leader. Null: the error has another cause. */
-export function explainRegions(
-  snapshot: Snapshot,
-  { code, facts }: ReplabError,
-): ErrorFacts<CauseFact | 'writer'> | null {
+export function explainRegions(snapshot: Snapshot, { code, facts }: ReplabError): FoundCause | null {
   const { node } = facts;
   const { regions, cluster, nodes } = withRegions(snapshot);
   const home = code === 'not-home' ? findHome(readRegionSettings(snapshot), String(facts.key)) : null;
@@ -21,8 +17,11 @@ export function explainRegions(
   if (region === undefined) return null;
   const { name, leader } = region;
   if (leader !== null)
-    return { writer: leader, ...troubleOf(leader, snapshot, home === null ? String(node) : clientPlace) };
+    return checkCause({
+      writer: leader,
+      ...troubleOf(leader, snapshot, home === null ? String(node) : clientPlace),
+    });
   const candidate = nodes.find(({ id, role }) => region.nodes.includes(id) && role !== null)?.id;
-  if (candidate === undefined) return { ...troubleOf(region.nodes[0]!, snapshot, clientPlace) };
+  if (candidate === undefined) return checkCause({ ...troubleOf(region.nodes[0]!, snapshot, clientPlace) });
   return { because: `The region ${name} has no leader`, remedy: advise('promote', cluster, [candidate]) };
 }
