@@ -20,7 +20,7 @@ import {
   checkCause,
   type FoundCause,
 } from '../cluster/client/trouble.ts';
-import { advise } from '../cluster/control/advice.ts';
+import { advise } from '../lib/advice.ts';
 import type { ErrorFacts } from '../cluster/control/errors/facts.ts';
 
 /** Errors that say that no node takes writes, or that none of these was reached. */

@@ -7,7 +7,7 @@ import { encodeLine } from '../../cluster/control/framing.ts';
 import type { Chance } from '../../lib/chance.ts';
 import { fold } from '../../lib/fold.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import { formatAdvice } from '../../cluster/control/advice.ts';
+import { formatAdvice } from '../../lib/advice.ts';
 
 /** Results go to standard output, everything else to standard error. */
 export interface Output {

@@ -2,7 +2,7 @@ import type { AnyInput, Command, Context, CommandResult } from '../commands/comm
 import { exitCodeOf, ReplabError } from '../../cluster/control/errors/errors.ts';
 import { longestTimerMs } from '../../lib/duration.ts';
 import { defaultTimeoutMs } from './global-options.ts';
-import { advise, formatAdvice } from '../../cluster/control/advice.ts';
+import { advise, formatAdvice } from '../../lib/advice.ts';
 import { describeLimit } from '../../cluster/control/errors/facts.ts';
 
 export interface CommandRunOptions {

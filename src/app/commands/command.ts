@@ -5,7 +5,7 @@ import type { Completes } from './shared/completes.ts';
 import type { InputLimit } from '../../lib/input-limits.ts';
 import type { ReplayedRun } from './status/replayed-run.ts';
 import type { Style } from './style.ts';
-import type { Advice } from '../../cluster/control/advice.ts';
+import type { Advice } from '../../lib/advice.ts';
 
 /**
  * A command as data: its arguments and options, its work, and the text of its result. It prints nothing, so that the

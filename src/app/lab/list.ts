@@ -10,7 +10,7 @@ import { coverageOf, readNotes } from './coverage.ts';
 import { chaptersOf, labelOfLab, type Lab } from './lab.ts';
 import { readProgress, type LabProgress } from './progress.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import { advise } from '../../cluster/control/advice.ts';
+import { advise } from '../../lib/advice.ts';
 
 /**
  * Lists the labs of a folder, or all that can be run by their names, with this user's progress. Titles are folded to the

@@ -6,7 +6,7 @@ import { wordFor } from './catalogue.ts';
 import { writeHandout } from './exercises/handout.ts';
 import { markText, type Block, type Lab, type LabPart, type Section } from './lab.ts';
 import { blankOut } from './placeholders.ts';
-import { advise } from '../../cluster/control/advice.ts';
+import { advise } from '../../lib/advice.ts';
 
 /** A lab as a page to read. */
 export function describeLab(

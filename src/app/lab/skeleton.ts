@@ -5,7 +5,7 @@ import { labNames, ownLabs, findLabFile } from '../commands/shared/lab-names.ts'
 import { ReplabError, userFileError } from '../../cluster/control/errors/errors.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import { labNameFault } from './catalogue.ts';
-import { advise } from '../../cluster/control/advice.ts';
+import { advise } from '../../lib/advice.ts';
 
 /**
  * Writes a new lab that runs and passes, for its author to change. Without `dir` it goes into the current folder,

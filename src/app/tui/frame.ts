@@ -26,7 +26,7 @@ import { helpView, keyLabel } from './views/help.ts';
 import { nodeView } from './views/node.ts';
 import { views } from './views/views.ts';
 import { listDatabase } from '../commands/shared/status-text.ts';
-import { decodeAdvice, formatAdvice } from '../../cluster/control/advice.ts';
+import { decodeAdvice, formatAdvice } from '../../lib/advice.ts';
 
 export interface ScreenFrame {
   readonly lines: readonly Line[];

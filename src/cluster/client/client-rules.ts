@@ -18,7 +18,7 @@ import type { LoadRules } from './load-rules.ts';
 import type { VersionConflicts, HaltConflicts, ConflictSearch } from './listed-conflict.ts';
 import type { Entry } from '../../replication/entry.ts';
 import type { LostReport } from '../../model/lost-report.ts';
-import type { Advice } from '../control/advice.ts';
+import type { Advice } from '../../lib/advice.ts';
 import type { ClientPlace } from '../../model/place.ts';
 import type { ErrorFacts, CauseFact, OnlyFacts, RequestFact } from '../control/errors/facts.ts';
 

@@ -4,7 +4,7 @@ import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ClientKind } from './client-rules.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
-import type { Advice } from '../control/advice.ts';
+import type { Advice } from '../../lib/advice.ts';
 
 /** A text for people that says what is missing; null if nothing is. */
 export type Missing = string | null;

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../model/snapshot.ts';
 import { findMode } from '../../replication/modes.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { Losses } from './client-rules.ts';
-import { advise, type Advice } from '../control/advice.ts';
+import { advise, type Advice } from '../../lib/advice.ts';
 
 /** How a cluster keeps a key. That depends on its mode and on its options. */
 export interface KeyRules {

@@ -4,7 +4,7 @@ import { connectivityOf } from '../../faults/connectivity.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { HealthFinding } from '../../replication/observer.ts';
 import { decodeFault } from '../../faults/faults.ts';
-import { advise, decodeAdvice, type Advice } from '../control/advice.ts';
+import { advise, decodeAdvice, type Advice } from '../../lib/advice.ts';
 import type { LeaderFact } from '../control/errors/single-leader-errors.ts';
 import type { ErrorFacts, CauseFact, OnlyFacts } from '../control/errors/facts.ts';
 

@@ -11,7 +11,7 @@ import type { DocumentResult } from '../../../src/app/commands/command.ts';
 import { plain } from '../../../src/app/commands/style.ts';
 import { ReplabError } from '../../../src/cluster/control/errors/errors.ts';
 import { createChance } from '../../../src/lib/chance.ts';
-import { advise } from '../../../src/cluster/control/advice.ts';
+import { advise } from '../../../src/lib/advice.ts';
 
 function captured(over: Partial<Output> = {}) {
   const seen = { out: '', err: '' };

@@ -6,7 +6,7 @@ import type { Check, MachineFinding, Level } from './doctor/check.ts';
 import { checks } from './doctor/checks.ts';
 import { flag } from '../params.ts';
 import type { Style } from '../style.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const doctorCommand = defineCommand({
   name: 'doctor',

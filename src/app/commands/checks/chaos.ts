@@ -14,7 +14,7 @@ import { withOwnCluster } from '../shared/own-cluster.ts';
 import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 const modeNames = replicationModes.map(({ name }) => name);
 const exits = { valid: exitCodes.ok, violated: exitCodes.violated, unknown: exitCodes.inconclusive };

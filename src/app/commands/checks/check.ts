@@ -21,7 +21,7 @@ import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
 import { withLogsNow } from './logs-now.ts';
 import { completing, duration, oneOf, optional, text, UsageError } from '../params.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 const exits = {
   valid: exitCodes.ok,

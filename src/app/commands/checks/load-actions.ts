@@ -9,7 +9,7 @@ import { isLoadId } from '../shared/histories.ts';
 import { planFor, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
 import { table, type TableCell } from '../shared/table.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 /** Starts a load that continues after the command has ended. */
 export function loadInBackground(context: Context, asked: AskedLoad): Promise<DocumentResult> {

@@ -7,7 +7,7 @@ import { count } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 import { listVisibility } from './visibility-text.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { advise, type Advice } from '../../../cluster/control/advice.ts';
+import { advise, type Advice } from '../../../lib/advice.ts';
 
 const limitTexts = {
   history: 'the load ended because its history reached the size of --max-history',

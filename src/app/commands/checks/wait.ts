@@ -16,7 +16,7 @@ import { completing, integerOr, notOneOf, required, several } from '../params.ts
 import { checkedShard, shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
-import { advise, decodeAdvice } from '../../../cluster/control/advice.ts';
+import { advise, decodeAdvice } from '../../../lib/advice.ts';
 import { describeLimit, type ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
 export const waitCommand = defineCommand({

@@ -12,7 +12,7 @@ import { readText } from '../shared/input.ts';
 import { flag, several, text } from '../params.ts';
 import { statusText } from '../shared/status-text.ts';
 import { requireKind } from '../../../engines/engines.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 const defaultName = 'c1';
 

@@ -5,7 +5,7 @@ import { count } from '../../../lib/text.ts';
 import { flag } from '../params.ts';
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const downCommand = defineCommand({
   name: 'down',

@@ -2,7 +2,7 @@ import { withCluster } from '../shared/with-cluster.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const resetCommand = defineCommand({
   name: 'reset',

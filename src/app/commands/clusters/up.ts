@@ -28,7 +28,7 @@ import { pushed } from '../shared/streams.ts';
 import type { Style } from '../style.ts';
 import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { chooseKind, engineOption, refuseRunning } from './engine-option.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line

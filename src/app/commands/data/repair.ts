@@ -9,7 +9,7 @@ import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, several } from '../params.ts';
 import { table } from '../shared/table.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 /** A repair of many keys may take long. A peer that stays silent ends it much earlier. */
 const longestRepairMs = 3_600_000;

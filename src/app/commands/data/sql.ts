@@ -36,7 +36,7 @@ import { formatResults } from '../shared/sql-text.ts';
 import type { Style } from '../style.ts';
 import { checkWord, countedMore } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 import type { SessionWrite, SessionWriteOptions } from '../../../cluster/client/session/contract.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

@@ -8,7 +8,7 @@ import { defineCommand, type Context, type DocumentResult } from '../command.ts'
 import { forOption, injectOnNode } from './node-fault.ts';
 import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
 import { completing, optional, required } from '../params.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 const does: Readonly<Record<string, string>> = {
   slow: 'in force; the whole process waits at each commit, so its heartbeats are late too',

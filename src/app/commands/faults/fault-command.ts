@@ -15,7 +15,7 @@ import { defineCommand, type Arg, type Command, type Example, type Option } from
 import { placeWords } from '../shared/completes.ts';
 import { replacedText } from '../shared/fault-text.ts';
 import { flag, lasting } from '../params.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 interface FaultCommand {
   readonly kind: FaultKindName;

@@ -8,7 +8,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import type { Context, DocumentResult } from '../command.ts';
 import { replacedText } from '../shared/fault-text.ts';
 import { lasting } from '../params.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 interface NodeFault {
   readonly kind: NodeFaultName;

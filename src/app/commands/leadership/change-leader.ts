@@ -7,7 +7,7 @@ import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
 import { checkedShard } from '../shared/shards.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 type Promotion = Methods['promote'];
 

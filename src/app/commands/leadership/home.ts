@@ -25,7 +25,7 @@ import { quoted } from '../shared/quoted.ts';
 import { table } from '../shared/table.ts';
 import { changeList } from '../shared/change-list.ts';
 import { regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const homeCommand = defineCommand({
   name: 'home',

@@ -9,7 +9,7 @@ import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { completing, optional } from '../params.ts';
 import { table, type TableCell } from '../shared/table.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const topologyCommand = defineCommand({
   name: 'topology',

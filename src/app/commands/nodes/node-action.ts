@@ -13,7 +13,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, several } from '../params.ts';
 import type { Style } from '../style.ts';
-import type { Advice } from '../../../cluster/control/advice.ts';
+import type { Advice } from '../../../lib/advice.ts';
 
 interface ActionCommand {
   readonly action: NodeAction;

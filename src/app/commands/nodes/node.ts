@@ -31,7 +31,7 @@ const removableWords: Completes = {
       : [],
 };
 import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 import { describeBody } from '../shared/entry-line.ts';
 
 export const nodeCommand = defineCommand({

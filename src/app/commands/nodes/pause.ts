@@ -1,6 +1,6 @@
 import { nodeActionCommand } from './node-action.ts';
 import { lasting } from '../params.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const pauseCommand = nodeActionCommand({
   action: 'pause',

@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, required } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const skipCommand = defineCommand({
   name: 'skip',

@@ -1,5 +1,5 @@
 import { nodeActionCommand } from './node-action.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const stopCommand = nodeActionCommand({
   action: 'stop',

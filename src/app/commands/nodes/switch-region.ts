@@ -6,7 +6,7 @@ import type { Context, DocumentResult } from '../command.ts';
 import { completing, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const regionArgs = {
   region: completing(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),

@@ -19,7 +19,7 @@ import { quoted } from '../shared/quoted.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import { escapeControls } from '../../../lib/controls.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 const policyWidth = Math.max(...Object.keys(conflictPolicies).map(({ length }) => length));
 

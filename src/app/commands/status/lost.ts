@@ -7,7 +7,7 @@ import { flag, integer } from '../params.ts';
 import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { formatLost } from './lost/lost-text.ts';
 import { restoreKept } from './lost/restore.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
 import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { describeBody } from '../shared/entry-line.ts';

@@ -3,7 +3,7 @@ import { defineCommand } from '../command.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { explainDivergence } from './diff-text.ts';
 import { statusText } from '../shared/status-text.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const statusCommand = defineCommand({
   name: 'status',

@@ -1,7 +1,7 @@
 import { exactDuration, roundDuration } from '../../../lib/duration.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { exitCodes, type ExitCode } from './exit-codes.ts';
-import { advise, formatAdvice, type Advice } from '../advice.ts';
+import { advise, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { RowFacts } from './facts.ts';
 
 export interface ErrorRow<Name extends string> {

@@ -1,5 +1,5 @@
 import { formatDuration, parseDuration } from '../../../lib/duration.ts';
-import { decodeAdvice, formatAdvice, type Advice } from '../advice.ts';
+import { decodeAdvice, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { Facts } from '../message.ts';
 
 type Count = 'shard' | 'shards' | 'copies' | 'line' | 'pid' | 'reaped' | 'withinMs';

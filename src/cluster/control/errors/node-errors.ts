@@ -12,7 +12,7 @@ import {
   wordOf,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import { advise, formatAdvice } from '../advice.ts';
+import { advise, formatAdvice } from '../../../lib/advice.ts';
 import type { RowFacts, CauseFact, RequestFact } from './facts.ts';
 
 const { notFound, refused, unknown } = exitCodes;

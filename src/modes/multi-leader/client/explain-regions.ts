@@ -4,7 +4,7 @@ import { findHome } from '../../../replication/multi-leader/homes.ts';
 import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { troubleOf, checkCause, type FoundCause } from '../../../cluster/client/trouble.ts';
 import { readRegionSettings, withRegions } from './view.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 /** The cause of an error that comes from a region without a leader. Null: the error has another cause. */
 export function explainRegions(snapshot: Snapshot, { code, facts }: ReplabError): FoundCause | null {

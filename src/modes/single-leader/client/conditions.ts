@@ -15,7 +15,7 @@ import {
   unmet,
   type Unmet,
 } from '../../../cluster/client/condition.ts';
-import { advise } from '../../../cluster/control/advice.ts';
+import { advise } from '../../../lib/advice.ts';
 
 /** The conditions that `wait` knows only for clusters with a leader. */
 export const leaderConditions = {

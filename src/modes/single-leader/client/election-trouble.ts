@@ -5,7 +5,7 @@ import { findElectionFinding } from '../../../replication/single-leader/observer
 import { isDown } from '../../../cluster/client/cluster-view.ts';
 import { faultTrouble, troubleIn, troubleOf, type Trouble } from '../../../cluster/client/trouble.ts';
 import { withLeaders } from './view.ts';
-import { advise, formatAdvice, type Advice } from '../../../cluster/control/advice.ts';
+import { advise, formatAdvice, type Advice } from '../../../lib/advice.ts';
 import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 
 /** Why automatic failover has not given a shard a leader yet; null if it is the user's turn to promote a node. */

@@ -6,7 +6,7 @@ import { lossLines } from '../../../replication/single-leader/observer/loss-line
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { count } from '../../../lib/text.ts';
 import { beginPauses } from '../../../cluster/control/growing-pause.ts';
-import { advise, type Advice } from '../../../cluster/control/advice.ts';
+import { advise, type Advice } from '../../../lib/advice.ts';
 
 /** The command that lists lost writes with their values. */
 export function listLost(cluster: string): Advice {

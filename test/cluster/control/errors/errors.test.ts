@@ -12,7 +12,7 @@ import {
 import { exitCodes } from '../../../../src/cluster/control/errors/exit-codes.ts';
 import { InvariantError } from '../../../../src/lib/assert.ts';
 import { diskOf } from '../../../../src/replication/node-id.ts';
-import { advise } from '../../../../src/cluster/control/advice.ts';
+import { advise } from '../../../../src/lib/advice.ts';
 import { describeLimit } from '../../../../src/cluster/control/errors/facts.ts';
 
 const rows = Object.entries(errorTable);
