@@ -5,7 +5,6 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import type { ClusterConnection } from '../../src/cluster/client/cluster-connection.ts';
 import { openCluster } from '../../src/modes/open-cluster.ts';
 import { commandNames, commands, type CommandName } from '../../src/app/commands/commands.ts';
-import { others as notChanging } from '../app/commands/changing.ts';
 import { root } from '../support/root.ts';
 import { enterTempDir, tempDir, until } from '../support/until.ts';
 import { wordsOf } from './advice/ways-out.ts';
@@ -170,8 +169,9 @@ describe('examples work as they stand', () => {
         await own.ok('put', 'x', '1');
         await own.ok('wait', 'caught-up', '-q');
       }
+      const { look } = await commands[name].load();
       // The lines of a `shell` may write.
-      isChanged = !notChanging.includes(name) || name === 'shell' || before[run] !== undefined;
+      isChanged = look !== undefined || name === 'shell' || before[run] !== undefined;
       if (before[run] !== undefined) await own.ok(...before[run]);
       if (endless.includes(run)) await expectEndless(run, own);
       else await expectDone(example, own);

@@ -13,6 +13,7 @@ import { createChance } from '../../src/lib/chance.ts';
 import { changing } from '../app/commands/changing.ts';
 import { recordIn } from './remains.ts';
 import { bin, cluster, shell } from './replab.ts';
+import { splitWords } from '../../src/lib/shell-words.ts';
 
 /** A line of each command that asks the supervisor, without the command's name. */
 const asking = {
@@ -91,9 +92,19 @@ const others: readonly CommandName[] = [
   'version',
 ];
 
-test('every command is one or the other', () => {
-  expect([...Object.keys(asking), ...others].toSorted()).toEqual([...commandNames].toSorted());
-});
+/** A command without a line in this file runs with its first example that needs no shell. */
+async function listExamplesBesides(named: readonly string[]) {
+  const lines = commandNames
+    .filter((name) => !named.includes(name))
+    .map(async (name) => {
+      for (const { run } of (await commands[name].load()).examples) {
+        const split = splitWords(run);
+        if (split.type === 'words') return split.words.slice(1).map(({ text }) => text);
+      }
+      throw new Error(`${name} needs an example without a pipe`);
+    });
+  return await Promise.all(lines);
+}
 
 describe('whatever the command', () => {
   test(
@@ -103,13 +114,13 @@ describe('whatever the command', () => {
       const { env, say } = await cluster('--nodes', '2');
       const { supervisor } = recordIn(env, 'c1');
       killIdentity(supervisor, 'SIGSTOP');
-      for (const [name, words] of Object.entries(asking)) {
-        const ran = await say([
-          name,
-          ...words.split(' ').filter((word) => word !== ''),
-          '--timeout',
-          '100ms',
-        ]);
+      const lines = Object.entries(asking).map((line) => line.join(' ').trim().split(' '));
+      const examples = await listExamplesBesides([...Object.keys(asking), ...others]);
+      for (const words of [...lines, ...examples]) {
+        const [name] = words;
+        const ran = await say([...words, '--timeout', '100ms']);
+        // An example may need no supervisor.
+        if (examples.includes(words) && ran.exit === 0) continue;
         expect({ name, ...ran }).toMatchObject({ name, exit: 5, stdout: '' });
         expect(ran.stderr).toMatch(/^replab: .+\n {2}why: .+\n {2}fix: .+\n$/);
       }
@@ -187,10 +198,12 @@ test('in colour, every command says what it says without', { timeout: 120_000 },
     ...['pbs --w 1 --r 1', 'chaos --plan', 'down', 'up --mode leaderless', 'hints', 'repair'],
     ...['down', 'up --mode multi-leader', 'offline n2', 'put x 1 --at n2', 'edit x add a', 'online n2'],
     ...['wait converged', 'conflicts', 'topology', 'home x n2'],
-  ].filter((line) => !withoutText.includes(line.split(' ')[0]!));
+  ].map((line) => line.split(' '));
+  const examples = await listExamplesBesides([...lines.map(([name]) => name!), ...withoutText, 'attach']);
+  if (examples.length > 0) lines.push(['down'], ['up'], ['put', 'x', '1'], ...examples);
   const seen = new Set<string>();
   for (const line of lines) {
-    const [name, ...words] = line.split(' ') as [CommandName, ...string[]];
+    const [name, ...words] = line as [CommandName, ...string[]];
     const command = await commands[name].load();
     const result = await command.run(contextIn(root), parseWords(command, words).input);
     const texts = [];

@@ -1,6 +1,8 @@
 import type { CommandName } from '../../../src/app/commands/commands.ts';
 
-/** A line for each command that changes a cluster, and the name of the event that says so. In this order. */
+// These lists check the `look` of the commands that they name. A new command needs no entry: see registry.test.ts.
+
+/** Lines that change a cluster, and the name of the event that says so. In this order. */
 export const changing = [
   ['up --nodes 3', 'up'],
   ['partition n1/n2', 'partition'],

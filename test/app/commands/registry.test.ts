@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { commandNames, commands, groups, type CommandName } from '../../../src/app/commands/commands.ts';
 import { timeoutOf } from '../../../src/app/cli/global-values.ts';
@@ -52,26 +53,27 @@ describe.for(commandNames)('%s', (name) => {
   });
 });
 
-test('test/app/commands/changing.ts says of every command whether it changes a cluster, or keys, or nothing', () => {
-  const named = new Set<string>([
-    ...changing.map(([line]) => line.split(' ')[0]!),
-    ...changingApart,
-    ...writing,
-    ...others,
-  ]);
-  const missing = commandNames.filter((name) => !named.has(name));
-  expect(missing, 'commands to add to a list in test/app/commands/changing.ts').toEqual([]);
-});
-
 test('what changes something says how to find out whether it was done', async () => {
   const named = new Set<CommandName>([
     ...writing,
     ...changingApart,
     ...changing.map(([line]) => line.split(' ')[0] as CommandName),
   ]);
-  for (const name of commandNames) {
+  for (const name of [...named, ...others]) {
     const { look } = await commands[name].load();
     // A token is no cluster's, and yet what it is may have changed.
     expect({ name, looks: look !== undefined }).toEqual({ name, looks: named.has(name) || name === 'token' });
+  }
+});
+
+/** The requests to the supervisor that change nothing. */
+const reading: readonly string[] = ['hello', 'snapshot', 'watch', 'events'];
+
+test('any other command has a `look` if its file writes keys or asks the supervisor for a change', async () => {
+  for (const name of commandNames.filter((one) => !others.includes(one))) {
+    const [path] = globSync(`src/app/commands/*/${name}.ts`);
+    const calls = readFileSync(path!, 'utf8').matchAll(/\.request\(\s*'([\w-]+)'|\bwriteKeys\(/g);
+    if ([...calls].some(([, method = '']) => !reading.includes(method)))
+      expect(await commands[name].load(), name).toHaveProperty('look');
   }
 });

@@ -1,19 +1,22 @@
 import { expect, test } from 'vitest';
 import { commandNames, commands, type CommandName } from '../../../src/app/commands/commands.ts';
-import { answerVocabulary } from '../../../src/app/lab/exercises/answer-lines.ts';
+import { answerVocabulary, readAnswerLine } from '../../../src/app/lab/exercises/answer-lines.ts';
 import { replicationModes } from '../../../src/replication/modes.ts';
 
 const { acting, looking, settings } = answerVocabulary;
 
-/** The commands that a student cannot use in a task. */
+/** The commands that a student must never get. A new command is refused without an entry here. */
 const refused = [
   'lab up attach down reset ls url watch report checkpoint sql sink token',
   'expect-exit chaos pbs sim engines doctor completion shell version',
 ].flatMap((names) => names.split(' '));
 
-test('every command acts in an answer, only looks, or is refused on purpose', () => {
+test('every command acts in an answer, only looks, or is refused', () => {
   const usable = new Set([...Object.keys(acting), ...Object.keys(looking)]);
-  expect([...usable, ...refused].toSorted()).toEqual(commandNames.toSorted());
+  expect(commandNames).toEqual(expect.arrayContaining([...usable, ...refused]));
+  expect(refused.filter((name) => usable.has(name))).toEqual([]);
+  for (const name of commandNames.filter((one) => !usable.has(one)))
+    expect(readAnswerLine(name), name).toMatchObject({ kind: 'refused' });
 });
 
 test('every option that an answer can have exists', async () => {
