@@ -29,10 +29,17 @@ import { runCommand, whileRead, type Interrupts } from './run.ts';
 import { usageLine } from './usage-line.ts';
 import { checkSave, clusterOf, givenCluster, seedOf, onlyTimeout, timeoutOf } from './global-values.ts';
 import { logEndedLine, type RunningLine } from './log-line.ts';
-import { hiddenOutput, refuseEndless, refuseStdin } from './unattended.ts';
 import { respellOption } from '../commands/line-names.ts';
 import { notePasted } from './pasted-words.ts';
 import { guardHost, trustStyle } from './guard.ts';
+
+/** The host settings of a command line whose output becomes part of another result. */
+const hiddenOutput = {
+  stdin: refuseStdin,
+  colour: false,
+  suggests: false,
+  progress: () => ({ say() {}, announce() {}, end() {} }),
+} as const satisfies Partial<Host>;
 
 /** Finds the command, parses its words, runs it and prints the result. Returns the exit code and never rejects. */
 export function execute(argv: readonly string[], host: Host): Promise<number> {
@@ -326,4 +333,13 @@ async function labResult({ context, asked }: LabRequest, output: Output): Promis
     import('./lab-aid.ts'),
   ]);
   return await runLabAction(asked, context, labAid(context.signal, output));
+}
+
+function refuseEndless(command: Command, input: AnyInput, { unattended }: Host): void {
+  if (unattended !== true || command.endless?.(input) !== true) return;
+  throw usageError(command.name, 'This command does not end by itself, so run it in another terminal.');
+}
+
+async function refuseStdin(): Promise<Buffer> {
+  throw usageError(null, 'There is no standard input here: type the value itself.');
 }

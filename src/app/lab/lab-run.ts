@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { openCluster } from '../../modes/open-cluster.ts';
@@ -13,7 +14,6 @@ import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
 import { FaultWatch, findDetour } from './fault-watch.ts';
 import { fieldsInWord, keptNames, listCheckedFields } from './saved-names.ts';
 import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
-import { locateFiles } from './locate-files.ts';
 import { mistake } from './mistake.ts';
 import { findFirstCluster, renameCluster } from './named-clusters.ts';
 import { noStep } from './other-steps.ts';
@@ -22,10 +22,14 @@ import { makeRunDir, type RunDir } from './run-dir.ts';
 import { verdictOfExit, type LabVerdict } from './verdict.ts';
 import { LabTranscript, type LabEnding } from './transcript.ts';
 import { labPageFile } from '../report/lab-page.ts';
-import { readTypedLine } from './typed-line.ts';
 import { eventOf, isThin, outputOf } from './step-output.ts';
 import type { ModeFields } from '../../replication/observer.ts';
 import { findKind } from '../../engines/engines.ts';
+import { resolveOptionPath } from '../commands/shared/mode-options.ts';
+import { splitWords } from '../../lib/shell-words.ts';
+import { lineRefusal } from './check-lines.ts';
+import { respellNames } from '../commands/line-names.ts';
+import { withPasted } from '../../lib/pasted.ts';
 
 /** Runs a command line of a lab: in this process, or as a process of its own. `signal` ends it early. */
 export type Invoke = (words: readonly string[], where: Elsewhere, signal?: AbortSignal) => Promise<Invoked>;
@@ -304,4 +308,27 @@ export class LabRun {
 /** A lab may start clusters of several kinds, so each snapshot decides anew. */
 function fieldsOf(snapshot: Snapshot | null): ModeFields | undefined {
   return snapshot === null ? undefined : findKind(snapshot)?.face.fields;
+}
+
+/** A lab names its handlers and rules by paths that begin in its own folder. */
+function locateFiles(words: readonly string[], folder: string): readonly string[] {
+  if (words[0] === 'up') return words.map((word) => resolveOptionPath(word, folder));
+  return words.map((word, i) =>
+    words[i - 1] === '--rule' && words.includes('sink') ? resolve(folder, word) : word,
+  );
+}
+
+/** The words of a line that the reader typed, or the reason why a lab cannot run it. */
+function readTypedLine(line: string): { readonly words: readonly string[] } | { readonly why: string } {
+  const split = splitWords(line);
+  if (split.type === 'operator')
+    return {
+      why: withPasted(`\`${split.operator}\` does not work here. To use it in a value, quote it.`, line),
+    };
+  if (split.type !== 'words')
+    return { why: split.waitsFor === '\\' ? 'Nothing follows the backslash.' : 'A quote is not closed.' };
+  const typed = split.words.map(({ text }) => text);
+  const words = respellNames(typed[0]?.toLowerCase() === 'replab' ? typed.slice(1) : typed);
+  const why = words[0] === 'help' ? null : lineRefusal(words);
+  return why === null ? { words } : { why };
 }

@@ -17,12 +17,11 @@ import { Course, type LabSettingsOf } from './course.ts';
 import { runGradeAction } from './exercises/grade.ts';
 import { solveLab } from './exercises/solve.ts';
 import { junitOf } from './junit.ts';
-import { labelOfLab, type Lab } from './lab.ts';
+import { labelOfLab, type Lab, type LabHead } from './lab.ts';
 import { listCoverage, listLabs } from './list.ts';
 import { beginText, endText, stepText, sumText } from './report-text.ts';
-import type { Invoke } from './lab-run.ts';
-import { type LabResult, faultyResult } from './run-lab.ts';
-import { type News, runLabs } from './runs.ts';
+import type { Invoke, LabStep } from './lab-run.ts';
+import { type LabResult, faultyResult, runLab, type LabRunOptions } from './run-lab.ts';
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
@@ -31,6 +30,23 @@ import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
 import { exitOf, worst } from './verdict.ts';
 import { openLabReport, type LabReport } from './lab-report.ts';
+
+type News =
+  | { readonly type: 'begin'; readonly lab: LabHead; readonly seed: number; readonly nth: number }
+  | { readonly type: 'step'; readonly lab: LabHead; readonly step: LabStep }
+  | { readonly type: 'end'; readonly result: LabResult };
+
+interface RunsOptions extends Omit<LabRunOptions, 'again' | 'onStep'> {
+  readonly labs: readonly Lab[];
+  readonly repeat: number;
+  /**
+   * The number of labs that run at the same time. If it is more than one, the steps of a lab are reported together
+   * when it has ended.
+   */
+  readonly jobs: number;
+  againOf(lab: Lab): string;
+  onNews(news: News): void;
+}
 
 /** Runs `replab lab` with its parsed arguments. Throws ReplabError. */
 export async function runLabAction(asked: LabAsked, context: Context, aid: LabAid): Promise<CommandResult> {
@@ -301,4 +317,29 @@ function escapeData(text: string): string {
 
 function escapeProperty(text: string): string {
   return escapeData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+}
+
+/** Runs each lab `repeat` times. All runs have the same seed, so that each can be repeated by itself. */
+async function runLabs(options: RunsOptions): Promise<readonly LabResult[]> {
+  const { labs, repeat, jobs, signal, onNews } = options;
+  const waiting = Array.from({ length: repeat }, (_, nth) => labs.map((lab) => ({ lab, nth }))).flat();
+  const results: LabResult[] = [];
+  const work = async (): Promise<void> => {
+    for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift()) {
+      const { lab, nth } = next;
+      const held: News[] = [];
+      const tell = jobs === 1 ? onNews : (news: News) => void held.push(news);
+      tell({ type: 'begin', lab, seed: options.seed, nth });
+      const result = await runLab(lab, {
+        ...options,
+        again: options.againOf(lab),
+        onStep: (step) => tell({ type: 'step', lab, step }),
+      });
+      results.push(result);
+      tell({ type: 'end', result });
+      for (const news of held) onNews(news);
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(jobs, waiting.length) }, work));
+  return results;
 }

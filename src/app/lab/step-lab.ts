@@ -15,13 +15,14 @@ import {
   type CommandLine,
   type Lab,
   type Question,
+  blocksOf,
 } from './lab.ts';
 import { LabRun, type RunSettings } from './lab-run.ts';
 import { blankOut } from './placeholders.ts';
 import { isPartShown } from './play.ts';
 import { commentLines, headingPage } from './show.ts';
-import { adviseAfterFailure } from './step-advice.ts';
 import { exitOf, worst, type LabVerdict } from './verdict.ts';
+import { keptNames, listCheckedFields } from './saved-names.ts';
 
 export interface StepOptions extends RunSettings {
   readonly keep: boolean;
@@ -235,4 +236,34 @@ async function* whileRunning<T>(command: Promise<T>): AsyncGenerator<StreamItem,
 
 function said(lines: (style: Style) => readonly string[]): StreamItem {
   return { json: null, text: (style) => lines(style).join('\n') };
+}
+
+/**
+ * Tells the reader of `lab step` what can help after a command has failed. `mayUndo`: a command of the reader is a
+ * likely cause.
+ */
+function adviseAfterFailure(lab: Lab, command: CommandLine, mayUndo: boolean): string {
+  const keys = 's skips the command. q leaves.';
+  const sources = findSources(lab, command);
+  if (sources.length === 0) {
+    const example = mayUndo ? ', for example to undo one of yours' : '';
+    return `Enter runs the command again. You can type other commands before${example}.\n\n${keys}`;
+  }
+  return [
+    'This check reads only saved results, so Enter alone cannot change it. To save them anew, type:',
+    ['```', ...sources.map(({ text }) => text), '```'].join('\n'),
+    'Then Enter checks again.',
+    keys,
+  ].join('\n\n');
+}
+
+/** The commands whose results a check reads. Empty if it also reads the cluster, and for other commands. */
+function findSources(lab: Lab, check: CommandLine): readonly CommandLine[] {
+  const earlier = blocksOf(lab)
+    .flatMap(({ commands }) => commands)
+    .filter(({ line }) => line < check.line);
+  const sources = listCheckedFields(check).map((name) =>
+    earlier.findLast((one) => keptNames(one).includes(name)),
+  );
+  return sources.includes(undefined) ? [] : earlier.filter((one) => sources.includes(one));
 }

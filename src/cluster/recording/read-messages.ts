@@ -11,12 +11,19 @@ import { isNodeId, type NodeId } from '../../replication/node-id.ts';
 import { findBlindTimes, type BlindTime } from './blind-times.ts';
 import { createAbsenceCheck, listNewLives } from './cluster-phases.ts';
 import { FateJudge } from './fates.ts';
-import { formatAxisTime } from './files.ts';
+import { formatAxisTime, readBytesOrNull } from './files.ts';
 import { OperationLinker } from './link-operations.ts';
 import { findBoundary } from '../../lib/sorted.ts';
 import { matchMessages, type MatchedMessage } from './match-messages.ts';
-import { readBatches, type Batches } from './read-batches.ts';
 import type { RecordedMessage, Recording } from './recording.ts';
+import { parseBatch, type Batch } from '../../node/process/recording/batch-journal.ts';
+
+interface Batches<R> {
+  readonly batches: readonly Batch<R>[];
+  /** The time from which the journal is complete; 0 unless old files were deleted. */
+  readonly keptFromUs: number;
+  readonly isDamaged: boolean;
+}
 
 type Known = Pick<Recording, 'spec' | 'events' | 'histories' | 'endMs'>;
 
@@ -149,4 +156,22 @@ function mapValues<T, U>(
   change: (value: T, id: NodeId) => U,
 ): ReadonlyMap<NodeId, U> {
   return new Map([...map].map(([id, value]) => [id, change(value, id)]));
+}
+
+/** Checks the lines of a journal, but does not parse their records yet. A torn last line is no damage. */
+function readBatches<R>(files: readonly JournalFile[]): Batches<R> {
+  const batches: Batch<R>[] = [];
+  let isDamaged = false;
+  for (const { path } of files) {
+    // A file that cannot be read leaves a hole between the batches, and the reader reports that.
+    const bytes = readBytesOrNull(path) ?? Buffer.alloc(0);
+    for (let at = 0, end = bytes.indexOf('\n'); end >= 0; at = end + 1, end = bytes.indexOf('\n', at)) {
+      // Git on Windows gives a copy CRLF, which the checksum does not cover.
+      const batch = parseBatch<R>(bytes.subarray(at, bytes[end - 1] === 13 ? end - 1 : end));
+      if (batch === null) isDamaged = true;
+      else batches.push(batch);
+    }
+  }
+  const isRotated = (files[0]?.number ?? 1) > 1;
+  return { batches, keptFromUs: isRotated ? (batches[0]?.toUs ?? 0) : 0, isDamaged };
 }

@@ -1,9 +1,25 @@
 import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
 import type { Installation } from '../../cluster/servers/kind.ts';
-import { defineMariaMesh } from './mesh-mode.ts';
-import { defineMariaLeader } from './mode.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
+import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
+import type { Op } from '../../replication/request.ts';
+import { electionTimeout, wordOption } from '../../replication/shared-options.ts';
+import type { ServerMode } from '../../cluster/servers/server-engine.ts';
+import { binlogOption } from './options.ts';
+import type { OptionSpec } from '../../replication/mode.ts';
+import { defineLeaderEngineMode } from '../../replication/single-leader/servers/mode.ts';
+import { pickLeaderOptions, supervisedOptions } from '../../replication/single-leader/servers/options.ts';
+
+const syncOption: OptionSpec = {
+  ...pickLeaderOptions('sync')[0]!,
+  placeholder: 'none|1',
+  check(text, members) {
+    if (text === 'none' || text === '0') return null;
+    if (text !== '1') return 'none or 1, because MariaDB waits only for the first follower that answers';
+    return members.length > 1 ? null : 'none, because the cluster has no follower';
+  },
+};
 
 export const mariadbEngine = defineServerEngine({
   name: 'mariadb',
@@ -38,4 +54,39 @@ async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null>
   }
   const version = await readProgramVersion(server, ['--no-defaults']);
   return version === null ? null : { version, server, programs };
+}
+
+function defineMariaMesh(operations: readonly Op['kind'][]): ServerMode {
+  return {
+    face: defineMeshEngineMode({
+      summary: 'each server takes writes and copies the binary logs of others; it resolves no conflicts',
+      options: [binlogOption, electionTimeout],
+      operations,
+      unit: 'transaction',
+    }),
+    loadRecipe: async () => (await import('./mesh-control.ts')).mariaMeshRecipe,
+  };
+}
+
+function defineMariaLeader(operations: readonly Op['kind'][]): ServerMode {
+  return {
+    face: defineLeaderEngineMode({
+      summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
+      options: [
+        syncOption,
+        wordOption(
+          'on-sync-lost',
+          ['degrade', 'block'],
+          'if no follower answers for --sync-timeout: continue without them, as MariaDB does by default, or wait',
+        ),
+        ...pickLeaderOptions('write-timeout', 'sync-timeout'),
+        ...supervisedOptions,
+        binlogOption,
+      ],
+      operations,
+      unit: 'transaction',
+      findOptionsMistake: () => null,
+    }),
+    loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
+  };
 }

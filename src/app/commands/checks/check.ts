@@ -1,5 +1,5 @@
+import { basename, dirname } from 'node:path';
 import { writeFile } from 'node:fs/promises';
-import { basename } from 'node:path';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { decodeUserText, tooLarge, checkJsonDepth } from '../../../cluster/control/user-files.ts';
@@ -8,8 +8,8 @@ import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { ReplabError, userFileError } from '../../../cluster/control/errors/errors.ts';
-import { manualHistory } from '../../../cluster/control/state-dir.ts';
-import { historyFormats } from '../../../verify/history/read-history.ts';
+import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
+import { historyFormats, readHeader } from '../../../verify/history/read-history.ts';
 import type { Value } from '../../../verify/history/value.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import type { CheckReport } from '../../../verify/checkers/check-report.ts';
@@ -19,9 +19,12 @@ import { defineCommand, type Context } from '../command.ts';
 import { listOf } from '../shared/completes.ts';
 import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
-import { withLogsNow } from './logs-now.ts';
 import { completing, duration, oneOf, optional, text, UsageError } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
+import { withCluster } from '../shared/with-cluster.ts';
+import { readLogRecords } from '../../../cluster/client/log-records.ts';
+import { logLine } from '../../../verify/history/logs.ts';
+import { HistoryMistake } from '../../../verify/history/mistake.ts';
 
 const exits = {
   valid: exitCodes.ok,
@@ -174,4 +177,40 @@ function codeOf(error: unknown): string {
 
 function usage(message: string): ReplabError {
   return new ReplabError('usage', { command: 'check', message });
+}
+
+/**
+ * Adds the current contents of the replication logs to a history that does not have their final contents: that of
+ * single commands never has them, and that of a load lacks them if the load was killed. Returns the text unchanged if
+ * the cluster is not up, or has other data since a `reset`. Throws ReplabError `load-running`, because an incomplete
+ * history decides nothing.
+ */
+async function withLogsNow(context: Context, file: string, text: string): Promise<string> {
+  if (text.includes('"process":"log"')) return text;
+  try {
+    return await withCluster(context, async (cluster) => {
+      if (dirname(file) !== paths.histories(cluster.dir)) return text;
+      const id = basename(file, '.ndjson');
+      const { loads } = await cluster.request('loads', {});
+      if (loads.some((load) => load.id === id))
+        throw new ReplabError('load-running', { cluster: cluster.name, id });
+      if (!text.endsWith('\n')) return text;
+      const logs = await readLogRecords(cluster);
+      if (readHeader(text)?.life !== cluster.life()) return text;
+      const nodes = [...new Set(logs.map(({ node }) => node))];
+      const current = id === manualHistory && nodes.length > 0 ? replaceNodes(text, nodes) : text;
+      return current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('');
+    });
+  } catch (error) {
+    if (error instanceof ReplabError && error.code === 'load-running') throw error;
+    // The check itself reports mistakes in the file.
+    if (error instanceof ReplabError || error instanceof HistoryMistake) return text;
+    throw error;
+  }
+}
+
+/** The history of single commands records no changes of members, so its header may name nodes that were removed. */
+function replaceNodes(text: string, nodes: readonly string[]): string {
+  const end = text.indexOf('\n');
+  return JSON.stringify({ ...(JSON.parse(text.slice(0, end)) as object), nodes }) + text.slice(end);
 }

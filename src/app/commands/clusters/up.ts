@@ -3,14 +3,14 @@ import {
   readRecord,
   type ClusterRecord,
 } from '../../../cluster/control/cluster-record.ts';
-import { summarizeClusters } from '../../../cluster/control/attach.ts';
+import { summarizeClusters, type ClusterSummary } from '../../../cluster/control/attach.ts';
 import { ReplabError, errorFromWire } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
-import { maxNodes, type ClusterSpec, type Durability } from '../../../model/spec.ts';
+import { maxNodes, type ClusterSpec, type Durability, builtInEngine } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { ClusterKind } from '../../../cluster/servers/kind.ts';
+import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
@@ -20,15 +20,27 @@ import { count } from '../../../lib/text.ts';
 import { eventLine } from '../shared/event-text.ts';
 import { checkGivenOptions, pickModeOptions, withModeFlags } from '../shared/mode-options.ts';
 import { fixed } from '../shared/completes.ts';
-import { completing, flag, oneOf, parseInteger, parseWordOf, text } from '../params.ts';
+import { completing, flag, oneOf, parseInteger, parseWordOf, text, notOneOf, UsageError } from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
 import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from '../shared/status-text.ts';
 import { pushed } from '../shared/streams.ts';
 import type { Style } from '../style.ts';
 import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
-import { chooseKind, engineOption, refuseRunning } from './engine-option.ts';
 import { advise } from '../../../lib/advice.ts';
+import { engineNames, findEngine, requireKind } from '../../../engines/engines.ts';
+import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
+import { findEngineByAlias } from '../shared/engine-names.ts';
+
+/** `--engine`, an option of `up`. */
+const engineOption = completing(
+  fixed(...engineNames),
+  text(
+    'ENGINE',
+    `the program that runs on the nodes: ${engineNames.join(', ')}; the default is ${builtInEngine}, which needs no installation`,
+    parseEngine,
+  ),
+);
 
 /**
  * The time limit to take the cluster down after an interruption. It is shorter than the time that the command line
@@ -310,4 +322,45 @@ function failuresIn({ name, fields }: ClusterEvent, cluster: string): readonly R
   return name === 'proxy-ended'
     ? [new ReplabError('internal', { message: `the proxy of ${cluster} ended: ${fields['reason']}` })]
     : [];
+}
+
+function parseEngine(given: string): string {
+  if (engineNames.includes(given)) return given;
+  throw new UsageError(notOneOf(engineNames).message, engineNames, findEngineByAlias(given));
+}
+
+/** The error names the mode and the engine, because the user may have asked for others. */
+function refuseRunning({ name, spec }: ClusterSummary, isOutdated: boolean): ReplabError {
+  const database = findEngine(spec?.engine ?? '')?.database?.title;
+  return new ReplabError('cluster-exists', {
+    cluster: name,
+    mode: spec?.mode ?? null,
+    ...(database && { database }),
+    ...(isOutdated && { isOutdated }),
+  });
+}
+
+/** Kept data decide what the user does not name. Throws if the engine lacks the mode, or is not installed. */
+async function chooseKind(
+  cluster: string,
+  asked: Readonly<Record<keyof EngineAndMode, string | null>>,
+  kept: EngineAndMode | null,
+): Promise<ClusterKind> {
+  const chosen = {
+    mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
+    engine: asked.engine ?? kept?.engine ?? builtInEngine,
+  };
+  for (const field of ['mode', 'engine'] as const) {
+    if (kept !== null && kept[field] !== chosen[field])
+      throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
+  }
+  const engine = findEngine(chosen.engine);
+  if (engine !== null && !Object.hasOwn(engine.modes, chosen.mode)) {
+    const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
+    throw new ReplabError('usage', { command: 'up', message });
+  }
+  const kind = requireKind(chosen);
+  // For kept data, the launch also looks where the server was last time.
+  if (kept === null) await requireInstallation(kind.engine, process.env);
+  return kind;
 }

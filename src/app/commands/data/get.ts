@@ -4,14 +4,13 @@ import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { Session, SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
-import { siblingsIn, valueIn } from '../../../cluster/client/node-connection.ts';
+import { siblingsIn, valueIn, resultAs } from '../../../cluster/client/node-connection.ts';
 import { count } from '../../../lib/text.ts';
-import { nodeList, type NodeId } from '../../../replication/node-id.ts';
+import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
-import { showVersions } from './get-versions.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPlace } from '../shared/key-value.ts';
 import { checkWord } from './values.ts';
@@ -21,6 +20,9 @@ import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';
 import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { formatPosition } from '../../../replication/position.ts';
+import { quoted } from '../shared/quoted.ts';
+import { table, type TableCell } from '../shared/table.ts';
 
 export const getCommand = defineCommand({
   name: 'get',
@@ -239,5 +241,43 @@ function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, sh
     home,
     lost,
     indeterminate,
+  };
+}
+
+/** `get --all`: shows the versions of a key that each replica has. */
+async function showVersions(
+  session: Session,
+  key: string,
+  options: SessionReadOptions,
+): Promise<DocumentResult> {
+  const answered = await session.read({ kind: 'versions', key }, options);
+  const replicas = resultAs('replicas', answered).replicas.toSorted((a, b) => compareNodes(a.node, b.node));
+  const rows = replicas.flatMap(({ node, versions }): readonly (readonly TableCell[])[] => {
+    if (versions === null) return [[node, '?', { text: 'no answer', paint: 'caution' }]];
+    if (versions.length === 0) return [[node, '-', { text: 'none', paint: 'dim' }]];
+    return versions.map(({ at, value }) => [
+      node,
+      formatPosition(at),
+      value === null ? { text: 'deleted', paint: 'dim' } : quoted(value),
+    ]);
+  });
+  const silent = replicas.find(({ versions }) => versions === null);
+  const seen = answered.context?.split('/')[1] ?? '-';
+  const vector = seen === '-' ? '' : `; together they have seen the writes up to ${seen}`;
+  const json = {
+    schema: 'replab.versions/1',
+    key,
+    node: answered.node,
+    replicas: replicas.map(({ node, versions }) => ({
+      node,
+      versions: versions?.map(({ at, value }) => ({ at: positionView(at), value })) ?? null,
+    })),
+  };
+  return {
+    kind: 'document',
+    json,
+    text: (style) => table(['NODE', 'VERSION', 'VALUE'], rows, style),
+    note: () =>
+      `${answered.node} asked the replicas${vector}${silent === undefined ? '' : `; if ${silent.node} runs behind a fault, --at ${silent.node} asks from the other side`}`,
   };
 }

@@ -9,8 +9,12 @@ import { isDown } from '../../../cluster/client/cluster-view.ts';
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { leavesValues, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { regionConditions } from './conditions.ts';
-import { explainRegions } from './explain-regions.ts';
 import { readRegionSettings, regionOfNode, withRegions } from './view.ts';
+import { clientPlace } from '../../../model/place.ts';
+import type { Snapshot } from '../../../model/snapshot.ts';
+import type { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { troubleOf, checkCause, type FoundCause } from '../../../cluster/client/trouble.ts';
+import { advise } from '../../../lib/advice.ts';
 
 export const multiLeaderClient: ClientRules = {
   hasCommonLog: false,
@@ -65,4 +69,24 @@ export const multiLeaderClient: ClientRules = {
 /** The leader, or the node that must be the leader although it does not answer. */
 function speakerOf({ leader, nodes }: RegionView): NodeId | null {
   return nodes.length === 1 ? nodes[0]! : leader;
+}
+
+/** The cause of an error that comes from a region without a leader. Null: the error has another cause. */
+function explainRegions(snapshot: Snapshot, { code, facts }: ReplabError): FoundCause | null {
+  const { node } = facts;
+  const { regions, cluster, nodes } = withRegions(snapshot);
+  const home = code === 'not-home' ? findHome(readRegionSettings(snapshot), String(facts.key)) : null;
+  const region = regions.find((one) =>
+    home === null ? code === 'leader-unknown' && one.nodes.includes(String(node)) : one.name === home,
+  );
+  if (region === undefined) return null;
+  const { name, leader } = region;
+  if (leader !== null)
+    return checkCause({
+      writer: leader,
+      ...troubleOf(leader, snapshot, home === null ? String(node) : clientPlace),
+    });
+  const candidate = nodes.find(({ id, role }) => region.nodes.includes(id) && role !== null)?.id;
+  if (candidate === undefined) return checkCause({ ...troubleOf(region.nodes[0]!, snapshot, clientPlace) });
+  return { because: `The region ${name} has no leader`, remedy: advise('promote', cluster, [candidate]) };
 }

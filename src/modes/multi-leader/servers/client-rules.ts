@@ -1,8 +1,13 @@
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { multiLeaderClient } from '../client/client-rules.ts';
 import { regionConditions } from '../client/conditions.ts';
-import { meshCaughtUp } from './caught-up.ts';
 import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
+import { count } from '../../../lib/text.ts';
+import { measureLack } from '../../../replication/multi-leader/servers/round.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { isDown } from '../../../cluster/client/cluster-view.ts';
+import { chosen, firstMissing, type Condition, unmet } from '../../../cluster/client/condition.ts';
+import type { MeshSnapshot } from './view.ts';
 
 const regional = multiLeaderClient.regional!;
 
@@ -25,3 +30,24 @@ export const meshClient: ClientRules = {
     expectsMessages: (snapshot, node, from) => regional.sendsTo(snapshot, from, node),
   },
 };
+
+/** Each origin adds to the mark once, when it first answers. So the wait can end while writes go on. */
+function meshCaughtUp(named: readonly NodeId[]): Condition {
+  const marks: Record<NodeId, number> = {};
+  return (snapshot) => {
+    const { nodes, origins, unit } = snapshot as MeshSnapshot;
+    for (const { id, role } of nodes) if (role !== null) marks[id] ??= origins[id] ?? 0;
+    const unseen = nodes.find(({ id, state }) => state === 'running' && marks[id] === undefined);
+    if (unseen !== undefined) return unmet(unseen.id, 'does not answer');
+    if (nodes.every(isDown)) return unmet(null, 'all nodes are down');
+    return firstMissing(chosen(nodes, named), ({ id, state, have, sources }) => {
+      if (have === null) return state === 'running' ? 'does not answer' : `is ${state}`;
+      const lacks = measureLack(id, have, { ...origins, ...marks });
+      if (lacks === 0) return null;
+      const halted = sources?.find(({ halt }) => halt !== null);
+      return halted === undefined
+        ? `lacks ${count(lacks, unit)}`
+        : `has halted at a transaction from ${halted.node}: ${halted.halt}`;
+    });
+  };
+}

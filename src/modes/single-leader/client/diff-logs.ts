@@ -1,6 +1,6 @@
 import type { NodeView, Snapshot } from '../../../model/snapshot.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import type { Entry } from '../../../replication/entry.ts';
+import { type Entry, isWriteEntry, type Row } from '../../../replication/entry.ts';
 import {
   comparePositions,
   formatPosition,
@@ -17,15 +17,26 @@ import {
   type DiffContext,
 } from '../../../cluster/client/diff-cluster.ts';
 import { diffContents, type LogContents } from './diff-contents.ts';
-import { diffTables } from '../../../cluster/client/diff-tables.ts';
+import { diffTables, type ComparedTables, type TableRows } from '../../../cluster/client/diff-tables.ts';
 import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
-import { mayChangeTables, readTables, type TableContents } from './read-tables.ts';
 import {
   catchTrimmed,
   openNodeReader,
   readEntries,
   type NodeReader,
 } from '../../../engines/replab/node-reader.ts';
+import { writesKeys } from '../../../replication/rows.ts';
+import { quoteName } from '../../../replication/sql/statements.ts';
+import { nameValues } from '../../../replication/sql/values.ts';
+
+/** The replicated tables of one node at one position of its log. */
+interface TableContents extends ComparedTables {
+  readonly at: Position;
+}
+
+type Source = Pick<NodeReader, 'tables' | 'query' | 'log'>;
+
+const maxTries = 5;
 
 interface Read {
   readonly view: NodeView;
@@ -131,4 +142,47 @@ async function entriesBetween(
   const start = log.starts.map((text) => parsePosition(text)!).findLast(({ index }) => index <= from.index);
   if (start !== undefined && !sameEpoch(start.epoch, from.epoch)) return null;
   return await readEntries(reader, from.index, to.index);
+}
+
+/** Null: the tables changed during every try, so the parts that were read do not fit together. */
+async function readTables(reader: Source): Promise<TableContents | null> {
+  for (let tries = 1; tries <= maxTries; tries += 1) {
+    const contents = await tryToRead(reader);
+    if (contents !== null) return contents;
+  }
+  return null;
+}
+
+async function tryToRead(reader: Source): Promise<TableContents | null> {
+  const { at: first, tables: shapes, objects, definitions } = await reader.tables();
+  let at = first;
+  const tables: TableRows[] = [];
+  for (const shape of shapes) {
+    const rows: Row[] = [];
+    const select = `SELECT ${shape.columns.map(quoteName).join(', ')} FROM ${quoteName(shape.name)}`;
+    for (let more = true; more;) {
+      // The node ends a result at its limit. The same query of the same data has the same order.
+      const page = await reader.query(`${select} LIMIT -1 OFFSET ${rows.length}`);
+      if (page === null || !(await keepsTables(reader, at, page.at))) return null;
+      for (const values of page.rows) rows.push(nameValues(shape.columns, values));
+      ({ at, more } = page);
+    }
+    tables.push({ ...shape, rows });
+  }
+  return { at, tables, objects, definitions };
+}
+
+/** Whether the node's log leads from one position to the other without a change of a table. */
+async function keepsTables(reader: Source, from: Position, to: Position): Promise<boolean> {
+  if (samePosition(from, to)) return true;
+  const entries = await readEntries(reader, from.index - 1, to.index).catch(catchTrimmed);
+  if ('base' in entries || entries.length < 2) return false;
+  const isSameLog = samePosition(entries[0]!.at, from) && samePosition(entries.at(-1)!.at, to);
+  return isSameLog && !entries.slice(1).some(mayChangeTables);
+}
+
+function mayChangeTables(entry: Entry): boolean {
+  const { body } = entry;
+  if (body.kind === 'rows' || body.kind === 'changes') return !writesKeys(body.changes);
+  return body.kind !== 'operation' && isWriteEntry(entry);
 }

@@ -18,8 +18,8 @@ import { createMemberOperator } from './members.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ManagedNode } from '../../../cluster/supervisor/node.ts';
 import { promoteNode, type PromoteOptions } from './promote.ts';
-import { skipEntry } from './skip.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
 
 const operateMs = 10_000;
 
@@ -144,4 +144,30 @@ async function operate(
 
 function holds(inForce: SettingTexts, settings: SettingTexts): boolean {
   return Object.entries(settings).every(([name, value]) => inForce[name] === value);
+}
+
+/** Lets a halted follower leave out one entry, in the first shard in which it has halted. */
+async function skipEntry(dependencies: OperatorDependencies, id: NodeId): Promise<Methods['skip']['result']> {
+  const { spec, sampler, events } = dependencies;
+  const node = findRunning(dependencies, id);
+  const look = async () => {
+    const { reports } = await sampler.fresh();
+    return shardsOf(spec.shards).map((shard) => logsOf(reports, shard).find((one) => one.id === id)?.status);
+  };
+  const statuses = await look();
+  const shard = statuses.findIndex((status) => status?.stopped !== null);
+  if (shard < 0) return { changed: false, event: events.last, skipped: null, reason: null, halted: null };
+  const status = statuses[shard];
+  const facts = { cluster: spec.name, node: id, ...shardField(dependencies, shard) };
+  if (status === undefined) throw new ReplabError('node-silent', { ...facts, state: node.state });
+  if (status.halt?.cause !== 'misfit')
+    throw new ReplabError('not-skippable', { ...facts, detail: status.stopped });
+  const outcome = (await node.process?.operate({ kind: 'skip' }, shard, operateMs)) ?? null;
+  if (outcome === null) throw new ReplabError('no-answer', { ...facts, within: `${operateMs / 1000}s` });
+  if (outcome.type !== 'ok') throw errorOfOutcome(outcome, facts)!;
+  const halted = (await look())[shard]?.stopped ?? null;
+  const skipped = formatPosition(outcome.at);
+  const event =
+    events.after(0).findLast((one) => one.node === id && one.name === 'skipped')?.seq ?? events.last;
+  return { changed: true, event, skipped, reason: status.halt.reason, halted };
 }

@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
-import type { DatabaseSync } from 'node:sqlite';
+import { DatabaseSync } from 'node:sqlite';
+import { rmSync, statSync } from 'node:fs';
 import { addHash, hash48, type Hash48 } from '../../../lib/hash.ts';
 import type { EntryBody, ReplacedValues, RowChange } from '../../../replication/entry.ts';
 import { logKinds } from '../../../replication/log-kinds.ts';
@@ -20,13 +20,14 @@ import type { Transaction } from '../transaction.ts';
 import { readCatalog, readSequences, writeSequences, type Catalog } from './catalog.ts';
 import { fullCode, refuseSqlError, SqlRefusal } from './refusal.ts';
 import { parseRequest } from './request-rules.ts';
-import { withScratchCopy } from './scratch-copy.ts';
 import type { RequestValues } from './sql-functions.ts';
-import { TableCapture } from './table-capture.ts';
-import { dropUserObjects, writeTableItems } from './table-items.ts';
+import { TableCapture, changeTableSchema } from './table-capture.ts';
+import { dropUserObjects, writeTableItems, readTableItems } from './table-items.ts';
 import { TableTransaction, type TableParts } from './table-transaction.ts';
 import { UserConnection, type SqlSetting } from './user-connection.ts';
 import { listSqlWarnings } from './warnings.ts';
+import { kvSchema } from '../kv-rows.ts';
+import { iterateValues } from './column-values.ts';
 
 /** The parts of an open data.db. */
 export interface DataParts {
@@ -267,4 +268,33 @@ function describeStatement({ sql, params }: SqlText, values: ReplacedValues | un
     ...(params !== undefined && { params }),
     ...(values !== undefined && { values }),
   };
+}
+
+/** While `use` runs, `file` has the keys and all tables of the users, as the open transaction of `source` sees them. */
+function withScratchCopy<T>(
+  source: DatabaseSync,
+  file: string,
+  setting: SqlSetting,
+  use: (file: string) => T,
+): T {
+  const remove = (): void => {
+    for (const suffix of ['', '-journal']) rmSync(file + suffix, { force: true });
+  };
+  remove();
+  try {
+    writeCopy(source, file, setting);
+    return use(file);
+  } finally {
+    remove();
+  }
+}
+
+function writeCopy(source: DatabaseSync, file: string, setting: SqlSetting): void {
+  using sql = new DatabaseSync(file, { enableForeignKeyConstraints: false });
+  sql.exec(`pragma synchronous = off; begin; ${kvSchema}; ${changeTableSchema}`);
+  const insert = sql.prepare('insert into kv (rowid, key, value) values (?, ?, ?)');
+  for (const row of iterateValues(source.prepare('select rowid, key, value from kv'))) insert.run(...row);
+  const whole = { ...setting, format: { ...setting.format, publication: null } };
+  writeTableItems(new UserConnection(sql, whole), readTableItems(source, null));
+  sql.exec('commit');
 }

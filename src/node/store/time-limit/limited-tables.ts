@@ -1,11 +1,21 @@
+import { fileURLToPath } from 'node:url';
 import type { EntryBody } from '../../../replication/entry.ts';
 import { mayRunLong } from '../../../replication/sql/cost.ts';
 import type { Refused, SqlReadOp, SqlTables, SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { drawValues, type SqlSetting } from '../sql/user-connection.ts';
 import type { RequestValues } from '../sql/sql-functions.ts';
 import type { TableStore } from '../table-store.ts';
-import { runTrialProcess } from './trial-process.ts';
-import type { TrialOutcome } from './trial.ts';
+import type { TrialOutcome, SqlTrial } from './trial.ts';
+import { exactDuration } from '../../../lib/duration.ts';
+import { maxSqlMemoryBytes } from '../../../replication/limits.ts';
+import { BlockingProcess } from '../blocking-process.ts';
+
+/** The process keeps the time limit itself. This is for one that does not run at all. */
+const silenceMs = 20_000;
+const idleMs = 60_000;
+
+let running: BlockingProcess<TrialOutcome> | null = null;
+let idleTimer: NodeJS.Timeout | undefined;
 
 /**
  * Puts a time limit on the requests of clients. node:sqlite cannot interrupt a statement, so one that may run long runs
@@ -62,4 +72,35 @@ export class LimitedTables implements SqlTables {
       runTrialProcess({ file, text: { sql, params }, writes, format, node, values, limitMs: timeLimitMs! }),
     );
   }
+}
+
+/** Runs the trial in another process, which starts at its first use. Its locks are free when this function returns. */
+function runTrialProcess(trial: SqlTrial): TrialOutcome {
+  // A process that someone has killed must not count against the statement.
+  if (!running?.ask({}, silenceMs) && !restart().ask({}, silenceMs)) {
+    stop();
+    return { ok: false, code: 'turn-failed', detail: 'the node could not start a process for the statement' };
+  }
+  const beganMs = performance.now();
+  const outcome = running!.ask(trial, trial.limitMs + silenceMs);
+  clearTimeout(idleTimer);
+  idleTimer = setTimeout(stop, idleMs).unref();
+  if (outcome !== null) return outcome;
+  stop();
+  if (performance.now() - beganMs >= trial.limitMs)
+    return { ok: false, code: 'sql-time-limit', detail: `the limit is ${exactDuration(trial.limitMs)}` };
+  const detail = `the process that ran the request has ended, as it does at ${maxSqlMemoryBytes / 2 ** 20} MiB of memory`;
+  return { ok: false, code: 'sql-error', detail };
+}
+
+function restart(): BlockingProcess<TrialOutcome> {
+  stop();
+  const script = new URL(import.meta.url.endsWith('.ts') ? './main.ts' : './sql-trial.js', import.meta.url);
+  running = new BlockingProcess([fileURLToPath(script)], { TZ: process.env['TZ'] });
+  return running;
+}
+
+function stop(): void {
+  running?.close();
+  running = null;
 }

@@ -1,5 +1,5 @@
 import { addHash, hash48, subtractHash } from '../../../lib/hash.ts';
-import { actorOf, formatActor, type ActorId } from '../../actor.ts';
+import { actorOf, formatActor, type ActorId, nodeOfActor } from '../../actor.ts';
 import type { IdentifiedWrite } from '../../entry.ts';
 import type { Epoch } from '../../position.ts';
 import { pageOf } from '../../read-answer.ts';
@@ -24,10 +24,10 @@ import {
   type KeyAtReplica,
   type StoredKey,
 } from '../data/stored-key.ts';
-import { showKey } from '../data/views.ts';
-import { computeValue } from './compute-value.ts';
+import { showKey, versionsOfType, collectionsOf } from '../data/views.ts';
 import type { MultiLeaderCore } from './core.ts';
 import { OwnDeletions } from './deletions.ts';
+import type { HandlerAnswer } from '../data/tools.ts';
 
 /** A larger merge becomes several entries, because each entry must fit into a message to a follower. */
 const mergeEntryChars = 4 * 1024 * 1024;
@@ -228,4 +228,25 @@ export class Ledger {
 
 function isUnfinished({ early, computed }: StoredKey): boolean {
   return early !== undefined || computed?.error !== undefined;
+}
+
+/** Runs Yjs or the user's handler, if the value of the key depends on them. */
+function computeValue(core: MultiLeaderCore, key: string, stored: StoredKey): HandlerAnswer | undefined {
+  const { tools, settings, traffic } = core;
+  if (collectionsOf(stored).includes('text'))
+    return { value: tools.text.show(versionsOfType(stored, 'text').map(({ value }) => value!)) };
+  if (tools.handler === null) return undefined;
+  const versions = versionsOfType(stored, null).map(({ value, actor, wall }) => ({
+    value: value!,
+    node: nodeOfActor(actor),
+    region: settings.regions.regionOfActor(actor),
+    time: wall,
+  }));
+  if (versions.length < 2) return undefined;
+  const answer = tools.handler(versions, key);
+  if (answer.isPostponed) return answer;
+  traffic.handlerCalls += 1;
+  if (answer.error !== undefined)
+    core.traceSome('handler-failed', { key: key.slice(0, 100), error: answer.error });
+  return answer;
 }

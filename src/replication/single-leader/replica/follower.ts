@@ -4,18 +4,27 @@ import type { NodeId } from '../../node-id.ts';
 import { comparePositions, formatPosition, sameEpoch, samePosition, type Position } from '../../position.ts';
 import type { MessageInput } from '../../protocol.ts';
 import type { ReadOp, Request, RequestId } from '../../request.ts';
-import { applyLog } from './apply-log.ts';
 import type { Core } from './core.ts';
-import { buildAck, buildSubscribe } from './follower-messages.ts';
 import { findFollowerRefusal } from './follower-refusal.ts';
 import { divergedAt, misfitOf, otherPagesAt } from './halt-reasons.ts';
 import { LeaderWatch } from './leader-watch.ts';
-import type { Append, Heartbeat, Reject, SnapshotOffer, SnapshotPart, StreamId } from '../message.ts';
+import type {
+  Append,
+  Heartbeat,
+  Reject,
+  SnapshotOffer,
+  SnapshotPart,
+  StreamId,
+  Ack,
+  Subscribe,
+} from '../message.ts';
 import { Rejoin } from './rejoin.ts';
 import { rewind } from './rewind.ts';
 import { SnapshotReceiver } from './snapshot-receiver.ts';
 import type { Halt } from '../status.ts';
 import { Trimmer } from './trimmer.ts';
+
+const pageBytes = 1024 * 1024;
 
 export interface FollowerStart {
   /** It led until now, so it refuses writes as fenced until it knows the new leader. */
@@ -297,4 +306,54 @@ export class Follower {
     this.halt = halt;
     this.#core.trace('halted', { at: formatPosition(halt.at), reason: halt.reason });
   }
+}
+
+/** Applies the log up to `index`. Returns the first entry that does not fit, or null. */
+function applyLog(
+  { store, receivedInTurn }: Core,
+  index: number,
+): { readonly entry: Entry; readonly why: string } | null {
+  const { log, state } = store;
+  while (state.applied().index < index) {
+    const offset = state.applied().index + 1 - (receivedInTurn[0]?.at.index ?? Number.POSITIVE_INFINITY);
+    const entries = offset >= 0 ? receivedInTurn.slice(offset) : log.read(state.applied(), pageBytes);
+    if (entries.length === 0) break;
+    for (const entry of entries) {
+      if (entry.at.index > index) break;
+      const applied = state.apply(entry);
+      if (!applied.ok) return { entry, why: applied.stopped };
+    }
+  }
+  return null;
+}
+
+function buildSubscribe({ store: { log }, promised, undoFloor, format }: Core, stream: StreamId): Subscribe {
+  const last = log.last();
+  return {
+    class: 'subscribe',
+    epoch: promised,
+    stream,
+    epochs: log.epochs(),
+    last,
+    chain: log.chainAt(last)!,
+    baseIndex: Math.max(log.base().index, undoFloor),
+    ...(format.kind === 'wal' && { pageSize: format.pageSize }),
+  };
+}
+
+function buildAck(
+  { durable, promised, store }: Core,
+  { stream, echo, answersHeartbeat }: Pick<Ack, 'stream' | 'echo' | 'answersHeartbeat'>,
+): Ack {
+  const applied = store.state.applied();
+  return {
+    class: 'ack',
+    epoch: promised,
+    stream,
+    received: durable,
+    durable,
+    applied: applied.index <= durable.index ? applied : durable,
+    echo,
+    answersHeartbeat,
+  };
 }

@@ -2,10 +2,10 @@ import { nodeOfDisk } from '../../node-id.ts';
 import { formatPosition, type Position } from '../../position.ts';
 import type { SnapshotChunk, SnapshotWriter } from '../../snapshots.ts';
 import type { Core } from './core.ts';
-import { installSnapshot } from './install-snapshot.ts';
 import type { SnapshotOffer, SnapshotPart } from '../message.ts';
 import type { Rejoin } from './rejoin.ts';
 import type { CopyStatus } from '../status.ts';
+import { discardEntries, entriesAfter } from './rewind.ts';
 
 const progressMs = 1000;
 /** Under load the end of the log moves on. A follower has caught up once it reaches an end that is this recent. */
@@ -134,4 +134,23 @@ export class SnapshotReceiver {
     const { promised: epoch } = this.#core;
     this.#core.send(nodeOfDisk(epoch.disk), { class: 'snapshot-ack', epoch, id: offer.id, next, gapInRound });
   }
+}
+
+/**
+ * Replaces state and log, and keeps the entries that the snapshot's history lacks, as a rewind does. Returns how many
+ * more it lacks that cannot be listed, because they were trimmed.
+ */
+function installSnapshot(core: Core, offer: SnapshotOffer, writer: SnapshotWriter, rejoin: Rejoin): number {
+  const { log } = core.store;
+  const { epochs, last } = offer.header.head;
+  const fork = log.fork(epochs, last);
+  const unlisted = Math.max(0, log.base().index - fork.index);
+  discardEntries(core, entriesAfter(core, unlisted > 0 ? log.base() : fork), rejoin);
+  writer.install();
+  core.undoFloor = 0;
+  core.misfit = null;
+  core.noteCommit();
+  core.forgetConfig();
+  core.committed = log.base();
+  return unlisted;
 }

@@ -1,8 +1,7 @@
-import type { ClusterSetup } from '../../history/setup.ts';
+import type { ClusterSetup, Happening } from '../../history/setup.ts';
 import type { ClaimName } from '../checkers.ts';
 import { allowed, promised, type ModePromises, type Promised } from '../promise.ts';
 import { canEndPromises, endedPromisesOf, type EndedPromises } from './ended-promises.ts';
-import { doubtEnginePromises } from './engine-promises.ts';
 import { FailoverCourse } from './failover-course.ts';
 
 /** The facts that promises of single-leader replication depend on. */
@@ -155,3 +154,20 @@ export const singleLeaderPromises: ModePromises = {
     return (claim) => rules[claim](facts);
   },
 };
+
+/**
+ * The rules of the built-in nodes say nothing about the failovers and restarts of a real engine. The result
+ * says why its promises are not known; null: the same node took all writes, and the rules for that case hold.
+ */
+function doubtEnginePromises(
+  { engine, writers, down }: ClusterSetup,
+  happened: readonly Happening[],
+): string | null {
+  if (engine === undefined) return null;
+  const event = happened.find(({ name }) => name !== 'set');
+  if (event !== undefined)
+    return `replab does not know what ${engine} promises after the event ${event.name}`;
+  return writers[0]?.length === 1 && down.length === 0
+    ? null
+    : `replab knows the promises of ${engine} only while all nodes run and one of them takes writes`;
+}

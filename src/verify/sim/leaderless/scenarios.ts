@@ -1,7 +1,13 @@
 import type { Outcome } from '../../../replication/request.ts';
-import type { ScenarioCluster } from '../scenario-runner.ts';
+import { type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
 import type { TrialScenario } from '../trial.ts';
-import { leaderlessStage, type LeaderlessStage } from './stage.ts';
+import { leaderless } from '../../../replication/leaderless/mode.ts';
+import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
+import { LeaderlessJudge } from './judge.ts';
+import { LeaderlessOperator } from './operator.ts';
+import { leaderlessWords } from './words.ts';
+
+type LeaderlessStage = ScenarioRunner<LeaderlessStatus, LeaderlessOperator>;
 
 interface Scenario extends ScenarioCluster {
   play(stage: LeaderlessStage): void;
@@ -133,3 +139,11 @@ export const leaderlessScenarios: readonly TrialScenario[] = scenarios.map((scen
     return stage.dialogue.text();
   },
 }));
+
+/** Creates the world for a scenario of this mode. */
+function leaderlessStage(cluster: ScenarioCluster): LeaderlessStage {
+  return new ScenarioRunner({ mode: leaderless, words: leaderlessWords }, cluster, (world) => {
+    const judge = new LeaderlessJudge(world);
+    return { judge, operator: new LeaderlessOperator(world, judge) };
+  });
+}

@@ -3,7 +3,6 @@ import type { SingleLeaderStatus } from '../../../replication/single-leader/stat
 import type { Trial } from '../trial.ts';
 import { SingleLeaderClient } from './client.ts';
 import { SingleLeaderJudge } from './judge.ts';
-import { outlastCut } from './lasting-cut.ts';
 import { SingleLeaderOperator } from './operator.ts';
 import {
   describeSingleLeaderOptions,
@@ -12,6 +11,11 @@ import {
 } from './options.ts';
 import { singleLeaderScenarios } from './scenarios.ts';
 import { singleLeaderWords } from './words.ts';
+import type { NodeId } from '../../../replication/node-id.ts';
+import { must } from '../must.ts';
+import type { World } from '../world.ts';
+
+const electWithinMs = 20_000;
 
 export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions> = {
   mode: singleLeader,
@@ -38,3 +42,19 @@ export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions
     };
   },
 };
+
+/**
+ * Cuts the messages to or from the leader of a whole cluster, and heals the cut only when the other nodes have replaced
+ * that leader. Returns false, and does nothing, if the settings do not promise this.
+ */
+function outlastCut(world: World<SingleLeaderStatus>, leader: NodeId, direction: 'to' | 'from'): boolean {
+  const others = world.ids.filter((id) => id !== leader);
+  if (others.length < 2 || world.node(leader).status?.settings['failover'] !== 'quorum') return false;
+  const [from, to] = direction === 'to' ? [others, [leader]] : [[leader], others];
+  world.fault({ kind: 'cut', from, to });
+  const isReplaced = (): boolean => others.some((id) => world.node(id).status?.established === true);
+  world.run(world.clock.now + electWithinMs, isReplaced);
+  must(isReplaced(), 'a majority replaces a leader that is cut off in one direction', { leader, direction });
+  world.heal();
+  return true;
+}

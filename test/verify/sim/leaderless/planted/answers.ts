@@ -85,7 +85,7 @@ export const answers: readonly Planted[] = [
     bug: 'a read that does not show all values answers with a context',
     edits: [
       [
-        inMode('read-result'),
+        inMode('reads'),
         "const showsAll = op.kind === 'get' ||",
         "const showsAll = op.kind !== 'versions' ||",
       ],
@@ -142,7 +142,7 @@ export const answers: readonly Planted[] = [
     bug: 'all replicas are shown with what the key has in sum',
     edits: [
       [
-        inMode('read-result'),
+        inMode('reads'),
         'versions: versionsAt(held.get(node))',
         'versions: versionsAt(held.has(node) ? shown : undefined)',
       ],

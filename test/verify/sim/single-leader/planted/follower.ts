@@ -11,7 +11,7 @@ export const follower: readonly Planted[] = [
     bug: 'a follower acknowledges one entry more than it has',
     edits: [
       [
-        'replication/single-leader/replica/follower-messages.ts',
+        'replication/single-leader/replica/follower.ts',
         'received: durable,\n    durable,',
         'received: durable,\n    durable: { ...durable, index: durable.index + 1 },',
       ],
@@ -56,7 +56,7 @@ export const follower: readonly Planted[] = [
     bug: 'entries are applied out of order',
     edits: [
       [
-        'replication/single-leader/replica/apply-log.ts',
+        'replication/single-leader/replica/follower.ts',
         'const entry of entries)',
         'const entry of entries.toReversed())',
       ],

@@ -141,7 +141,7 @@ export const host: readonly Planted[] = [
     bug: 'an accident when someone looks',
     edits: [
       [
-        'replication/single-leader/replica/read-status.ts',
+        'replication/single-leader/replica/replica.ts',
         'leader: leading ? self : role.knownLeader,',
         'leader: leading ? self : role.knownLeader!.slice(),',
       ],

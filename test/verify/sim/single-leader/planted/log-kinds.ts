@@ -3,7 +3,7 @@ import { only } from './conditions.ts';
 
 const state = 'replication/state-core.ts';
 const kinds = 'replication/log-kinds.ts';
-const messages = 'replication/single-leader/replica/follower-messages.ts';
+const messages = 'replication/single-leader/replica/follower.ts';
 
 const whole = 'after the heal the cluster becomes whole and stays so';
 const sameDigest = 'equal position and chain, equal digest';
@@ -128,7 +128,7 @@ export const logKindBugs: readonly Planted[] = [
   },
   {
     bug: 'the undo floor stays after a snapshot',
-    edits: [['replication/single-leader/replica/install-snapshot.ts', '  core.undoFloor = 0;\n', '']],
+    edits: [['replication/single-leader/replica/snapshot-receiver.ts', '  core.undoFloor = 0;\n', '']],
     log: 'trigger',
     options: forking,
     caughtBy: [rewinds],

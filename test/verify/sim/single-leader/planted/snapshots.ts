@@ -72,7 +72,7 @@ export const snapshots: readonly Planted[] = [
   {
     bug: 'an install does not list the entries that it throws away',
     edits: [
-      ['replication/single-leader/replica/install-snapshot.ts', '  discardEntries(core,', '  void (core,'],
+      ['replication/single-leader/replica/snapshot-receiver.ts', '  discardEntries(core,', '  void (core,'],
     ],
     options: { ...shortLogs, ...only('kill', 'isolate', 'promote-forced') },
     caughtBy: ['what was durable leaves a log only into the discarded'],
