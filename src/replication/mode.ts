@@ -88,7 +88,6 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   listWarnings?(options: Readonly<Record<string, string | null>>, nodes: number): readonly string[];
   /** Without it, recorded messages have no text and belong to no operation. */
   readonly notes?: MessageNotes;
-  create(boot: Boot): Replica<S>;
   /** The number of nodes that keep each key. */
   replicasOfKey(options: ModeOptions, members: readonly NodeId[]): number;
   /** Whether a key can have several values at the same time. */
@@ -105,8 +104,13 @@ export interface Mode<S extends ReplicaStatus = ReplicaStatus> {
   chooseReference(answered: readonly { readonly id: NodeId; readonly status: S }[]): NodeId | null;
 }
 
+/** A mode with its protocol, as nodes and the simulator need it. */
+export interface RunnableMode<S extends ReplicaStatus = ReplicaStatus> extends Mode<S> {
+  create(boot: Boot): Replica<S>;
+}
+
 /** The part of a mode that supervisors and commands need. A real engine has only this part, because it runs the rest. */
 export type ModeFace<S extends ReplicaStatus = ReplicaStatus> = Omit<
   Mode<S>,
-  'create' | 'notes' | 'factsOf' | 'stoppedStatus'
+  'notes' | 'factsOf' | 'stoppedStatus'
 >;

@@ -6,7 +6,6 @@ import { Machine } from '../../src/node/process/machine.ts';
 import { RunningNode } from '../../src/node/process/node.ts';
 import { diskOf } from '../../src/replication/node-id.ts';
 import type { Outcome } from '../../src/replication/request.ts';
-import { singleLeader } from '../../src/replication/single-leader/mode.ts';
 import { calendarStart } from '../../src/verify/sim/machine.ts';
 import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
 import { World } from '../../src/verify/sim/world.ts';
@@ -17,6 +16,7 @@ import { faultsOf } from '../cluster/proxy/support.ts';
 import { ask, freshNode, freshSnapshot, launch } from '../cluster/supervisor/live.ts';
 import { specOf } from '../cluster/supervisor/specs.ts';
 import { tempDir, until } from '../support/until.ts';
+import { runnableModes } from '../../src/replication/replicas.ts';
 
 /** A leader alone in its cluster, and what faults on it make of it. */
 export interface Subject {
@@ -75,7 +75,7 @@ async function realNode(): Promise<Subject> {
   });
   const node = new RunningNode(initOf(), {
     stores: [store],
-    mode: singleLeader,
+    mode: runnableModes['single-leader'],
     machine,
     onTrace: () => true,
     onShutDown: () => {},
@@ -152,7 +152,7 @@ function simulatedWorld(seed: number): World {
       network: { latencyMs: [0, 0], loss: 0, duplicate: 0, reorder: 0, backoffMs: [50, 50] },
       node: { dispatchMs: [0, 0], commitMs: [0, 0], batch: [256, 256] },
     },
-    { mode: singleLeader, disk: createMemoryStore },
+    { mode: runnableModes['single-leader'], disk: createMemoryStore },
   );
 }
 

@@ -7,6 +7,7 @@ import { singleLeader } from '../../src/replication/single-leader/mode.ts';
 import { checkToken, formatShards, furthest, parseShards, withSeen } from '../../src/replication/token.ts';
 import { TurnHost } from '../../src/replication/turn.ts';
 import { createMemoryStore } from '../../src/verify/sim/memory-store.ts';
+import { runnableModes } from '../../src/replication/replicas.ts';
 
 const at = (text: string): Position => parsePosition(text)!;
 /** `1@n1 from 1, …` as `['1@n1/1', …]`. */
@@ -85,7 +86,7 @@ function lonely() {
   const boot = { self: 'n1', members: ['n1', 'n2'], options: {}, store, rng: createRng(1) };
   const host = new TurnHost({
     store,
-    create: () => singleLeader.create(boot),
+    create: () => runnableModes['single-leader'].create(boot),
     accepted: singleLeader.accepted,
   });
   let now = 0;

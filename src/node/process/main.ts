@@ -5,7 +5,6 @@
 import { createHash } from 'node:crypto';
 import { unreachable } from '../../lib/assert.ts';
 import { readLogFormat } from '../../replication/log-kinds.ts';
-import { findMode } from '../../replication/modes.ts';
 import type { TraceEvent } from '../../replication/protocol.ts';
 import { readSqlTimeLimit } from '../../replication/shared-options.ts';
 import { openDisk } from '../store/shard-store.ts';
@@ -16,6 +15,8 @@ import { toolLoaders } from './mode-tools.ts';
 import { RunningNode } from './node.ts';
 import { StoreWatch } from './store-watch.ts';
 import { messageOf } from '../../lib/text.ts';
+import { runnableModes } from '../../replication/replicas.ts';
+import type { RunnableMode } from '../../replication/mode.ts';
 
 /** The largest number of trace messages that the supervisor has not read. Later ones are dropped. */
 const maxPendingTraces = 1000;
@@ -67,8 +68,8 @@ function hashToken(token: string): string {
 }
 
 async function startNode(init: NodeInit): Promise<void> {
-  const mode = findMode(init.mode);
-  if (mode === null) throw new Error(`there is no replication mode '${init.mode}'`);
+  const mode = Object.values<RunnableMode>(runnableModes).find(({ name }) => name === init.mode);
+  if (mode === undefined) throw new Error(`there is no replication mode '${init.mode}'`);
   const { dir, token, disk, shards, durability, conditions } = init;
   machine.apply(conditions);
   announced = init;

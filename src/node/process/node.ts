@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { createRng } from '../../lib/rng.ts';
-import type { Mode } from '../../replication/mode.ts';
+import type { RunnableMode } from '../../replication/mode.ts';
 import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { HostStore } from '../../replication/store.ts';
@@ -18,7 +18,7 @@ import { Transport } from './transport.ts';
 export interface NodeParts {
   /** The store of each shard, all on one disk. */
   readonly stores: readonly HostStore[];
-  readonly mode: Mode;
+  readonly mode: RunnableMode;
   readonly machine: Machine;
   /** Returns false when it has dropped the events. */
   onTrace(events: readonly TraceEvent[]): boolean;

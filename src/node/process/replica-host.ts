@@ -1,7 +1,7 @@
 import { formatHash, hash48 } from '../../lib/hash.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { Rng } from '../../lib/rng.ts';
-import type { Mode } from '../../replication/mode.ts';
+import type { RunnableMode } from '../../replication/mode.ts';
 import type {
   Effect,
   OperatorCommand,
@@ -27,7 +27,7 @@ export interface ReplicaHostOptions {
   readonly shard: number;
   readonly init: NodeInit;
   readonly store: HostStore;
-  readonly mode: Mode;
+  readonly mode: RunnableMode;
   readonly rng: Rng;
   readonly clock: NodeClock;
   readonly transport: Transport;

@@ -2,7 +2,6 @@ import type { Mode } from '../mode.ts';
 import { leaderlessNotes } from './message-notes.ts';
 import { leaderlessFields } from './fields.ts';
 import { LeaderlessObserver } from './observer.ts';
-import { LeaderlessReplica } from './replica.ts';
 import { leaderlessOptions } from './options.ts';
 import { leaderlessSettings, findOptionsMistake } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
@@ -39,7 +38,6 @@ export const leaderless: Mode<LeaderlessStatus> = {
   replicasOfKey: (options, members) => leaderlessSettings(options, members).n,
   hasSiblings: ({ versions }) => versions !== 'lww',
   notes: leaderlessNotes,
-  create: (boot) => new LeaderlessReplica(boot),
   factsOf: (status) => ({
     role: status === null ? 'slave' : 'master',
     primary: null,

@@ -5,7 +5,6 @@ import { rowOfPolicy } from './data/policies.ts';
 import { multiLeaderFields } from './observer/fields.ts';
 import { MultiLeaderObserver } from './observer/observer.ts';
 import { multiLeaderOptions } from './options.ts';
-import { MultiLeaderReplica } from './replica/replica.ts';
 import { findSettingsMistake, policyIn } from './settings.ts';
 import type { MultiLeaderStatus } from './status.ts';
 
@@ -39,7 +38,6 @@ export const multiLeader: Mode<MultiLeaderStatus> = {
   replicasOfKey: (_, members) => members.length,
   hasSiblings: (options) => rowOfPolicy(policyIn(options)).showsAll === true,
   notes: multiLeaderNotes,
-  create: (boot) => new MultiLeaderReplica(boot),
   factsOf,
   stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason }),
   observe: (cluster) => new MultiLeaderObserver(cluster),

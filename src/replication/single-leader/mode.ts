@@ -6,7 +6,6 @@ import { listLogWarnings } from './log-options.ts';
 import { failoverLosses } from './loss-table.ts';
 import { SingleLeaderObserver } from './observer/observer.ts';
 import { newestLeader } from './operator/promotion.ts';
-import { SingleLeaderReplica } from './replica/replica.ts';
 import { parseSettings, singleLeaderOptions } from './settings.ts';
 import type { SingleLeaderStatus } from './status.ts';
 
@@ -69,7 +68,6 @@ export const singleLeader: Mode<SingleLeaderStatus> = {
   observe: (cluster) => new SingleLeaderObserver(cluster),
   chooseReference: (answered) => newestLeader(answered)?.id ?? null,
   notes: singleLeaderNotes,
-  create: (boot) => new SingleLeaderReplica(boot),
   factsOf,
   // A replica that has ended follows no leader.
   stoppedStatus: (last, reason) => ({ ...last, leader: null, stopped: reason, halt: null }),

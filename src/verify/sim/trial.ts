@@ -1,5 +1,5 @@
 import type { Rng } from '../../lib/rng.ts';
-import type { Mode } from '../../replication/mode.ts';
+import type { RunnableMode } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, Request } from '../../replication/request.ts';
@@ -14,7 +14,7 @@ import type { World } from './world.ts';
  * seed decides. Each mode has one, in the table `trials`.
  */
 export interface Trial<S extends ReplicaStatus = ReplicaStatus, O extends SimOptions = SimOptions> {
-  readonly mode: Mode<S>;
+  readonly mode: RunnableMode<S>;
   readonly words: SimWords;
   /** Short runs whose messages a reader can follow. The tests keep their text. */
   readonly scenarios: readonly TrialScenario[];

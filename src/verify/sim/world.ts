@@ -6,7 +6,7 @@ import { receiverOf, senderOf } from '../../faults/flow.ts';
 import { distanceShape } from '../../faults/shape.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import { simulatedLogKindOf, type SimulatedLogKind } from './memory-data.ts';
-import type { Mode } from '../../replication/mode.ts';
+import type { RunnableMode } from '../../replication/mode.ts';
 import type { Effect, OperatorCommand, ReplicaStatus } from '../../replication/protocol.ts';
 import type { Outcome, RequestId } from '../../replication/request.ts';
 import type { Sender } from './connection.ts';
@@ -21,7 +21,7 @@ import type { WorldOptions } from './world-options.ts';
 
 /** The parts of a world that tests can replace. */
 export interface WorldParts<S extends ReplicaStatus = ReplicaStatus> {
-  readonly mode: Mode<S>;
+  readonly mode: RunnableMode<S>;
   disk(disk: DiskId, logKind: SimulatedLogKind): MemoryStore;
 }
 

@@ -10,11 +10,12 @@ import { leaderless } from '../../../src/replication/leaderless/mode.ts';
 import { respClient } from './resp-client.ts';
 import { until } from '../../support/until.ts';
 import { okOf, scriptedNode, startNode } from './scripted-node.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 const options = { n: '1', w: '1', r: '1' };
 
 test('HELLO, INFO and RL.WHO need no leader', async () => {
-  const { clientPort } = await startNode(leaderless, { options });
+  const { clientPort } = await startNode(runnableModes.leaderless, { options });
   const client = await respClient(clientPort);
   const [hello, info, who] = await client.pipeline('HELLO', 'INFO replication', 'RL.WHO');
   expect(hello).toEqual(expect.arrayContaining(['role', 'master']));
@@ -32,7 +33,7 @@ test('HELLO, INFO and RL.WHO need no leader', async () => {
 });
 
 test('contexts: a write replaces what its client has read, and nothing else', async () => {
-  const { clientPort } = await startNode(leaderless, { options });
+  const { clientPort } = await startNode(runnableModes.leaderless, { options });
   const connection = openReplabConnection(`127.0.0.1:${clientPort}`);
   onTestFinished(() => connection.close());
   const ask = async (op: ClientOp, parts: RequestParts = {}): Promise<OkAnswer> => {

@@ -7,11 +7,12 @@ import { diskOf } from '../../../src/replication/node-id.ts';
 import { zeroEpoch, zeroPosition, type Position } from '../../../src/replication/position.ts';
 import type { SingleLeaderStatus } from '../../../src/replication/single-leader/status.ts';
 import type { Accepted } from '../../../src/replication/accepted.ts';
-import type { Mode } from '../../../src/replication/mode.ts';
+import type { RunnableMode } from '../../../src/replication/mode.ts';
 import type { Effect, Input, TraceEvent } from '../../../src/replication/protocol.ts';
 import type { Outcome, Request, RequestId, Result } from '../../../src/replication/request.ts';
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 import { createMemoryStore, type MemoryStore } from '../../../src/verify/sim/memory-store.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 const firstEpoch = { number: 1, disk: diskOf('n1') };
 
@@ -36,7 +37,7 @@ export function initOf(changes: Partial<NodeInit> = {}): NodeInit {
 }
 
 /** Starts a node of `mode` over a memory store. Ends with the test. */
-export async function startNode(mode: Mode, changes: Partial<NodeInit> = {}) {
+export async function startNode(mode: RunnableMode, changes: Partial<NodeInit> = {}) {
   const traces: TraceEvent[] = [];
   const stores = Array.from({ length: changes.shards ?? 1 }, () =>
     createMemoryStore(changes.disk ?? diskOf('n1')),
@@ -59,7 +60,7 @@ export async function startNode(mode: Mode, changes: Partial<NodeInit> = {}) {
 
 /** A node alone in its cluster, which it leads, in every shard. */
 export async function lonelyLeader(changes: Partial<NodeInit> = {}) {
-  const started = await startNode(singleLeader, changes);
+  const started = await startNode(runnableModes['single-leader'], changes);
   for (const shard of started.stores.keys()) {
     const { promise, resolve } = Promise.withResolvers<Outcome>();
     started.node.operate({ kind: 'promote', epoch: firstEpoch }, resolve, shard);
@@ -80,13 +81,13 @@ export type Script = (asked: Asked) => Outcome | 'hold';
 export async function scriptedNode(
   script: Script,
   changes: Partial<NodeInit> = {},
-  { keepsOrder }: Pick<Mode, 'keepsOrder'> = singleLeader,
+  { keepsOrder }: Pick<RunnableMode, 'keepsOrder'> = singleLeader,
   status: Partial<SingleLeaderStatus> = {},
 ) {
   const asked: Asked[] = [];
   const inputs: Input[] = [];
   let due: Effect[] = [];
-  const mode: Mode = {
+  const mode: RunnableMode = {
     ...singleLeader,
     accepted: everything,
     keepsOrder,

@@ -4,19 +4,19 @@ import { Machine } from '../../../src/node/process/machine.ts';
 import { RunningNode } from '../../../src/node/process/node.ts';
 import { diskOf } from '../../../src/replication/node-id.ts';
 import type { Outcome } from '../../../src/replication/request.ts';
-import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
 import { faultsOf } from '../../cluster/proxy/support.ts';
 import { until } from '../../support/until.ts';
 import { respClient } from './resp-client.ts';
 import { initOf } from './scripted-node.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 async function limited(text: string, shards = 1) {
   const machine = new Machine();
   const stores = Array.from({ length: shards }, () => createMemoryStore(diskOf('n1')));
   const node = new RunningNode(initOf(), {
     stores,
-    mode: singleLeader,
+    mode: runnableModes['single-leader'],
     machine,
     onTrace: () => true,
     onShutDown: () => {},

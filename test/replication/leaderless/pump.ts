@@ -10,6 +10,7 @@ import type { Effect, Input, ModeOptions } from '../../../src/replication/protoc
 import type { Outcome, Request } from '../../../src/replication/request.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 type Untimed<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
 
@@ -132,7 +133,7 @@ export class Pump {
   #start(node: NodeId): void {
     const store = this.#stores.get(node)!;
     const boot = { self: node, members: this.members, options: this.#options, store, rng: createRng(node) };
-    const create = () => leaderless.create({ ...boot, layout: this.#layout });
+    const create = () => runnableModes.leaderless.create({ ...boot, layout: this.#layout });
     const host = new TurnHost({ store, create, accepted: leaderless.accepted });
     this.#hosts.set(node, host);
     this.#carryOut(node, host.start(this.#timeAt(node)));

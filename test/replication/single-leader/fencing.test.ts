@@ -7,6 +7,7 @@ import type { SingleLeaderMessage } from '../../../src/replication/single-leader
 import { singleLeader } from '../../../src/replication/single-leader/mode.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 type Untimed<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
 
@@ -16,7 +17,7 @@ function lonely() {
   const boot = { self: 'n2', members: ['n1', 'n2', 'n3'], options: {}, store, rng: createRng(1) };
   const host = new TurnHost({
     store,
-    create: () => singleLeader.create(boot),
+    create: () => runnableModes['single-leader'].create(boot),
     accepted: singleLeader.accepted,
   });
   let now = 0;

@@ -8,6 +8,7 @@ import type { SingleLeaderStatus } from '../../../src/replication/single-leader/
 import type { HostStore, State } from '../../../src/replication/store.ts';
 import { TurnHost } from '../../../src/replication/turn.ts';
 import { createMemoryStore } from '../../../src/verify/sim/memory-store.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 type Untimed<T> = T extends unknown ? Omit<T, 'now' | 'wall'> : never;
 
@@ -43,7 +44,7 @@ export class TwoReplicas {
     const store = this.#stores.get(self)!;
     const boot = { self, members, options: this.#options, store, rng: createRng(self) };
     const { accepted } = singleLeader;
-    const host = new TurnHost({ store, create: () => singleLeader.create(boot), accepted });
+    const host = new TurnHost({ store, create: () => runnableModes['single-leader'].create(boot), accepted });
     this.#hosts.set(self, host);
     this.#carryOut(self, host.start({ now: this.#now, wall: this.#now }));
   }

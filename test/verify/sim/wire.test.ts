@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { encodeFrames, FrameDecoder } from '../../../src/node/process/frame-codec.ts';
-import { findMode } from '../../../src/replication/modes.ts';
-import type { Mode } from '../../../src/replication/mode.ts';
+import type { RunnableMode } from '../../../src/replication/mode.ts';
 import type { Message, Replica } from '../../../src/replication/protocol.ts';
 import { runSeed } from '../../../src/verify/sim/run.ts';
+import { runnableModes } from '../../../src/replication/replicas.ts';
 
 /** As the receiving process reads it: bytes, and no object that anyone else holds. */
 function acrossTheWire(message: Message): Message {
@@ -19,8 +19,8 @@ test.for([1, 2, 13, 20])(
   'seed %i runs the same when its messages are frames',
 
   (seed) => {
-    const mode = findMode('single-leader')!;
-    const framed: Mode = {
+    const mode: RunnableMode = runnableModes['single-leader'];
+    const framed: RunnableMode = {
       ...mode,
       create(boot): Replica {
         const made = mode.create(boot);

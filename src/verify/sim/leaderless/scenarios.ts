@@ -1,11 +1,11 @@
 import type { Outcome } from '../../../replication/request.ts';
 import { type ScenarioCluster, ScenarioRunner } from '../scenario-runner.ts';
 import type { TrialScenario } from '../trial.ts';
-import { leaderless } from '../../../replication/leaderless/mode.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import { LeaderlessJudge } from './judge.ts';
 import { LeaderlessOperator } from './operator.ts';
 import { leaderlessWords } from './words.ts';
+import { runnableModes } from '../../../replication/replicas.ts';
 
 type LeaderlessStage = ScenarioRunner<LeaderlessStatus, LeaderlessOperator>;
 
@@ -142,7 +142,7 @@ export const leaderlessScenarios: readonly TrialScenario[] = scenarios.map((scen
 
 /** Creates the world for a scenario of this mode. */
 function leaderlessStage(cluster: ScenarioCluster): LeaderlessStage {
-  return new ScenarioRunner({ mode: leaderless, words: leaderlessWords }, cluster, (world) => {
+  return new ScenarioRunner({ mode: runnableModes.leaderless, words: leaderlessWords }, cluster, (world) => {
     const judge = new LeaderlessJudge(world);
     return { judge, operator: new LeaderlessOperator(world, judge) };
   });

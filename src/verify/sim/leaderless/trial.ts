@@ -1,4 +1,3 @@
-import { leaderless } from '../../../replication/leaderless/mode.ts';
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import type { Trial } from '../trial.ts';
 import { LeaderlessClient } from './client.ts';
@@ -7,9 +6,10 @@ import { LeaderlessOperator } from './operator.ts';
 import { describeLeaderlessOptions, drawLeaderlessOptions, type LeaderlessSimOptions } from './options.ts';
 import { leaderlessScenarios } from './scenarios.ts';
 import { leaderlessWords } from './words.ts';
+import { runnableModes } from '../../../replication/replicas.ts';
 
 export const leaderlessTrial: Trial<LeaderlessStatus, LeaderlessSimOptions> = {
-  mode: leaderless,
+  mode: runnableModes.leaderless,
   words: leaderlessWords,
   scenarios: leaderlessScenarios,
   nodeCounts: [1, 2, 3, 3, 3, 3, 4, 5, 6, 7],

@@ -14,6 +14,7 @@ import { RegionClient } from './client.ts';
 import { RegionJudge } from './judge.ts';
 import { RegionOperator } from './operator.ts';
 import { drawRegionOptions } from './options.ts';
+import { runnableModes } from '../../../replication/replicas.ts';
 
 /** Neither associative nor total, because convergence must need neither. */
 const pickLongest: ConflictHandler = (versions) =>
@@ -44,7 +45,7 @@ export const multiLeaderTrial: Trial<MultiLeaderStatus> = {
         text: yjsText,
         handler: rowOfPolicy(policyIn(boot.options)).usesHandler === true ? pickLongest : null,
       };
-      return multiLeader.create({ ...boot, tools });
+      return runnableModes['multi-leader'].create({ ...boot, tools });
     },
   },
   words: new RegionWords(),

@@ -1,9 +1,9 @@
-import { singleLeader } from '../../../replication/single-leader/mode.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { ScenarioRunner, type ScenarioCluster } from '../scenario-runner.ts';
 import { SingleLeaderJudge } from './judge.ts';
 import { SingleLeaderOperator } from './operator.ts';
 import { singleLeaderWords } from './words.ts';
+import { runnableModes } from '../../../replication/replicas.ts';
 
 export type SingleLeaderStage = ScenarioRunner<SingleLeaderStatus, SingleLeaderOperator>;
 
@@ -13,8 +13,12 @@ export interface SingleLeaderScenario extends ScenarioCluster {
 
 /** Creates the world for a scenario of this mode. The first node leads. */
 export function singleLeaderStage(cluster: ScenarioCluster): SingleLeaderStage {
-  return new ScenarioRunner({ mode: singleLeader, words: singleLeaderWords }, cluster, (world) => {
-    const judge = new SingleLeaderJudge(world);
-    return { judge, operator: new SingleLeaderOperator(world, true, judge) };
-  });
+  return new ScenarioRunner(
+    { mode: runnableModes['single-leader'], words: singleLeaderWords },
+    cluster,
+    (world) => {
+      const judge = new SingleLeaderJudge(world);
+      return { judge, operator: new SingleLeaderOperator(world, true, judge) };
+    },
+  );
 }

@@ -1,4 +1,3 @@
-import { singleLeader } from '../../../replication/single-leader/mode.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import type { Trial } from '../trial.ts';
 import { SingleLeaderClient } from './client.ts';
@@ -14,11 +13,12 @@ import { singleLeaderWords } from './words.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { must } from '../must.ts';
 import type { World } from '../world.ts';
+import { runnableModes } from '../../../replication/replicas.ts';
 
 const electWithinMs = 20_000;
 
 export const singleLeaderTrial: Trial<SingleLeaderStatus, SingleLeaderSimOptions> = {
-  mode: singleLeader,
+  mode: runnableModes['single-leader'],
   words: singleLeaderWords,
   scenarios: singleLeaderScenarios,
   nodeCounts: [2, 3, 3, 3, 3, 4, 5, 5],
