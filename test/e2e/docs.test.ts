@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { readTopics } from '../../src/app/commands/shared/topics.ts';
+import { readTopics } from '../../src/app/cli/topics.ts';
 import { codeBlocksOf } from '../house/markdown.ts';
 import { installed } from '../support/installed.ts';
 import { root } from '../support/root.ts';

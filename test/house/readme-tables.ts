@@ -1,5 +1,5 @@
 import { commandNames, commands, groups } from '../../src/app/commands/commands.ts';
-import { readTopics } from '../../src/app/commands/shared/topics.ts';
+import { readTopics } from '../../src/app/cli/topics.ts';
 
 /** The table of docs/commands.md, from the commands' own summaries. */
 export async function commandTable(): Promise<string> {

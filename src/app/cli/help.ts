@@ -2,7 +2,7 @@ import type { Command } from '../commands/command.ts';
 import { commandNames, commands, groups } from '../commands/commands.ts';
 import { firstLab } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
-import { readTopics } from '../commands/shared/topics.ts';
+import { readTopics } from './topics.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';

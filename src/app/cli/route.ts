@@ -1,5 +1,5 @@
 import { isCommandName, type CommandName } from '../commands/commands.ts';
-import { readTopics, type Topic } from '../commands/shared/topics.ts';
+import { readTopics, type Topic } from './topics.ts';
 import { didYouMean, meantCommand } from './meant.ts';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { wordsTaken } from './global-options.ts';

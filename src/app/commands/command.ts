@@ -120,6 +120,11 @@ export interface Context {
   invoke(words: readonly string[], how?: InvokeOptions): Promise<Invoked>;
 }
 
+/** The context for work that has to be done even after an interruption. */
+export function forCleanup(context: Context): Context {
+  return { ...context, signal: new AbortController().signal };
+}
+
 export interface InvokeOptions {
   /**
    * No user can interrupt the command line or type into it, and the caller shows its output. So a command that never

@@ -3,7 +3,7 @@ import { commandHelp, generalHelp, type HelpLayout } from '../../../src/app/cli/
 import { readable } from '../../../src/app/cli/readable.ts';
 import { commandNames, commands } from '../../../src/app/commands/commands.ts';
 import { plain } from '../../../src/app/commands/style.ts';
-import { readTopics } from '../../../src/app/commands/shared/topics.ts';
+import { readTopics } from '../../../src/app/cli/topics.ts';
 import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
 import { textWidth } from '../../../src/lib/fold.ts';
 import { sourcesIn } from '../../house/sources.ts';

@@ -8,7 +8,7 @@ import {
   type Completes,
   type Known,
 } from '../../commands/shared/completes.ts';
-import { readTopics } from '../../commands/shared/topics.ts';
+import { readTopics } from '../topics.ts';
 import { globalsOfCommand, wordsTaken } from '../global-options.ts';
 import { respellCommand } from '../../commands/line-names.ts';
 import { hasControls } from '../../../lib/controls.ts';

@@ -10,7 +10,7 @@ import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
-import { withOwnCluster } from '../shared/own-cluster.ts';
+import { withOwnCluster } from './own-cluster.ts';
 import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';

@@ -18,8 +18,7 @@ import { findHome, listHomesUnder, movingHome, parseHomes } from '../../../repli
 import { joinList } from '../../../replication/multi-leader/list-setting.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
-import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { forCleanup } from '../shared/own-cluster.ts';
+import { defineCommand, type Context, type DocumentResult, forCleanup } from '../command.ts';
 import { completing, flag, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import { table } from '../shared/table.ts';

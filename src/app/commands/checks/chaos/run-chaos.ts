@@ -5,9 +5,9 @@ import type { ChaosStep } from '../../../../faults/chaos-plan.ts';
 import { workloadNames, workloads } from '../../../../verify/workloads/workloads.ts';
 import type { CheckReport } from '../../../../verify/checkers/check-report.ts';
 import { checkCommand } from '../check.ts';
-import type { Context } from '../../command.ts';
+import { type Context, forCleanup } from '../../command.ts';
 import { loadCommand } from '../load.ts';
-import { callCommand, forCleanup } from '../../shared/own-cluster.ts';
+import { callCommand } from '../own-cluster.ts';
 import { waitCommand } from '../wait.ts';
 
 /** The time that a healed cluster gets for each step of its recovery. */

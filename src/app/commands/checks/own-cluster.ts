@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { assert } from '../../../lib/assert.ts';
-import type { Command, Context, DocumentResult } from '../command.ts';
+import { type Command, type Context, type DocumentResult, forCleanup } from '../command.ts';
 import { downCommand } from '../clusters/down.ts';
 import { upCommand } from '../clusters/up.ts';
 
@@ -28,11 +28,6 @@ export async function callCommand(
   });
   assert(result.kind === 'document', 'a command that another one calls has one result');
   return result;
-}
-
-/** The context for work that has to be done even after an interruption. */
-export function forCleanup(context: Context): Context {
-  return { ...context, signal: new AbortController().signal };
 }
 
 export interface OwnCluster<T> {
