@@ -1,4 +1,4 @@
-import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { usageError } from '../../cluster/control/errors/errors.ts';
 import { findEngine } from '../../engines/engines.ts';
 import { requireInstallation } from '../../cluster/servers/require-engine.ts';
 import { faultyLab, findLabOn, listLabEngines, type Opened } from './catalogue.ts';
@@ -11,7 +11,7 @@ export function requireLabOn(lab: Lab, engine: string | undefined): Lab {
   const message =
     `The lab ${lab.name} runs on ${listLabEngines(lab).join(', ')}, but not on ${engine}. ` +
     `\`replab lab list --engine ${engine}\` lists the labs that do.`;
-  throw new ReplabError('usage', { command: 'lab', message });
+  throw usageError('lab', message);
 }
 
 /** Each lab once for each engine. `choose` may leave a lab out, and a faulty version does not stop other labs. */

@@ -3,7 +3,7 @@ import { isKeyword, tokenizeSql } from '../../replication/sql/sql-tokens.ts';
 import type { SqlResult, SqlText } from '../../replication/sql/tables.ts';
 import { splitStatements } from '../../replication/sql/statements.ts';
 import { isColumnValue, nameValues } from '../../replication/sql/values.ts';
-import { ReplabError } from '../control/errors/errors.ts';
+import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import type { EngineMode } from '../servers/kind.ts';
 
@@ -41,15 +41,13 @@ export function summarizeSql({ statements, warnings }: SqlResult): SqlAnswer {
 
 /** Checks the input of a user. Throws `usage`. */
 export function parseSqlText(sql: string, params: unknown): SqlText {
-  if (splitStatements(sql).length === 0)
-    throw new ReplabError('usage', { command: 'sql', message: 'The text contains no statement.' });
+  if (splitStatements(sql).length === 0) throw usageError('sql', 'The text contains no statement.');
   if (params === undefined) return { sql };
   if (Array.isArray(params) && params.every(isExactValue)) return { sql, params };
-  throw new ReplabError('usage', {
-    command: 'sql',
-    message:
-      'The parameters must be a JSON list of texts, numbers and null, such as [1, "ann"]. Write other values as {"integer": "9007199254740993"}, {"real": "1"} or {"blob": "BASE64"}.',
-  });
+  throw usageError(
+    'sql',
+    'The parameters must be a JSON list of texts, numbers and null, such as [1, "ann"]. Write other values as {"integer": "9007199254740993"}, {"real": "1"} or {"blob": "BASE64"}.',
+  );
 }
 
 /** JavaScript has already rounded a whole number beyond 2^53. */

@@ -4,7 +4,7 @@ import { regionNames, regionOf } from '../../model/regions.ts';
 import { maxNodes } from '../../model/spec.ts';
 import { compareNodes, diskOf, isNodeId, type NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
-import { ReplabError } from '../control/errors/errors.ts';
+import { ReplabError, usageError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
@@ -135,7 +135,7 @@ function parseCopyLimit({ spec, kind }: RunningCluster, node: NodeId, rate: stri
   const lane = kind.engine.sendsFrames ? ['--lane', 'bulk'] : [];
   const words = [`${others.join()}:${node}`, '--bandwidth', rate, ...lane];
   const fault = parseFault('link', words, [...others, node]);
-  if (typeof fault === 'string') throw new ReplabError('usage', { command: 'node', message: `${fault}.` });
+  if (typeof fault === 'string') throw usageError('node', `${fault}.`);
   return fault;
 }
 

@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { commandLimits } from '../../../lib/input-limits.ts';
 import { splitWords } from '../../../lib/shell-words.ts';
 import { withPasted } from '../../../lib/pasted.ts';
@@ -45,5 +45,5 @@ export function readLine(text: string): ShellRequest {
 }
 
 export function shellUsageError(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'shell', message });
+  return usageError('shell', message);
 }

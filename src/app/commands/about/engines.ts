@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames, findEngine } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';
@@ -51,7 +51,7 @@ interface FoundEngine {
 function noSuchEngine(name: string): ReplabError {
   const meant = findEngineByAlias(name) ?? closestWord(name, engineNames);
   const message = `There is no engine ${JSON.stringify(name)}; the engines are: ${engineNames.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
-  return new ReplabError('usage', { command: 'engines', message });
+  return usageError('engines', message);
 }
 
 async function examineEngine(name: string): Promise<FoundEngine> {

@@ -1,6 +1,6 @@
 import { replicationModes, findMode } from '../../../replication/modes.ts';
 import type { LossTable, Mode } from '../../../replication/mode.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { maxNodes } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
@@ -39,10 +39,10 @@ function modeNamed(name: string): Mode {
   if (mode !== null) return mode;
   const names = replicationModes.map((one) => one.name);
   const meant = closestWord(name, names);
-  throw new ReplabError('usage', {
-    command: 'modes',
-    message: `There is no mode ${JSON.stringify(name)}; the modes are: ${names.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
-  });
+  throw usageError(
+    'modes',
+    `There is no mode ${JSON.stringify(name)}; the modes are: ${names.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
+  );
 }
 
 function jsonOf(mode: Mode) {

@@ -7,7 +7,7 @@ import { inputLimits } from '../../../lib/input-limits.ts';
 import { checkers } from '../../../verify/checkers/checkers.ts';
 import { kinds } from '../../../verify/checkers/subject.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { ReplabError, userFileError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, userFileError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths } from '../../../cluster/control/state-dir.ts';
 import { historyFormats, readHeader } from '../../../verify/history/read-history.ts';
 import type { Value } from '../../../verify/history/value.ts';
@@ -149,7 +149,7 @@ async function textOf(context: Context, file: string): Promise<string> {
   const packed = bytes[0] === 0x1f && bytes[1] === 0x8b;
   const plain = packed ? await unpack(bytes, file) : bytes;
   const history = decodeUserText(plain, nameInput(file), { allowNul: true });
-  if (history.trim() === '') throw usage(`${nameInput(file)} is empty; expected a history.`);
+  if (history.trim() === '') throw usageError('check', `${nameInput(file)} is empty; expected a history.`);
   return history;
 }
 
@@ -159,7 +159,7 @@ async function unpack(bytes: Buffer, file: string): Promise<Buffer> {
   } catch (error) {
     if (codeOf(error) === 'ERR_BUFFER_TOO_LARGE')
       throw tooLarge(`${nameInput(file)}, when decompressed,`, inputLimits.history);
-    throw usage(`${nameInput(file)} cannot be decompressed: ${codeOf(error)}.`);
+    throw usageError('check', `${nameInput(file)} cannot be decompressed: ${codeOf(error)}.`);
   }
 }
 
@@ -173,10 +173,6 @@ async function writeOut(file: string, exported: string): Promise<void> {
 
 function codeOf(error: unknown): string {
   return (error as NodeJS.ErrnoException).code ?? 'unknown error';
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'check', message });
 }
 
 /**

@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import type { Beside } from '../../../cluster/client/expectation/expectation.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { readSaved } from '../../../cluster/control/saved-results.ts';
 import { checkJsonDepth } from '../../../cluster/control/user-files.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
@@ -48,16 +48,16 @@ async function readDocument(context: Context, from: string): Promise<object> {
   try {
     value = JSON.parse(text);
   } catch {
-    throw usage(`${source} is not one JSON document; --from reads the output of a command with --json.`);
+    throw usageError(
+      'expect',
+      `${source} is not one JSON document; --from reads the output of a command with --json.`,
+    );
   }
   if (!v.is(jsonObject, value))
-    throw usage(
+    throw usageError(
+      'expect',
       `${source} does not contain a JSON object; --from reads the output of a command with --json.`,
     );
   warnOfRepeatedField(context, source, text, value);
   return { exit: 0, outcome: 'ok', ...value };
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'expect', message });
 }

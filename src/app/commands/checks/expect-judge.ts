@@ -7,7 +7,7 @@ import {
 } from '../../../cluster/client/expectation/expectation.ts';
 import type { ExpectationVerdict } from '../../../cluster/client/expectation/judge.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import type { ModeFields } from '../../../replication/observer.ts';
 
 /**
@@ -52,9 +52,6 @@ export function compile(
     return compileExpectation(expression, beside, mode, fields);
   } catch (error) {
     if (!(error instanceof ExpressionError)) throw error;
-    throw new ReplabError('usage', {
-      command: 'expect',
-      message: `The expression is not valid: ${error.message}.`,
-    });
+    throw usageError('expect', `The expression is not valid: ${error.message}.`);
   }
 }

@@ -9,7 +9,7 @@ import {
   refusePolicy,
 } from '../../../cluster/client/session/read-policy.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
@@ -129,7 +129,7 @@ export async function planFor(
   if (workload === 'set' && cluster.spec.shards > 1) {
     const message =
       'The workload `set` reads with a scan, which covers only one shard. In a cluster with several shards, use `append`.';
-    throw new ReplabError('usage', { command: 'load', message });
+    throw usageError('load', message);
   }
   // A scan shows one node, so it would miss the elements that belong to others. Only the final reads show such a set.
   const isSpread = workload === 'set' && keyRulesOf(cluster).replicas < cluster.spec.nodes.length;
@@ -141,7 +141,7 @@ function refuseLevels({ levels }: AskedLoad, cluster: ClusterConnection): void {
   refuseReplicaOptions(levels, cluster);
   const { options, nodes, regions } = cluster.spec;
   const message = cluster.kind.face.findOptionsMistake({ ...options, ...levels }, nodes, regions?.of ?? {});
-  if (message !== null) throw new ReplabError('usage', { command: 'load', message });
+  if (message !== null) throw usageError('load', message);
 }
 
 /** Throws `unsupported` if the mode lacks an operation that the workload is made of. */

@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';
 import { workloads, workloadNames, type WorkloadName } from '../../../verify/workloads/workloads.ts';
@@ -55,7 +55,7 @@ export const loadCommand = defineCommand({
   async run(context, input) {
     const { what, id } = input.args;
     if (what === 'stop') return await stopLoad(context, id);
-    if (id !== null) throw usage(`${what} takes no ID; given: ${id}.`);
+    if (id !== null) throw usageError('load', `${what} takes no ID; given: ${id}.`);
     if (what === 'ls') return await listLoads(context);
     const asked = planIn(input, context.chance.seed);
     return await (input.options.background ? loadInBackground(context, asked) : loadHere(context, asked));
@@ -103,8 +103,4 @@ function whatOf(word: string): What {
   const what = whats.find((one) => one === word);
   if (what === undefined) throw notOneOf(whats);
   return what;
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'load', message });
 }

@@ -1,5 +1,5 @@
 import { setImmediate as immediate } from 'node:timers/promises';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { createRng } from '../../../lib/rng.ts';
 import { measuredLatencies } from '../../../model/measured-latency.ts';
 import {
@@ -94,7 +94,7 @@ function parseSizes(option: string, given: string | null, n: number): readonly n
     const size = isRegional(word) ? null : levelOf(word, n);
     if (size !== null && size <= n) return size;
     const message = `--${option} is ${JSON.stringify(word)}; expected one, quorum, all or a number from 1 to ${n} (--n).`;
-    throw new ReplabError('usage', { command: 'pbs', message });
+    throw usageError('pbs', message);
   });
   return [...new Set(sizes)];
 }

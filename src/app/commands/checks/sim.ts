@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import { simulatedLogKinds, type SimulatedLogKind } from '../../../verify/sim/memory-data.ts';
@@ -65,7 +65,7 @@ export const simCommand = defineCommand({
     const trial = trialOf(mode);
     if (log !== null && !trial.mode.options.some(({ name }) => name === 'log')) {
       const message = `The mode ${mode} has no kinds of log. Leave out --log.`;
-      throw new ReplabError('usage', { command: 'sim', message });
+      throw usageError('sim', message);
     }
     let sum: SimReport | null = null;
     const items = async function* (): AsyncGenerator<StreamItem> {

@@ -14,7 +14,7 @@ import {
   type LatencyMatrix,
   type Regions,
 } from '../../../model/regions.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
 import { readTextFile } from '../shared/input.ts';
@@ -48,7 +48,7 @@ export async function regionsFor(
   if (of === undefined) {
     if (latency === null) return undefined;
     const message = '--latency needs --regions, which names the regions.';
-    throw new ReplabError('usage', { command: 'up', message });
+    throw usageError('up', message);
   }
   const names = dealt?.names ?? regionNames(kept);
   if (latency !== null) return { of, latencyMs: await readLatency(context, latency, names) };

@@ -4,7 +4,7 @@ import {
   type ClusterRecord,
 } from '../../../cluster/control/cluster-record.ts';
 import { summarizeClusters, type ClusterSummary } from '../../../cluster/control/attach.ts';
-import { ReplabError, errorFromWire } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, errorFromWire, usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir } from '../../../cluster/control/state-dir.ts';
 import { takeDownCluster } from '../../../cluster/control/take-down.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
@@ -357,7 +357,7 @@ async function chooseKind(
   const engine = findEngine(chosen.engine);
   if (engine !== null && !Object.hasOwn(engine.modes, chosen.mode)) {
     const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
-    throw new ReplabError('usage', { command: 'up', message });
+    throw usageError('up', message);
   }
   const kind = requireKind(chosen);
   // For kept data, the launch also looks where the server was last time.

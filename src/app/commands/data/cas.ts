@@ -1,7 +1,7 @@
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
@@ -57,10 +57,10 @@ function wordsOf(
   const wanted = [...(absent ? [] : ['EXPECTED']), ...(remove ? [] : ['NEW'])];
   if (words.length !== wanted.length) {
     const said = wanted.length === 0 ? 'nothing' : wanted.join(' and ');
-    throw new ReplabError('usage', {
-      command: 'cas',
-      message: `After KEY, this command takes ${said}; you gave ${count(words.length, 'word')}.`,
-    });
+    throw usageError(
+      'cas',
+      `After KEY, this command takes ${said}; you gave ${count(words.length, 'word')}.`,
+    );
   }
   const rest = words.map((word) => checkWord(word, 'value'));
   const expected = absent ? null : rest.shift()!;

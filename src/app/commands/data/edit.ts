@@ -1,5 +1,5 @@
 import { valueIn } from '../../../cluster/client/node-connection.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
@@ -40,10 +40,10 @@ export const editCommand = defineCommand({
   async run(context, { args: { key, verb, words }, options }) {
     const edit = parseEdit([verb, ...words.map((word) => checkWord(word, 'value'))]);
     if (edit === null)
-      throw new ReplabError('usage', {
-        command: 'edit',
-        message: `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
-      });
+      throw usageError(
+        'edit',
+        `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
+      );
     const { json, place, answered } = await writeKeys(
       context,
       { kind: 'edit', key, edit },

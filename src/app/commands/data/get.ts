@@ -9,7 +9,7 @@ import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
 import { positionView } from '../../../replication/position-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPlace } from '../shared/key-value.ts';
@@ -68,10 +68,7 @@ export const getCommand = defineCommand({
   async run(context, { args, options }) {
     const policy = chooseReadPolicy('get', options);
     if (options.all && options.r !== null)
-      throw new ReplabError('usage', {
-        command: 'get',
-        message: '--all asks every replica, so leave out --r.',
-      });
+      throw usageError('get', '--all asks every replica, so leave out --r.');
     return withUser(context, options, async ({ session, history, cluster }) => {
       refuseReplicaOptions({ r: options.r, replicas: options.replicas, all: options.all }, cluster);
       if (policy !== null) refusePolicy(policy, cluster);

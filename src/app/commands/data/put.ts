@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { maxKeyBytes, maxValueBytes } from '../../../replication/limits.ts';
@@ -81,18 +81,17 @@ async function valueFor(
   { key, value: word }: { readonly key: string; readonly value: string | null },
   file: string | null,
 ): Promise<string> {
-  if (file !== null && word !== null) throw usage('Use either VALUE or --file.');
+  if (file !== null && word !== null) throw usageError('put', 'Use either VALUE or --file.');
   if (file !== null) return valueOfBytes(await readInput(context, file, inputLimits.value), file);
   if (word === null) {
     const [, name, given] = /^([^=]+)=(.+)$/.exec(key) ?? [];
     const meant = name === undefined ? '' : ` Did you mean put ${quoteWord(name)} ${quoteWord(given!)}?`;
-    throw usage(`The value is missing: add VALUE, or --file PATH, or - for standard input.${meant}`);
+    throw usageError(
+      'put',
+      `The value is missing: add VALUE, or --file PATH, or - for standard input.${meant}`,
+    );
   }
   return word === '-'
     ? valueOfBytes(await readInput(context, word, inputLimits.value), 'Standard input')
     : checkWord(word, 'value');
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'put', message });
 }

@@ -1,6 +1,6 @@
 import { needsUser, parseReadPolicy, type ReadPolicy } from '../../../cluster/client/session/read-policy.ts';
 import type { SessionRead } from '../../../cluster/client/session/contract.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { lostNote } from '../shared/key-value.ts';
 
 interface ReadWords {
@@ -11,15 +11,11 @@ interface ReadWords {
 
 /** The nodes that `--at` or `--read` choose; null: the default nodes. */
 export function chooseReadPolicy(command: string, { at, read, as }: ReadWords): ReadPolicy | null {
-  if (at !== null && read !== null)
-    throw new ReplabError('usage', { command, message: 'Use either --at or --read.' });
+  if (at !== null && read !== null) throw usageError(command, 'Use either --at or --read.');
   if (at !== null) return { kind: 'node', selector: at, keepsLevel: true };
   const policy = read === null ? null : parseReadPolicy(read);
   if (policy === null || as !== null || !needsUser(policy)) return policy;
-  throw new ReplabError('usage', {
-    command,
-    message: `--read ${policy.kind} needs the name of the user: add \`--as NAME\`.`,
-  });
+  throw usageError(command, `--read ${policy.kind} needs the name of the user: add \`--as NAME\`.`);
 }
 
 /** Clauses about the way that a read took. */

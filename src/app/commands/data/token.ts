@@ -17,7 +17,7 @@ import {
   type SessionToken,
   type ShardToken,
 } from '../../../cluster/client/session/token.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { identitiesIn } from '../../../cluster/control/state-dir.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
 import { hasControls } from '../../../lib/controls.ts';
@@ -86,7 +86,7 @@ function misplaced(action: Action): ReplabError {
     action === 'import'
       ? 'The token is missing: add a FILE, or - for standard input.'
       : `${action} takes only a NAME.`;
-  return new ReplabError('usage', { command: 'token', message });
+  return usageError('token', message);
 }
 
 async function tell(

@@ -1,6 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/control/state-dir.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -88,7 +88,7 @@ function copy(
 ): Promise<DocumentResult> {
   if (name === null || !copyNamePattern.test(name)) {
     const message = `The copy needs a name of letters, digits and dashes, such as \`replab disk ${word} ${action} before\`.`;
-    throw new ReplabError('usage', { command: 'disk', message });
+    throw usageError('disk', message);
   }
   return withCluster(context, async (cluster) => {
     const node = selectNode(word, await cluster.freshSnapshot(), { chance: context.chance });

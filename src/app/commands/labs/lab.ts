@@ -1,7 +1,7 @@
 import { defineCommand, labActions, type LabAction, type LabAsked } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import {
   completing,
@@ -182,5 +182,5 @@ function checkAsked(
 }
 
 function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'lab', message });
+  return usageError('lab', message);
 }

@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import { formatRegions, type Regions } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
@@ -91,7 +91,7 @@ function refusePair([name = '', value, ...more]: readonly string[], known: reado
     ? `${name}=${value}`
     : `put ${quoteWord(name)} ${quoteWord(value)}`;
   const message = `${JSON.stringify(name)} does not have the form NAME=VALUE. Did you mean ${meant}?`;
-  throw new ReplabError('usage', { command: 'set', message });
+  throw usageError('set', message);
 }
 
 function parseSetting(
@@ -101,11 +101,7 @@ function parseSetting(
 ): readonly [string, string] {
   const { mode, nodes, regions, options } = spec;
   const split = word.indexOf('=');
-  if (split < 1)
-    throw new ReplabError('usage', {
-      command: 'set',
-      message: `${JSON.stringify(word)} does not have the form NAME=VALUE.`,
-    });
+  if (split < 1) throw usageError('set', `${JSON.stringify(word)} does not have the form NAME=VALUE.`);
   const [name, value] = [word.slice(0, split), word.slice(split + 1)];
   const option = known.find((one) => one.name === name);
   const facts = {
@@ -138,10 +134,10 @@ function parseSetting(
   );
   if (needed !== undefined)
     throw new ReplabError('setting-fixed', { ...facts, needed: `--${needed.name} ${options[needed.name]}` });
-  throw new ReplabError('usage', {
-    command: 'up',
-    message: `Only \`up\` sets ${name}, and this value needs another kind of cluster too. ${detail}`,
-  });
+  throw usageError(
+    'up',
+    `Only \`up\` sets ${name}, and this value needs another kind of cluster too. ${detail}`,
+  );
 }
 
 /** For `up`, which numbers its nodes without the gaps that `node rm` leaves. */

@@ -4,7 +4,7 @@ import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../modes/single-leader/client/join.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseRate } from '../../../faults/measures.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
@@ -230,5 +230,5 @@ function checkRate(rate: string): string {
 }
 
 function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'node', message });
+  return usageError('node', message);
 }

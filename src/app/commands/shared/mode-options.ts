@@ -5,7 +5,7 @@ import type { ModeFace, OptionSpec } from '../../../replication/mode.ts';
 import { checkOptions, defaultOf } from '../../../replication/check-options.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
 import { engines } from '../../../engines/engines.ts';
@@ -114,7 +114,7 @@ export function checkGivenOptions(
   { cluster, engine, mode, nodes, kept }: OptionsFor,
   given: ModeOptions,
 ): void {
-  const usage = (message: string): ReplabError => new ReplabError('usage', { command: 'up', message });
+  const usage = (message: string): ReplabError => usageError('up', message);
   const mistake = checkOptions(mode, given, nodes, kept);
   switch (mistake?.kind) {
     case undefined:

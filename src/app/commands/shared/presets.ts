@@ -1,4 +1,4 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import type { ModePreset } from '../../../replication/mode.ts';
@@ -45,5 +45,5 @@ export function expandPreset(
     engine.name === builtInEngine
       ? `The mode ${mode.name} has no preset ${JSON.stringify(name)}; it has ${own}.`
       : `The engine ${engine.name} has no preset ${JSON.stringify(name)} in the mode ${mode.name}; it has ${own}. \`replab engines ${engine.name}\` lists its settings.`;
-  throw new ReplabError('usage', { command, message });
+  throw usageError(command, message);
 }

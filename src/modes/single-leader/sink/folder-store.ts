@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { lockFile } from '../../../cluster/control/dir-lock.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { decodeFileName, encodeFileName } from '../../../cluster/control/file-names.ts';
 import {
   hashOf,
@@ -90,7 +90,7 @@ function claimFolder(dir: string): void {
   const names = readdirSync(dir);
   if (names.length === 0 || names.includes(lockName)) return;
   const message = `${dir} contains other files. Name an empty folder, or one that does not exist.`;
-  throw new ReplabError('usage', { command: 'sink', message });
+  throw usageError('sink', message);
 }
 
 function writeDocument(dir: string, key: DocumentKey, text: string): void {
