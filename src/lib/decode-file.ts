@@ -1,3 +1,4 @@
+import { tryOr } from './try-or.ts';
 /** Turns the bytes of a user's text file into text, whichever editor or shell saved it. */
 
 export interface DecodeOptions {
@@ -76,11 +77,7 @@ function detectEncoding(bytes: Uint8Array): Encoding {
 }
 
 function decodeStrictly(bytes: Uint8Array, encoding: Encoding): string | null {
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    return null;
-  }
+  return tryOr(() => new TextDecoder(encoding, { fatal: true }).decode(bytes), null);
 }
 
 function explainInvalid(bytes: Uint8Array, encoding: Encoding): string {

@@ -119,6 +119,6 @@ function named(text: string, nodes: readonly NodeId[] | null): Dealt | string {
   };
 }
 
-function nodesUpTo(count: number): readonly NodeId[] {
+export function nodesUpTo(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, i) => `n${i + 1}`);
 }

@@ -109,12 +109,12 @@ export function forkOf(
     const { epoch } = mine[i]!;
     const j = theirs.findIndex((start) => sameEpoch(start.epoch, epoch));
     if (j < 0) continue;
-    const index = Math.min(endOf(mine, i, myLast), endOf(theirs, j, theirLast));
+    const index = Math.min(lastIndexOfEpoch(mine, i, myLast), lastIndexOfEpoch(theirs, j, theirLast));
     return { epoch, index };
   }
   return zeroPosition;
 }
 
-function endOf(epochs: readonly EpochStart[], i: number, last: Position): number {
+export function lastIndexOfEpoch(epochs: readonly EpochStart[], i: number, last: Position): number {
   return i + 1 < epochs.length ? epochs[i + 1]!.firstIndex - 1 : last.index;
 }

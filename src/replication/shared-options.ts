@@ -46,12 +46,12 @@ export function readSqlTimeLimit(options: ModeOptions): number {
 }
 
 /** A live option that takes one of some words. The first word is the default. */
-export function wordOption(name: string, words: readonly [string, ...string[]], summary: string): OptionSpec {
+export function wordOption(name: string, words: readonly string[], summary: string): OptionSpec {
   return {
     name,
     placeholder: words.join('|'),
     summary,
-    fallback: words[0],
+    fallback: words[0]!,
     live: true,
     check: oneWordOf(...words),
   };

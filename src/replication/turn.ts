@@ -54,10 +54,6 @@ export class TurnHost<S extends ReplicaStatus = ReplicaStatus> {
     return this.#replica;
   }
 
-  get openRequests(): number {
-    return this.#open.size;
-  }
-
   start(clock: Clock): readonly Effect[] {
     assert(this.#replica === null, 'a host starts once');
     return this.#restart(clock);

@@ -11,6 +11,7 @@ import { showLab } from './show-lab.ts';
 import { catchInterrupts } from './run.ts';
 import { fstatSync, writeSync } from 'node:fs';
 import { escapeInLines } from '../../lib/controls.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /**
  * The `replab` command: one command line in a process of its own. A command's own code and the parser are
@@ -76,7 +77,11 @@ async function executeLine(): Promise<number> {
     columns: () => process.stdout.columns,
     errorColumns: () => process.stderr.columns,
     calledAs(where) {
-      const started = { env: process.env, cwd: currentFolder(), program: ownFile('bin/replab') };
+      const started = {
+        env: process.env,
+        cwd: tryOr(() => process.cwd(), null),
+        program: ownFile('bin/replab'),
+      };
       return where === undefined ? calledAs(started) : calledElsewhere(started);
     },
     interrupts,
@@ -96,14 +101,6 @@ async function executeLine(): Promise<number> {
 }
 
 exit(await (argv[0] === '__complete' ? completeOnly() : executeLine()));
-
-function currentFolder(): string | null {
-  try {
-    return process.cwd();
-  } catch {
-    return null;
-  }
-}
 
 /** Handles errors that no command line caught: they are bugs in replab. */
 function fail(thrown: unknown): void {

@@ -162,9 +162,13 @@ export function readRecord(dir: string): ReadRecord {
 
 /** Replaces the record. When this throws `disk-full` or `state-unwritable`, the old record is unchanged. */
 export function writeRecord(dir: string, record: ClusterRecord): void {
-  const path = recordPath(dir);
+  replaceJsonFile(recordPath(dir), record, 2);
+}
+
+/** A reader finds the whole old file or the whole new one. Only one process at a time may write it. */
+export function replaceJsonFile(path: string, content: object, indent = 0): void {
   try {
-    writeFileSync(`${path}.new`, `${JSON.stringify(record, null, 2)}\n`, { mode: 0o600 });
+    writeFileSync(`${path}.new`, `${JSON.stringify(content, null, indent)}\n`, { mode: 0o600 });
     renameSync(`${path}.new`, path);
   } catch (error) {
     rmSync(`${path}.new`, { force: true });

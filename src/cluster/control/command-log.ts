@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { readRecord } from './cluster-record.ts';
 import { readUserFile } from './user-files.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** A command line that ran on a cluster. The times are those of the wall clock. */
 export interface LoggedCommand {
@@ -37,12 +38,8 @@ export function readCommandLog(dir: string): {
   readonly commands: readonly LoggedCommand[];
   readonly isComplete: boolean;
 } {
-  let text: string;
-  try {
-    text = readUserFile(findFile(dir), inputLimits.recording, { allowNul: true });
-  } catch {
-    return { commands: [], isComplete: false };
-  }
+  const text = tryOr(() => readUserFile(findFile(dir), inputLimits.recording, { allowNul: true }), null);
+  if (text === null) return { commands: [], isComplete: false };
   const lines = text.trimEnd().split('\n');
   const commands = lines.flatMap(parseCommand).toSorted((a, b) => a.beganMs - b.beganMs);
   return { commands, isComplete: Buffer.byteLength(text) < mostBytes && commands.length === lines.length };

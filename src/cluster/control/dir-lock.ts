@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { stateFileError } from './errors/errors.ts';
 import { paths } from './state-dir.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 export interface DirLock {
   /**
@@ -56,12 +57,8 @@ const sqliteBusy = 5;
 
 /** The inode identifies the file: the locked file is open, so no other file can get the same inode. */
 function isSameFile(inode: string, path: string): boolean {
-  try {
-    return inodeOf(path) === inode;
-  } catch {
-    // An error of the file system does not mean that the directory was replaced.
-    return true;
-  }
+  // An error of the file system does not mean that the directory was replaced.
+  return tryOr(() => inodeOf(path) === inode, true);
 }
 
 function inodeOf(path: string): string | null {

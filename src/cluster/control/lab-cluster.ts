@@ -1,3 +1,4 @@
+import { tryOr } from '../../lib/try-or.ts';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -23,9 +24,8 @@ export function rootOfCluster(root: string, cluster: string | undefined): string
 
 /** The state directories of the clusters of labs. */
 export function labRoots(root: string): readonly string[] {
-  try {
-    return readdirSync(labPlaces(root)).map((name) => stateOfPlace(join(labPlaces(root), name)));
-  } catch {
-    return [];
-  }
+  return tryOr(
+    () => readdirSync(labPlaces(root)).map((name) => stateOfPlace(join(labPlaces(root), name))),
+    [],
+  );
 }

@@ -4,6 +4,7 @@ import { labPlaces, stateOfPlace } from './lab-cluster.ts';
 import { isAlive, type ProcessIdentity } from './process-identity.ts';
 import { listClusters, removeTree } from './state-dir.ts';
 import { takeDownCluster } from './take-down.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** The file in which a run records its process. */
 export const placeRecord = 'run.json';
@@ -16,12 +17,8 @@ export interface LabPlace {
 
 export function listLabPlaces(root: string): readonly LabPlace[] {
   const base = labPlaces(root);
-  let names: readonly string[];
-  try {
-    names = readdirSync(base).toSorted();
-  } catch {
-    return [];
-  }
+  const names = tryOr(() => readdirSync(base).toSorted(), null);
+  if (names === null) return [];
   return names.flatMap((name) => {
     const dir = join(base, name);
     const state = stateOf(dir);

@@ -1,3 +1,4 @@
+import { tryOr } from '../../lib/try-or.ts';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -160,9 +161,5 @@ function exists(pid: number): boolean {
 }
 
 function readOrNull(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
+  return tryOr(() => readFileSync(path, 'utf8'), null);
 }

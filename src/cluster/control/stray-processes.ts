@@ -4,6 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { readRecord } from './cluster-record.ts';
 import { identify, markVariable, type ProcessIdentity } from './process-identity.ts';
 import { stateRoot } from './state-dir.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** A process of a cluster that no supervisor controls any more, or a supervisor that has lost its directory. */
 export interface StrayProcess {
@@ -128,11 +129,7 @@ function wordsOf(path: string): readonly string[] {
 }
 
 function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return tryOr(() => readFileSync(path, 'utf8'), '');
 }
 
 function isSameProcess(a: ProcessIdentity, b: ProcessIdentity): boolean {

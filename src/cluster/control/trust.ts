@@ -1,5 +1,6 @@
 import { existsSync, lstatSync, realpathSync, type Stats } from 'node:fs';
 import { ReplabError } from './errors/errors.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** Throws `directory-unsafe` if `unsafe` gives a reason. */
 export function refuseUnsafe(path: string, unsafe: Unsafe | null): void {
@@ -8,11 +9,7 @@ export function refuseUnsafe(path: string, unsafe: Unsafe | null): void {
 
 /** Null when the path cannot be reached. The next read or write there then reports why. */
 function statOrNull(path: string): Stats | null {
-  try {
-    return lstatSync(path);
-  } catch {
-    return null;
-  }
+  return tryOr(() => lstatSync(path), null);
 }
 
 interface Unsafe {

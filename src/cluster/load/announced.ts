@@ -1,11 +1,11 @@
-import { renameSync, writeFileSync } from 'node:fs';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
-import { ReplabError, toReplabError, stateFileError } from '../control/errors/errors.ts';
+import { ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import type { Facts } from '../control/message.ts';
 import { paths } from '../control/state-dir.ts';
 import type { LoadReport } from './report.ts';
 import { runLoad, type LoadRunOptions } from './run.ts';
+import { replaceJsonFile } from '../control/cluster-record.ts';
 
 /** A load's document, as it is kept beside its history. */
 export interface LoadDocument extends LoadReport {
@@ -67,18 +67,9 @@ export async function runAnnounced(
   const [clusterEnd] = clusterEnds;
   if (clusterEnd !== undefined) throw clusterEnd;
   const document: LoadDocument = { schema: 'replab.load/1', cluster: cluster.name, ...report };
-  writeDocument(paths.loadReport(cluster.dir, id), document);
+  replaceJsonFile(paths.loadReport(cluster.dir, id), document);
   const { event } = await cluster.request('load-end', { id, figures: figuresOf(report) });
   return { document, event };
-}
-
-function writeDocument(path: string, document: LoadDocument): void {
-  try {
-    writeFileSync(`${path}.new`, `${JSON.stringify(document)}\n`, { mode: 0o600 });
-    renameSync(`${path}.new`, path);
-  } catch (error) {
-    throw stateFileError(path, error);
-  }
 }
 
 function figuresOf({

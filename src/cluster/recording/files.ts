@@ -5,6 +5,7 @@ import { inputLimits } from '../../lib/input-limits.ts';
 import { isJsonDeeperThan } from '../../lib/nesting.ts';
 import { paths } from '../control/state-dir.ts';
 import { listJournals, type JournalFile } from '../../node/process/recording/journal.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** Null if the file cannot be read or is too large. A running cluster may delete an old file at any time. */
 export function readBytesOrNull(path: string): Buffer | null {
@@ -31,19 +32,11 @@ export function readTextOrNull(path: string): string | null {
 
 /** Empty if the folder cannot be read. */
 export function listNames(dir: string): readonly string[] {
-  try {
-    return readdirSync(dir);
-  } catch {
-    return [];
-  }
+  return tryOr(() => readdirSync(dir), []);
 }
 
 export function findJournals(dir: string): ReadonlyMap<string, readonly JournalFile[]> {
-  try {
-    return listJournals(paths.recording(dir));
-  } catch {
-    return new Map();
-  }
+  return tryOr(() => listJournals(paths.recording(dir)), new Map());
 }
 
 /** The lines of a file without a torn last one: its writer may be writing it just now. */
@@ -54,11 +47,7 @@ export function readWholeLines(path: string): readonly string[] | null {
 /** Null if the text is no JSON, or is nested more deeply than replab writes it. */
 export function parseOrNull(text: string): unknown {
   if (isJsonDeeperThan(text, inputLimits.recording.depth)) return null;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
+  return tryOr(() => JSON.parse(text), null);
 }
 
 /** A time on the axis, for the sentences about gaps. */

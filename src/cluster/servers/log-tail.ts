@@ -1,3 +1,4 @@
+import { tryOr } from '../../lib/try-or.ts';
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 const tailBytes = 4096;
@@ -17,12 +18,8 @@ const notTheReason =
  * none.
  */
 export function lastWords(path: string, start = 0): string | null {
-  let file: number;
-  try {
-    file = openSync(path, 'r');
-  } catch {
-    return null;
-  }
+  const file = tryOr(() => openSync(path, 'r'), null);
+  if (file === null) return null;
   try {
     const { size } = fstatSync(file);
     const from = Math.max(start, size - tailBytes);

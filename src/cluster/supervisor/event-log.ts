@@ -2,6 +2,7 @@ import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import type { ClusterEvent } from '../../model/event.ts';
 import { roundAxisMs } from '../../node/process/recording/axis.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 type Fields = ClusterEvent['fields'];
 
@@ -100,9 +101,5 @@ function endsInsideLine(path: string): boolean {
 }
 
 function readOrEmpty(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
+  return tryOr(() => readFileSync(path, 'utf8'), '');
 }

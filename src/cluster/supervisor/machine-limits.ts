@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { maxNodes } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** The limits of the system for this process and its children. Null: no limit, or not known. */
 export interface MachineLimits {
@@ -63,12 +64,8 @@ export function mostNodes({ openFiles, processes }: MachineLimits): number {
  * to the hard one.
  */
 export function readLimits(): MachineLimits {
-  let text: string;
-  try {
-    text = readFileSync('/proc/self/limits', 'utf8');
-  } catch {
-    return { openFiles: null, processes: null };
-  }
+  const text = tryOr(() => readFileSync('/proc/self/limits', 'utf8'), null);
+  if (text === null) return { openFiles: null, processes: null };
   const limit = (name: string): number | null => {
     const found = new RegExp(`^${name} +(\\d+)`, 'm').exec(text);
     return found === null ? null : Number(found[1]);

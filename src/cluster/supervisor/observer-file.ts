@@ -5,6 +5,7 @@ import type { Observer } from '../../replication/observer.ts';
 import type { EventLog } from './event-log.ts';
 import type { RecordFile } from './record-file.ts';
 import type { Sampler } from './sampler.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 interface Dependencies {
   readonly dir: string;
@@ -64,9 +65,5 @@ export function findNewerObserverFormat(dir: string): string | null {
 }
 
 function readSaved(path: string): Saved | null {
-  try {
-    return JSON.parse(readFileSync(path, 'utf8')) as Saved | null;
-  } catch {
-    return null;
-  }
+  return tryOr(() => JSON.parse(readFileSync(path, 'utf8')) as Saved | null, null);
 }

@@ -6,6 +6,7 @@ import { parsePosition } from '../../replication/position.ts';
 import type { HeldHint, Outcome, Result, Version } from '../../replication/request.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ClientOp } from '../../cluster/client/node-connection.ts';
+import { pairsOf } from '../../node/process/resp-reply.ts';
 
 /** `[position, copies, result]`, and then the context and the nodes that took part, if the mode has these. */
 export function readOkReply(op: ClientOp, value: RespValue): Outcome {
@@ -75,7 +76,7 @@ function readPage(value: RespValue) {
   return {
     more: numberOf(more) === 1,
     last: flat.length % 2 === 1 ? flat.at(-1) : undefined,
-    pairs: pairsIn(flat).map(([key, text]) => [textOfReply(key), textOfReply(text)] as const),
+    pairs: pairsOf(flat).map(([key, text]) => [textOfReply(key), textOfReply(text)] as const),
   };
 }
 
@@ -85,16 +86,12 @@ function readReplica(value: RespValue) {
   if (versions?.kind === 'null') return { node: textOfReply(node), versions: null };
   return {
     node: textOfReply(node),
-    versions: pairsIn(itemsOf(versions)).map(([at, text]): Version => {
+    versions: pairsOf(itemsOf(versions)).map(([at, text]): Version => {
       const position = parsePosition(textOfReply(at));
       if (position === null) throw garbled(value);
       return { at: position, value: textOrNull(text) };
     }),
   };
-}
-
-function pairsIn(flat: readonly RespValue[]): readonly (readonly [RespValue, RespValue | undefined])[] {
-  return Array.from({ length: flat.length / 2 }, (_, i) => [flat[2 * i]!, flat[2 * i + 1]]);
 }
 
 export function readJsonItems(value: RespValue): readonly unknown[] {

@@ -146,7 +146,7 @@ export class RespReplyDecoder {
   }
 }
 
-function pairsOf(items: readonly RespValue[]): readonly (readonly [RespValue, RespValue])[] {
+export function pairsOf(items: readonly RespValue[]): readonly (readonly [RespValue, RespValue])[] {
   return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i]!, items[2 * i + 1]!] as const);
 }
 

@@ -1,3 +1,4 @@
+import { tryOr } from '../../lib/try-or.ts';
 /**
  * Reads SQLite's write-ahead log (sqlite.org/fileformat2.html, section 4) and its index in `-shm` (walformat.html). The
  * header has 32 bytes: page size at 8, salts at 16 and 20. A frame has 24 bytes and a page. At 0 it has the number of
@@ -105,12 +106,8 @@ export function bytesOfFrames({ pageSize }: Wal, frames: number): number {
  * index.
  */
 export function checkpointedFrames(shmFile: string, { salts }: Wal): number {
-  let index: Buffer;
-  try {
-    index = readFileSync(shmFile).subarray(0, 136);
-  } catch {
-    return 0;
-  }
+  const index = tryOr(() => readFileSync(shmFile).subarray(0, 136), null);
+  if (index === null) return 0;
   if (index.length < 136 || index.toString('hex', 32, 40) !== salts) return 0;
   const read = (at: number): number => (isLittleEndian ? index.readUInt32LE(at) : index.readUInt32BE(at));
   return Math.max(read(96), read(128));

@@ -1,6 +1,6 @@
 import { parseDuration } from '../../lib/duration.ts';
 import type { OptionSpec } from '../mode.ts';
-import { durationFrom, electionTimeout, oneWordOf } from '../shared-options.ts';
+import { durationFrom, electionTimeout, wordOption } from '../shared-options.ts';
 import { levelForm, levelOf, levelsText } from '../levels.ts';
 import { versionRules } from './version-rules.ts';
 
@@ -19,18 +19,6 @@ function levelOption(name: string, summary: string): OptionSpec {
     fallback: 'quorum',
     live: true,
     check: (text) => (levelOf(text, 1) === null ? levelsText : null),
-  };
-}
-
-/** The first word is the default. */
-function wordOption(name: string, words: readonly string[], summary: string): OptionSpec {
-  return {
-    name,
-    placeholder: words.join('|'),
-    summary,
-    fallback: words[0]!,
-    live: true,
-    check: oneWordOf(...words),
   };
 }
 

@@ -13,6 +13,7 @@ import { createPrompt } from './prompt.ts';
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { splitScript } from './script.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 export interface ShellOptions {
   /** The host of the shell's own command line, with the global options that its lines inherit. */
@@ -167,13 +168,13 @@ export function openHistory(root: string): TypedHistory {
 }
 
 function read(path: string): readonly string[] {
-  try {
-    return readFileSync(path, 'utf8')
-      .split('\n')
-      .filter((line) => line !== '');
-  } catch {
-    return [];
-  }
+  return tryOr(
+    () =>
+      readFileSync(path, 'utf8')
+        .split('\n')
+        .filter((line) => line !== ''),
+    [],
+  );
 }
 
 function rewrite(path: string, lines: readonly string[]): void {

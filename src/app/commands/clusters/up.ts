@@ -31,6 +31,7 @@ import { advise } from '../../../lib/advice.ts';
 import { engineNames, findEngine, requireKind } from '../../../engines/engines.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
+import { nodesUpTo } from '../../../model/regions.ts';
 
 /** `--engine`, an option of `up`. */
 const engineOption = completing(
@@ -222,10 +223,6 @@ async function specOf(
     durability,
     ...(regions === undefined ? {} : { regions }),
   };
-}
-
-function nodesUpTo(size: number): readonly string[] {
-  return Array.from({ length: size }, (_, i) => `n${i + 1}`);
 }
 
 /**

@@ -9,6 +9,7 @@ import { forOption, injectOnNode } from './node-fault.ts';
 import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
 import { completing, optional, required } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 const does: Readonly<Record<string, string>> = {
   slow: 'in force; the whole process waits at each commit, so its heartbeats are late too',
@@ -32,12 +33,8 @@ const copyWords: Completes = {
 };
 
 function copiesOf(dir: string, node: NodeId): readonly string[] {
-  try {
-    return savedDisksOf(dir, node);
-  } catch {
-    // The directory cannot be read. Completion then offers nothing.
-    return [];
-  }
+  // The directory cannot be read. Completion then offers nothing.
+  return tryOr(() => savedDisksOf(dir, node), []);
 }
 
 export const diskCommand = defineCommand({

@@ -13,6 +13,7 @@ import type { Context } from '../command.ts';
 import type { Candidate, Completes } from '../shared/completes.ts';
 import { historyFile, isLoadId } from '../shared/histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 export const runSummary =
   'the folder that a lab has kept, the name of a cluster, or the id of a load such as l1';
@@ -39,7 +40,9 @@ export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: strin
   }
   const ofCluster = clusterNamePattern.test(given) ? [clusterDir(rootOfCluster(root, given), given)] : [];
   const dir = [...ofCluster, join(labPlaces(root), given), given].find(
-    (one) => isFolder(one) && (hasRecording(one) || existsSync(join(one, labPageFile))),
+    (one) =>
+      tryOr(() => statSync(one).isDirectory(), false) &&
+      (hasRecording(one) || existsSync(join(one, labPageFile))),
   );
   if (dir !== undefined) return { dir, load: null };
   const names = listRuns(root).map(({ word }) => word);
@@ -48,14 +51,6 @@ export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: strin
     exists: existsSync(given),
     names: names.slice(-5).join(', '),
   });
-}
-
-function isFolder(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
 }
 
 export interface OpenRun extends FoundRun {

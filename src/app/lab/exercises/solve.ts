@@ -24,6 +24,7 @@ import { askQuestions, listQuestions } from './questions.ts';
 import { answerPaints, Talk, type Talking } from './talk.ts';
 import { answerWords } from './task.ts';
 import { TaskSession } from './task-session.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 /** Asks the questions and tasks of a lab, and writes the file that the student hands in. Throws ReplabError. */
 export async function solveLab(
@@ -97,12 +98,8 @@ function nameStudent({ student }: LabAsked): string {
 }
 
 function findLoginName(): string {
-  try {
-    return process.env['USER'] || userInfo().username;
-  } catch {
-    // In a container, the user may have no entry in the system's list.
-    return '';
-  }
+  // In a container, the user may have no entry in the system's list.
+  return tryOr(() => process.env['USER'] || userInfo().username, '');
 }
 
 function makeEmptyAnswers(lab: Lab, student: string, seed: number): AnswerFile {

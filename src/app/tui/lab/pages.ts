@@ -3,7 +3,7 @@ import { judgeState } from '../../commands/shared/replica-state.ts';
 import { fieldsIn } from '../../../cluster/client/expectation/fields-in.ts';
 import { keptNames } from '../../lab/saved-names.ts';
 import { type Section, blocksOf } from '../../lab/lab.ts';
-import type { Line, Span } from '../line.ts';
+import { type Line, type Span, lineText } from '../line.ts';
 import { commandLines, outputLines, plannedLines } from './command-lines.ts';
 import { indented, prose, title, widthOfPage } from './layout.ts';
 import type { LabModel } from './model.ts';
@@ -46,13 +46,9 @@ function answers(model: LabModel): readonly Line[] {
     const mark = isChosen ? glyphs.selected : ' ';
     const locked = isChosen && state.reached !== 'predict' ? '  LOCKED' : '';
     return paragraph(`${text}${locked}`, widthOfPage(model), ascii, ` ${mark}${'abcd'[i]!}) `, '     ').map(
-      (line): Line => (isChosen ? [['bold', textIn(line)]] : line),
+      (line): Line => (isChosen ? [['bold', lineText(line)]] : line),
     );
   });
-}
-
-function textIn(line: Line): string {
-  return line.map((span) => (typeof span === 'string' ? span : span[1])).join('');
 }
 
 /** Sections up to the question; without one, up to the first commands. */

@@ -1,8 +1,8 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { lockFile } from '../../control/dir-lock.ts';
-import { ReplabError, stateFileError } from '../../control/errors/errors.ts';
+import { ReplabError } from '../../control/errors/errors.ts';
 import { encodeFileName, namedFile } from '../../control/file-names.ts';
 import { makePrivateDir, paths } from '../../control/state-dir.ts';
 import { isNewerFormat } from '../../../lib/format-version.ts';
@@ -18,6 +18,7 @@ import {
   type TokenCluster,
 } from './token.ts';
 import { describeLimit } from '../../control/errors/facts.ts';
+import { replaceJsonFile } from '../../control/cluster-record.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
@@ -75,7 +76,7 @@ export async function holdIdentity(options: HoldOptions): Promise<HeldIdentity> 
       keep: ({ state, process }) => {
         const { seen, contexts, ...rest } = state;
         const token = tokenOf(cluster, seen, contexts);
-        writeWhole(path, { schema: 'replab.session/1', as, process, token, ...rest });
+        replaceJsonFile(path, { schema: 'replab.session/1', as, process, token, ...rest });
       },
       clear: () => rmSync(path, { force: true }),
       release: () => lock.release(),
@@ -99,17 +100,6 @@ async function takeLock(path: string, { cluster, as, withinMs }: HoldOptions, en
       throw new ReplabError('identity-busy', { cluster: cluster.name, as, ...describeLimit(withinMs) });
     }
     await wait(lookAgainMs);
-  }
-}
-
-/** Writes a new file and renames it. So the file under this name is always complete, even if the process is killed. */
-function writeWhole(path: string, content: IdentityFile): void {
-  const temporary = `${path}.new`;
-  try {
-    writeFileSync(temporary, `${JSON.stringify(content)}\n`, { mode: 0o600 });
-    renameSync(temporary, path);
-  } catch (error) {
-    throw stateFileError(path, error);
   }
 }
 

@@ -115,7 +115,7 @@ export function seeEvents(facts: RowFacts): string {
   return `See \`replab events${c(facts)}\`.`;
 }
 
-/** What the command line knows about a command that it has aborted. */
+/** The facts about a command that the command line has aborted. */
 export type AbortFact = 'command' | 'look' | 'goesOn';
 
 /** Says whether an interrupted command may have had an effect. */

@@ -23,7 +23,7 @@ type Value<Name> = (Name extends keyof FactTypes ? FactTypes[Name] : string) | n
 type CommonFact = 'cluster' | 'node' | 'shard' | 'detail' | 'log';
 /** The cause that a look at the cluster has found, and the command that ends it. */
 export type CauseFact = 'because' | 'remedy';
-/** What a client knows about its request, however that fails. */
+/** The facts about a request, whichever error ends it. */
 export type RequestFact = 'key' | 'sql' | 'reads' | 'state' | 'database' | 'program';
 
 export type ErrorFacts<Name extends string = never> = { readonly [N in Name | CommonFact]?: Value<N> };

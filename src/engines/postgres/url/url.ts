@@ -12,6 +12,7 @@ import {
   type UrlContext,
   type UrlReader,
 } from '../../../cluster/servers/urls/url-parts.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 const sessionKinds = ['any', 'read-write', 'read-only', 'primary', 'standby', 'prefer-standby'];
 const loginMethods = ['none', 'password', 'md5', 'scram-sha-256', 'gss', 'sspi', 'oauth'];
@@ -69,12 +70,11 @@ function listHosts({ host, hostaddr, port }: PgParameters) {
 /** The default of psql is the name of the account. `attach` has always had `postgres`, so it tries that first. */
 function listUsers({ user }: PgParameters, { command }: UrlContext): readonly string[] {
   if (user) return [user.value];
-  try {
-    return [...new Set([...(command === 'attach' ? ['postgres'] : []), userInfo().username])];
-  } catch {
-    // In a container, the account may have no name.
-    return ['postgres'];
-  }
+  // In a container, the account may have no name.
+  return tryOr(
+    () => [...new Set([...(command === 'attach' ? ['postgres'] : []), userInfo().username])],
+    ['postgres'],
+  );
 }
 
 function readSession(parameters: PgParameters): PgClientSettings {

@@ -4,6 +4,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
 import type { Position } from '../../../replication/position.ts';
 import { parseShards } from '../../../replication/token.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 /** A write for which one of replab's own clients has recorded `ok`. */
 export interface RecordedWrite {
@@ -78,7 +79,8 @@ export async function* readHistoryLines(
     for await (const text of createInterface({ input })) {
       // The last line is torn while a load writes it, so damage counts only once another line follows.
       if (wasDamaged) yield { isDamaged: true };
-      const line = isHeader || isWanted(text) ? parseLine(text) : undefined;
+      const line =
+        isHeader || isWanted(text) ? tryOr(() => JSON.parse(text) as RecordedLine, null) : undefined;
       if (isHeader && line?.life !== life) {
         if (line === null) yield { isDamaged: true };
         return;
@@ -88,13 +90,5 @@ export async function* readHistoryLines(
     }
   } finally {
     input.destroy();
-  }
-}
-
-function parseLine(text: string): RecordedLine | null {
-  try {
-    return JSON.parse(text) as RecordedLine;
-  } catch {
-    return null;
   }
 }

@@ -7,6 +7,7 @@ import { isDataFileName, nodeFileName } from '../disk-names.ts';
 import { corruptStore, toStoreError } from '../store-error.ts';
 import { readFirstPages } from '../wal-file.ts';
 import { migrationSteps } from './steps.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 /** Offsets in the header of a database (sqlite.org/fileformat2.html, section 1.3). */
 const header = { version: 60, application: 68, length: 72 } as const;
@@ -16,14 +17,14 @@ const header = { version: 60, application: 68, length: 72 } as const;
  * files without SQLite, which would write beside them even in order to read.
  */
 export function findOlderFiles(disk: string): readonly string[] {
-  const names = orNothing(() => readdirSync(disk)).filter(
+  const names = tryOr(() => readdirSync(disk), []).filter(
     (name) => name === nodeFileName || isDataFileName(name),
   );
   return names
     .toSorted()
     .map((name) => join(disk, name))
     .filter((file) => {
-      const versions = orNothing(() => readFirstPages(file, header.length))
+      const versions = tryOr(() => readFirstPages(file, header.length), [])
         .filter((page) => page.readUInt32BE(header.application) === applicationId)
         .map((page) => page.readUInt32BE(header.version));
       const last = versions.at(-1) ?? schemaVersion;
@@ -32,15 +33,6 @@ export function findOlderFiles(disk: string): readonly string[] {
       // The last commit of a WAL may be torn. Only SQLite can tell, so any older version counts.
       return versions.some((version) => version < schemaVersion);
     });
-}
-
-/** The node that opens a missing or unreadable file reports it. */
-function orNothing<T>(read: () => readonly T[]): readonly T[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
 }
 
 /**

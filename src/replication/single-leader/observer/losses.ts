@@ -11,6 +11,7 @@ import {
   sameEpoch,
   type Epoch,
   type Position,
+  lastIndexOfEpoch,
 } from '../../position.ts';
 import { leastCopies } from '../ack-rule.ts';
 import { fullMembersOf } from '../membership.ts';
@@ -158,7 +159,7 @@ function listRuns(
   if (survivalOf(received, furthest, false) === 'kept') return discarded;
   const needs = copiesNeededBy(status);
   const logged = epochs.flatMap(({ epoch, firstIndex }, i) =>
-    splitRange(firstIndex + 1, endOf(epochs, i, received), [settingsAt + 1, base.index + 1]).map(
+    splitRange(firstIndex + 1, lastIndexOfEpoch(epochs, i, received), [settingsAt + 1, base.index + 1]).map(
       ({ from, to }): Run => ({
         epoch,
         from,
@@ -219,10 +220,6 @@ export function judgeAcknowledged(
   return isDenied || holders.size < needs ? false : null;
 }
 
-function endOf(epochs: LogHistory['epochs'], i: number, last: Position): number {
-  return i + 1 < epochs.length ? epochs[i + 1]!.firstIndex - 1 : last.index;
-}
-
 interface Piece {
   readonly at: Position;
   readonly count: number;
@@ -265,7 +262,7 @@ function divideEpoch(
   const last = Math.max(upTo, ...runs.map(({ to }) => to));
   const keptEnds = furthest.flatMap((log) =>
     log.epochs.flatMap((start, i) =>
-      sameEpoch(start.epoch, epoch) ? [endOf(log.epochs, i, log.last) + 1] : [],
+      sameEpoch(start.epoch, epoch) ? [lastIndexOfEpoch(log.epochs, i, log.last) + 1] : [],
     ),
   );
   const cuts = [

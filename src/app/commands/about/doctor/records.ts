@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { clusterNamePattern } from '../../../../model/spec.ts';
 import { readRecord } from '../../../../cluster/control/cluster-record.ts';
@@ -7,13 +7,14 @@ import { paths, foreignFilesIn } from '../../../../cluster/control/state-dir.ts'
 import { whyUnsafe } from '../../../../cluster/control/trust.ts';
 import { supervisedDirs } from '../../../../cluster/control/stray-processes.ts';
 import type { Check, MachineFinding } from './check.ts';
+import { listNames } from '../../../../cluster/recording/files.ts';
 
 /** Finds the unfinished work of commands that were killed, and records that cannot be read. */
 export const recordsCheck: Check = {
   title: 'Records',
   look({ root }) {
     const busy = supervisedDirs(root);
-    const names = namesIn(root);
+    const names = listNames(root);
     const findings = [
       ...names.filter((name) => clusterNamePattern.test(name)).flatMap((name) => ofOthers(join(root, name))),
       ...names.filter((name) => !busy.includes(join(root, name))).flatMap((name) => ofEntry(root, name)),
@@ -97,20 +98,12 @@ function temporaries(dir: string): readonly string[] {
   const saved = paths.saved(dir);
   return [
     ...(existsSync(record) ? [record] : []),
-    ...namesIn(saved)
+    ...listNames(saved)
       .filter((name) => /\.json\.\d+$/.test(name))
       .map((name) => join(saved, name)),
   ];
 }
 
 function hasData(dir: string): boolean {
-  return namesIn(join(dir, 'nodes')).length > 0;
-}
-
-function namesIn(dir: string): readonly string[] {
-  try {
-    return readdirSync(dir);
-  } catch {
-    return [];
-  }
+  return listNames(join(dir, 'nodes')).length > 0;
 }

@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { paths, shortSocketDirs } from '../../../../cluster/control/state-dir.ts';
 import type { Check, MachineFinding, ExaminedMachine } from './check.ts';
+import { listNames } from '../../../../cluster/recording/files.ts';
 
 /**
  * Finds sockets on which no process listens: in the directories of the clusters, and in the directories for sockets
@@ -23,21 +24,13 @@ export const socketsCheck: Check = {
 };
 
 function socketsOf({ root, env }: ExaminedMachine): readonly string[] {
-  const own = entries(root).map((name) => paths.socket(join(root, name)));
+  const own = listNames(root).map((name) => paths.socket(join(root, name)));
   const short = shortSocketDirs(env).flatMap((dir) =>
-    entries(dir)
+    listNames(dir)
       .filter((name) => /^[0-9a-f]{8}\.sock$/.test(name))
       .map((name) => join(dir, name)),
   );
   return [...own.filter((path) => existsSync(path)), ...short];
-}
-
-function entries(dir: string): readonly string[] {
-  try {
-    return readdirSync(dir);
-  } catch {
-    return [];
-  }
 }
 
 /**
