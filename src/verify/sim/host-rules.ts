@@ -4,6 +4,7 @@ import { must } from './must.ts';
 import type { SimNode } from './node.ts';
 import type { Turn } from './turn.ts';
 import type { Watcher } from './watcher.ts';
+import { injectedFailures } from './memory-journal.ts';
 
 /** The rules of turns and requests, which are the same in every mode. */
 export class HostRules implements Watcher {
@@ -67,5 +68,5 @@ export class HostRules implements Watcher {
 }
 
 function isInjected(reason: unknown): boolean {
-  return String(reason).includes('(injected');
+  return Object.values<unknown>(injectedFailures).includes(reason);
 }

@@ -1,6 +1,14 @@
 import { assert } from '../../lib/assert.ts';
 import type { TurnState } from '../../replication/store-medium.ts';
 
+/** A host reports an error only by its message, so these messages serve as the codes of the injected errors. */
+export const injectedFailures = {
+  write: 'disk full (injected)',
+  before: 'commit failed (injected: before)',
+  between: 'commit failed (injected: between)',
+  unknown: 'commit failed (injected: unknown)',
+} as const;
+
 /** Undoes the changes of a turn, as a transaction of SQLite does. */
 export interface Journal {
   /** Called before every write. `undo` reverses the write. */
@@ -42,7 +50,7 @@ export function journalOf(turn: TurnState): Journal {
       if (failing || refused !== null) {
         failing = false;
         refused?.();
-        throw new Error('disk full (injected)');
+        throw new Error(injectedFailures.write);
       }
       undos.push(undo);
     },

@@ -5,7 +5,7 @@ import type { TurnLog } from '../../replication/log-core.ts';
 import { newTurn, type TurnState } from '../../replication/store-medium.ts';
 import type { HostStore } from '../../replication/store.ts';
 import { memoryData, type DataCopy, type SimulatedLogKind } from './memory-data.ts';
-import { journalOf, type Journal } from './memory-journal.ts';
+import { journalOf, type Journal, injectedFailures } from './memory-journal.ts';
 import { memoryNode, type NodeCopy } from './memory-node.ts';
 import type { Copied } from './memory-tables.ts';
 
@@ -174,7 +174,7 @@ function filesOf(node: Journal, data: Journal): Files {
   const failAt = (moment: CommitFailure): void => {
     if (failure !== moment) return;
     failure = null;
-    throw new Error(`commit failed (injected: ${moment})`);
+    throw new Error(injectedFailures[moment]);
   };
   return {
     commit() {
