@@ -7,9 +7,10 @@ import { formatDuration, waitable } from '../../../lib/duration.ts';
 import type { CourseSettings } from '../course.ts';
 import type { CommandLine, Lab } from '../lab.ts';
 import { LabRun, type LabStep } from '../lab-run.ts';
-import type { RunDir } from '../run-dir.ts';
+import { type RunDir, hideFolder } from '../run-dir.ts';
 import { findBrokenLimit, readAnswerLine } from './answer-lines.ts';
 import type { JudgedAnswer, LabTask } from './task.ts';
+import { escapeControls } from '../../../lib/controls.ts';
 
 /** One attempt at a task. */
 export interface TaskAttempt {
@@ -138,10 +139,10 @@ async function runAttempt(
   if ('verdict' in answered) return answered;
   const missed = await runUntilFailure(run, attempt.task.goal, signal);
   if (missed === null) return { verdict: 'right', why: null, step: null };
-  const judged = judgeMiss(missed);
+  const judged = judgeMiss(missed, run.place);
   const refused = answered.find(isRefusedStep);
   if (refused === undefined || judged.verdict !== 'wrong') return judged;
-  const why = `${judged.why} The command \`${refused.text}\` failed: ${describeCause(refused)}`;
+  const why = `${judged.why} The command \`${refused.text}\` failed: ${describeCause(refused, run.place)}`;
   return { ...judged, why, refused: refused.text };
 }
 
@@ -164,7 +165,7 @@ async function runAnswer(
       signal.throwIfAborted();
       const step = await run.command(command);
       steps.push(step);
-      if (isMachineFailure(step.document)) return cannotTell(describeFailure(step));
+      if (isMachineFailure(step.document)) return cannotTell(describeFailure(step, run.place));
       if (pauseMs > 0) await wait(pauseMs);
       await run.waitAsReader(signal);
       if (late.signal.aborted)
@@ -185,14 +186,15 @@ export function isRefusedStep({ document }: LabStep): boolean {
 /** The fields of a result that say how it ended. `document`: the result of the command inside `expect-exit`. */
 interface Ending {
   readonly exit?: number;
-  readonly error?: { readonly code: ErrorCode };
+  readonly error?: { readonly code: ErrorCode; readonly what: string };
   readonly document?: Ending | null;
 }
 
-function judgeMiss(step: LabStep): JudgedTask {
+function judgeMiss(step: LabStep, runDir: RunDir): JudgedTask {
   const ending: Ending | null = step.document;
   const inner = ending?.document ?? null;
-  if (isMachineFailure(ending) || isMachineFailure(inner)) return cannotTell(describeFailure(step), step);
+  if (isMachineFailure(ending) || isMachineFailure(inner))
+    return cannotTell(describeFailure(step, runDir), step);
   const wanted = step.comment ?? `\`${step.text}\` succeeds.`;
   const isUndecided = inner?.exit === exitCodes.inconclusive || inner?.exit === exitCodes.usage;
   if (step.verdict !== 'failed' || isUndecided)
@@ -205,13 +207,14 @@ function isMachineFailure(document: Ending | null): boolean {
   return exits.includes(document?.exit) || machineErrors.some((code) => code === document?.error?.code);
 }
 
-function describeFailure(step: LabStep): string {
-  return `replab or this machine failed at \`${step.text}\`: ${describeCause(step)}`;
+function describeFailure(step: LabStep, runDir: RunDir): string {
+  return `replab or this machine failed at \`${step.text}\`: ${describeCause(step, runDir)}`;
 }
 
-function describeCause({ said }: LabStep): string {
-  const lines = said.split('\n');
-  return (lines.find((line) => line.startsWith('replab: ')) ?? lines[0]!).replace(/^replab: /, '');
+function describeCause({ said, document }: LabStep, { dir }: RunDir): string {
+  const ending: Ending | null = document;
+  const error = ending?.document?.error ?? ending?.error;
+  return (error === undefined ? said : hideFolder(escapeControls(error.what), dir)).split('\n')[0]!;
 }
 
 function cannotTell(why: string, step: LabStep | null = null): JudgedTask {
