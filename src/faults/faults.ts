@@ -1,4 +1,4 @@
-import type { NodeId } from '../replication/node-id.ts';
+import { type NodeId, isNodeId } from '../replication/node-id.ts';
 import { mergeConditions, type NodeConditions } from './conditions.ts';
 import { cut } from './cut.ts';
 import { disk } from './disk.ts';
@@ -110,6 +110,15 @@ export function decodeFault(
   return Object.hasOwn(faultKinds, kind)
     ? parseFault(kind as FaultKindName, args, nodes, regions)
     : 'There is no such kind';
+}
+
+/**
+ * Decodes the kind of a fault and the nodes that it names; only a partition has several groups of them. It is for past
+ * faults: `decodeFault` needs the members that the cluster had at that time.
+ */
+export function outlineFault(text: string): { readonly kind: string; readonly groups: readonly NodeId[][] } {
+  const [[kind = '', ...first] = [], ...others] = text.split('/').map((group) => group.split(/[,:\s]/));
+  return { kind, groups: [first, ...others].map((words) => words.filter(isNodeId)) };
 }
 
 export interface Added {

@@ -5,6 +5,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { count } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 import { table, type TableCell } from './table.ts';
+import { outlineFault } from '../../../faults/faults.ts';
 
 /**
  * `54 messages, 14 with data, 2 lost`: the messages that a fault held back or slowed, and its other effects. If none of
@@ -56,7 +57,7 @@ export function effectText(hit: HitView, text: string): string {
   const { refused = 0, reset = 0 } = hit.counts;
   if (isOnNode(hit) && refused > 0) return `it refused ${count(refused, 'write')}`;
   if (reset > 0) return `it reset ${count(reset, 'connection')}`;
-  return `it ${holding.includes(text.split(' ')[0]!) ? 'held back' : 'affected'} ${hitText(hit)}`;
+  return `it ${holding.includes(outlineFault(text).kind) ? 'held back' : 'affected'} ${hitText(hit)}`;
 }
 
 /** True for a fault on a node: it has no effects on links. */

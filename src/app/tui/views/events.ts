@@ -1,6 +1,5 @@
 import type { ClusterEvent } from '../../../model/event.ts';
-import { faultKinds } from '../../../faults/faults.ts';
-import { isNodeId } from '../../../replication/node-id.ts';
+import { faultKinds, outlineFault } from '../../../faults/faults.ts';
 import { eventRows, rowText } from '../event-rows.ts';
 import type { Line, Span } from '../line.ts';
 import { sinceUp } from '../node-words.ts';
@@ -65,15 +64,12 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
  */
 function touches({ node, fields }: ClusterEvent, id: string): boolean {
   const { text } = fields;
-  return node === null && typeof text === 'string' && isNamedIn(text.split('/')[0]!, id);
+  return node === null && typeof text === 'string' && outlineFault(text).groups[0]!.includes(id);
 }
 
 /** True if the text of a fault, such as `link n1:n2 --delay 5ms`, names the node. */
 export function isNamedIn(faultText: string, id: string): boolean {
-  return faultText
-    .split(/[,:/\s]/)
-    .slice(1)
-    .some((word) => isNodeId(word) && word === id);
+  return outlineFault(faultText).groups.flat().includes(id);
 }
 
 function signOf({ name }: ClusterEvent, { glyphs }: Scene): Exclude<Span, string> {
