@@ -33,7 +33,19 @@ export function formatAdvice({ command, cluster, words, flags }: Advice, called:
   ].join(' ');
 }
 
-/** Decodes `next` of a finding. Snapshots and recordings hold it in the released form `promote n2 --force`. */
+/** `next` of a finding, in the released form `promote n2 --force`. A hand-written string does not fit this type. */
+export type EncodedAdvice = string & { readonly encoded: unique symbol };
+
+/** The format has no quotes, so a word must not contain a space. */
+export function encodeAdvice(
+  command: string,
+  words?: Advice['words'],
+  flags?: Advice['flags'],
+): EncodedAdvice {
+  return formatAdvice(advise(command, null, words, flags), '') as EncodedAdvice;
+}
+
+/** The reverse of `encodeAdvice`. A number, or a list of one node, comes back as a string. */
 export function decodeAdvice(next: string, cluster: string | null): Advice {
   const [head = '', ...options] = next.split(' --');
   const [command = '', ...words] = head.split(' ');

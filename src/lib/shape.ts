@@ -7,7 +7,13 @@ export type ValueShape =
   /** An object with any keys. All its values have the shape `of`. */
   | { readonly kind: 'record'; readonly of: ValueShape }
   /** `values`: all possible values, if they are known. */
-  | { readonly kind: 'scalar'; readonly type: ScalarType; readonly values?: readonly string[] }
+  | {
+      readonly kind: 'scalar';
+      /** The field is left out if it has nothing to say. */
+      readonly isOptional?: true;
+      readonly type: ScalarType;
+      readonly values?: readonly string[];
+    }
   /** The check cannot know the type, so no path may lead into this value. */
   | { readonly kind: 'unknown' };
 

@@ -18,6 +18,7 @@ import type {
 type Fields<T> = Readonly<Record<keyof T, ValueShape>>;
 
 const [text, number] = [scalar('string'), scalar('number')];
+const optionalText: ValueShape = { kind: 'scalar', type: 'string', isOptional: true };
 const level = scalar('string', ['good', 'caution', 'bad'] satisfies HealthFinding['level'][]);
 const contents = scalar('string', ['equal', 'behind', 'forked', 'diverged', 'unknown']);
 
@@ -84,9 +85,19 @@ const shard: Fields<ShardHealth> = {
   shard: number,
   level,
   summary: text,
-  findings: objectShape({ level, node: text, text, next: text, kind: text } satisfies Fields<HealthFinding>),
+  findings: objectShape({
+    level,
+    node: text,
+    text,
+    next: text,
+    kind: text,
+    reason: optionalText,
+    manualFix: optionalText,
+  } satisfies Fields<HealthFinding>),
   contents,
   difference: text,
+  differenceAt: optionalText,
+  isUnaudited: { kind: 'scalar', type: 'boolean', isOptional: true },
   fingerprint: text,
   writers: text,
   lastWriter: text,

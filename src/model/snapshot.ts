@@ -52,7 +52,9 @@ export interface HealthView {
 }
 
 /** The judgement of the mode about a shard, and the level of its worst finding. */
-export interface ShardHealth extends Omit<ShardReport, 'missing' | 'replicas'> {
+export interface ShardHealth extends Omit<ShardReport, 'missing' | 'replicas' | 'findings'> {
+  /** The worst first. */
+  readonly findings: readonly HealthFinding[];
   readonly shard: number;
   readonly level: HealthFinding['level'];
 }

@@ -80,12 +80,10 @@ function notEqual(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | nu
     role !== null ? null : state === 'running' ? 'does not answer' : `is ${state}`,
   );
   if (silent !== null) return silent;
-  const { difference } = snapshot.health.shards[0]!;
+  const { difference, differenceAt: node = null } = snapshot.health.shards[0]!;
   if (difference === null)
     return unmet(null, `the mode ${snapshot.mode} does not say whether the nodes have the same data`);
   if (difference === '') return unmetIfOutdated(snapshot);
-  // A snapshot has no field for this node, but the format of `difference` puts it first.
-  const node = snapshot.nodes.find(({ id }) => difference.startsWith(`${id} `))?.id ?? null;
   return { text: difference, node, needsRepair: rules.needsRepair?.(snapshot) === true };
 }
 

@@ -3,6 +3,7 @@ import type { DiskId, NodeId } from './node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from './protocol.ts';
 import type { Configuration } from './layout.ts';
 import type { ModePage } from './mode-page.ts';
+import type { EncodedAdvice } from '../lib/advice.ts';
 
 /**
  * Judges the health of a cluster for the supervisor, once for each round of probes. Each mode has its own observer. The
@@ -83,7 +84,7 @@ export interface ShardReport {
   /** The state of the shard in a sentence, for when nothing is wrong with it. */
   readonly summary: string;
   /** The findings, the worst first. */
-  readonly findings: readonly HealthFinding[];
+  readonly findings: readonly ReportedFinding[];
   /** Why the shard is not fully ready yet, such as a node that has not caught up; null if it is ready. */
   readonly missing: string | null;
   readonly contents: Agreement;
@@ -92,6 +93,10 @@ export interface ShardReport {
    * equal. Null: it is not known whether they are equal; then `wait converged` does not end.
    */
   readonly difference: string | null;
+  /** The node with which `difference` begins. Older supervisors and recordings lack this field and the next. */
+  readonly differenceAt?: NodeId;
+  /** A node has yet to check its data. Only for modes whose replicas do not show this. */
+  readonly isUnaudited?: true;
   /**
    * Identifies the contents of the replicas that answer: as long as the text stays the same, the contents have not
    * changed.
@@ -109,6 +114,14 @@ export interface ShardReport {
   readonly replicas: Readonly<Record<NodeId, ReplicaReport>>;
 }
 
+export type NodeDifference = Pick<ShardReport, 'differenceAt'> & { readonly difference: string };
+
+export const noDifference: NodeDifference = { difference: '' };
+
+export function differAt(node: NodeId, clause: string): NodeDifference {
+  return { difference: `${node} ${clause}`, differenceAt: node };
+}
+
 /** Whether the contents of replicas are equal. `behind`: not yet. Waiting does not end `forked` and `diverged`. */
 export type Agreement = 'equal' | 'behind' | 'forked' | 'diverged' | 'unknown';
 
@@ -121,6 +134,17 @@ export interface HealthFinding {
   readonly next: string | null;
   /** For findings that the mode's clients act on, so that they need not read the text. */
   readonly kind?: string | null;
+  /** Why no leader is elected, as a clause. Older supervisors and recordings lack this field and the next. */
+  readonly reason?: string;
+  /** The remedy for a halt that no command of replab ends, as a clause. */
+  readonly manualFix?: string | undefined;
+}
+
+/** A finding before it enters a snapshot, whose released type allows any string as `next`. */
+export interface ReportedFinding extends HealthFinding {
+  readonly next: EncodedAdvice | null;
+  /** It reports `stopped` of its replica. Snapshots leave this out. */
+  readonly isHalt?: true;
 }
 
 /** The facts about a replica that all modes have. A mode adds its own, with the names of `ModeFields.replica`. */

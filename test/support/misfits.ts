@@ -12,7 +12,9 @@ export function misfitsOf(value: unknown, shape: ValueShape, at = 'it'): readonl
   }
   if (typeof value !== 'object') return wrong;
   const fields = shape.kind === 'object' ? shape.fields : {};
-  const missing = Object.keys(fields).filter((name) => !Object.hasOwn(value, name));
+  const missing = Object.keys(fields).filter(
+    (name) => !Object.hasOwn(value, name) && !('isOptional' in fields[name]!),
+  );
   return [
     ...missing.map((name) => `${at}.${name} is missing`),
     ...Object.entries(value).flatMap(([name, one]) => {

@@ -10,13 +10,15 @@ import { fewFindings } from '../../model/findings.ts';
 import { connectivityOf, type Connectivity } from '../../faults/connectivity.ts';
 import { count, someOf } from '../../lib/text.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import {
-  type Agreement,
-  type HealthFinding,
-  type ClusterReport,
-  type ShardReport,
+import type {
+  Agreement,
+  HealthFinding,
+  ClusterReport,
+  ShardReport,
+  ReportedFinding,
 } from '../../replication/observer.ts';
 import { formatFault } from '../../faults/faults.ts';
+import { encodeAdvice } from '../../lib/advice.ts';
 
 /** The state of the processes and of the network, which every mode has. */
 export interface Surroundings {
@@ -34,7 +36,9 @@ const levels = ['bad', 'caution', 'good'] as const;
  */
 export function judgeHealth(report: ClusterReport, around: Surroundings): HealthView {
   const { facts, notes } = report;
-  const cut = cutText(around, report);
+  const text = cutText(around, report);
+  const cut: ReportedFinding | null =
+    text === null ? null : { kind: null, level: 'caution', node: null, text, next: encodeAdvice('heal') };
   const shards = report.shards.map((shard, i) => judgeShard(shard, i, around, cut));
   const [only] = shards;
   if (around.phase !== 'ready') return { level: 'caution', summary: around.phase, facts, notes, shards };
@@ -49,11 +53,11 @@ export function judgeHealth(report: ClusterReport, around: Surroundings): Health
 function judgeTogether(
   whenGood: string,
   shards: readonly ShardHealth[],
-  cut: string | null,
+  cut: ReportedFinding | null,
 ): Pick<HealthView, 'level' | 'summary'> {
-  const cuts = cut === null ? [] : [cut];
+  const cuts = cut === null ? [] : [cut.text];
   const others = shards.map(({ shard, findings }) => {
-    const found = findings.filter(({ text }) => text !== cut);
+    const found = findings.filter((one) => one !== cut);
     return { shard, found, level: worstOf(found.map((one) => one.level)) };
   });
   const level = worstOf(others.map((one) => one.level));
@@ -78,31 +82,40 @@ function judgeShard(
   report: ShardReport,
   shard: number,
   around: Surroundings,
-  cut: string | null,
+  cut: ReportedFinding | null,
 ): ShardHealth {
   // Nodes are sorted by the number of writes that they lack, the largest first. An unknown number counts as the
   // largest.
   const lack = ({ replicas }: NodeView): number => replicas[shard]!.behind ?? Number.MAX_SAFE_INTEGER;
   const nodes = around.nodes.toSorted((a, b) => lack(b) - lack(a));
-  const ofNodes = nodes.flatMap((node): readonly HealthFinding[] => {
+  const ofNodes = nodes.flatMap((node): readonly ReportedFinding[] => {
     const own = report.findings.filter((one) => one.node === node.id);
     const trouble = processTrouble(node, shard);
     // The mode may know the command that helps a halted replica.
-    const next = own.find(({ text }) => text === trouble)?.next ?? null;
-    const found = trouble === null ? own : [{ level: 'caution', text: trouble, next } as const];
+    const halt = trouble === null ? own.find(({ isHalt }) => isHalt) : undefined;
+    const { next = null, manualFix } = halt ?? {};
+    const text = trouble ?? node.replicas[shard]!.stopped;
+    const found = text === null ? own : [{ level: 'caution', text, next, manualFix } as const];
     return found.map((one) => ({ ...one, node: node.id, text: `${node.id} ${one.text}` }));
   });
   const findings = [
     ...report.findings.filter(({ node }) => node === null),
     ...refusals(report.writers, around.faults),
-    ...(cut === null ? [] : [{ level: 'caution', node: null, text: cut, next: 'heal' } as const]),
+    ...(cut === null ? [] : [cut]),
     ...ofNodes,
   ].toSorted((a, b) => levels.indexOf(a.level) - levels.indexOf(b.level));
   const level = worstOf(findings.map((one) => one.level));
   const summary = level === 'good' ? report.summary : summarize(findings, level);
   const { summary: _, findings: __, missing: ___, replicas: ____, ...told } = report;
-  // A snapshot has every field, so that an expression can ask for it.
-  return { ...told, shard, level, summary, findings: findings.map((one) => ({ kind: null, ...one })) };
+  // All shards share the one object of a cut.
+  const filled = findings.map((one) => (one === cut ? cut : viewFinding(one)));
+  return { ...told, shard, level, summary, findings: filled };
+}
+
+/** A snapshot always has `kind`, so that an expression can ask for it. */
+function viewFinding(reported: ReportedFinding): HealthFinding {
+  const { isHalt: _, manualFix, ...finding } = reported;
+  return { kind: null, ...finding, ...(manualFix !== undefined && { manualFix }) };
 }
 
 /** Good findings come first. If the level is `bad`, they are left out. */
@@ -119,27 +132,24 @@ function worstOf(found: readonly HealthFinding['level'][]): HealthFinding['level
 /** The problem of a node's process, as a clause without the node's name; null if the process runs and answers. */
 function processTrouble(node: NodeView, shard: number): string | null {
   const { state, endedBy, replicas } = node;
-  const { role, stopped } = replicas[shard]!;
   if (endedBy !== null) return `was shut down (${endedBy})`;
   if (state !== 'running') return `is ${state}`;
-  if (role === null) return describeSilence(node);
-  return stopped;
+  return replicas[shard]!.role === null ? describeSilence(node) : null;
 }
 
 /**
  * A finding if all nodes that take writes have a full disk: they refuse every write, even if they are healthy
  * otherwise.
  */
-function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): readonly HealthFinding[] {
+function refusals(writers: readonly NodeId[], faults: readonly FaultView[]): readonly ReportedFinding[] {
   const full = writers.flatMap(
     (node) => faults.find(({ text }) => text === formatFault({ kind: 'disk', node, trouble: 'full' })) ?? [],
   );
   const [first] = full;
   if (first === undefined || full.length < writers.length) return [];
   const { id, text } = first;
-  return [
-    { level: 'bad', node: null, text: `writes are refused: ${id} (${text}) is in force`, next: `heal ${id}` },
-  ];
+  const next = encodeAdvice('heal', [id]);
+  return [{ level: 'bad', node: null, text: `writes are refused: ${id} (${text}) is in force`, next }];
 }
 
 /** Says which nodes cannot reach each other because of the faults in force; null if there are none. */

@@ -1,11 +1,12 @@
 import { someOf } from '../../lib/text.ts';
 import { quorumOf, isRegional, unmetIn } from '../levels.ts';
 import type { NodeId } from '../node-id.ts';
-import type { HealthFinding } from '../observer.ts';
+import type { ReportedFinding } from '../observer.ts';
 import { versionPartitions } from '../versions-core.ts';
 import type { Ring } from './ring.ts';
 import type { LeaderlessSettings } from './settings.ts';
 import type { LeaderlessStatus } from './status.ts';
+import { encodeAdvice } from '../../lib/advice.ts';
 
 export interface AnsweredReplica {
   readonly id: NodeId;
@@ -28,7 +29,7 @@ interface Operations {
 export function listFindings(
   answered: readonly AnsweredReplica[],
   cluster: PlacedCluster,
-): readonly HealthFinding[] {
+): readonly ReportedFinding[] {
   const found = listOperations(cluster.settings).flatMap((operations) =>
     findRefusals(answered, operations, cluster),
   );
@@ -37,7 +38,7 @@ export function listFindings(
     const joining = change.to.find((node) => !nodes.includes(node));
     const node = joining ?? nodes.find((one) => !change.to.includes(one))!;
     const text = `${joining === undefined ? 'gives its keys to' : 'gets its keys from'} the other nodes (${change.phase})`;
-    found.push({ level: 'caution', node, text, next: 'wait moved' });
+    found.push({ level: 'caution', node, text, next: encodeAdvice('wait', ['moved']) });
   }
   for (const { id } of answered) {
     const by = answered.flatMap(({ id: one, status }) => (status.suspects.includes(id) ? [one] : []));
@@ -73,7 +74,7 @@ function findRefusals(
   answered: readonly AnsweredReplica[],
   operations: Operations,
   cluster: PlacedCluster,
-): HealthFinding[] {
+): ReportedFinding[] {
   const { n } = cluster.settings;
   const { length: all } = cluster.ring.layout.nodes;
   const refusing = answered

@@ -1,14 +1,16 @@
 import { firstLayout } from '../layout.ts';
 import { compareNodes, type NodeId } from '../node-id.ts';
-import type {
-  ProbeAnswer,
-  Agreement,
-  ClusterReport,
-  ObservedCluster,
-  Observer,
-  ReplicaReport,
-  SeenNode,
-  ShardReport,
+import {
+  type ProbeAnswer,
+  type ClusterReport,
+  type ObservedCluster,
+  type Observer,
+  type ReplicaReport,
+  type SeenNode,
+  type ShardReport,
+  type NodeDifference,
+  differAt,
+  noDifference,
 } from '../observer.ts';
 import { listFindings, showLevel, type AnsweredReplica, type PlacedCluster } from './findings.ts';
 import { Ring } from './ring.ts';
@@ -95,7 +97,7 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
   );
   const ids = nodes.map(({ id }) => id).toSorted(compareNodes);
   const differing = new Map(answered.map((one) => [one.id, differencesOf(one, answered)]));
-  const { contents, difference, clause } = compareContents(nodes, differing, findUndelivered(answered));
+  const { clause, ...compared } = compareContents(nodes, differing, findUndelivered(answered));
   const working = answered.filter(({ status }) => status.stopped === null).map(({ id }) => id);
   const minority = Math.floor((ids.length - 1) / 2);
   const { n, w, r, writeLevel, readLevel } = cluster.settings;
@@ -103,8 +105,7 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
     summary: `each key is on ${n} of ${nodes.length} nodes (w ${showLevel(writeLevel, w)}, r ${showLevel(readLevel, r)}), and ${clause}`,
     findings: listFindings(answered, cluster),
     missing: missingIn(nodes, answered),
-    contents,
-    difference,
+    ...compared,
     fingerprint: fingerprintOf(answered),
     writers: working,
     lastWriter: null,
@@ -139,23 +140,25 @@ function reportShard(nodes: readonly SeenNode<LeaderlessStatus>[], cluster: Plac
 function compareContents(
   nodes: readonly SeenNode[],
   differing: ReadonlyMap<NodeId, readonly NodeId[]>,
-  undelivered: string | null,
-): { readonly contents: Agreement; readonly difference: string; readonly clause: string } {
+  undelivered: NodeDifference | null,
+): NodeDifference & Pick<ShardReport, 'contents' | 'isUnaudited'> & { readonly clause: string } {
   // Before this check, a digest only says what the data should be.
   const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
   if (unaudited !== undefined) {
-    const clause = `${unaudited.id} has yet to check its data`;
-    return { contents: 'unknown', difference: clause, clause };
+    const found = differAt(unaudited.id, 'has yet to check its data');
+    return { contents: 'unknown', ...found, isUnaudited: true, clause: found.difference };
   }
   const first = [...differing].find(([, others]) => others.length > 0);
-  const difference =
+  const found =
     undelivered ??
-    (first === undefined ? '' : `${first[0]} and ${first[1][0]} have different versions of some keys`);
+    (first === undefined
+      ? noDifference
+      : differAt(first[0], `and ${first[1][0]} have different versions of some keys`));
   if (differing.size < nodes.length)
-    return { contents: 'unknown', difference, clause: 'not all of them answer' };
-  return difference === ''
-    ? { contents: 'equal', difference, clause: 'all of them agree' }
-    : { contents: 'behind', difference, clause: 'some nodes lack versions' };
+    return { contents: 'unknown', ...found, clause: 'not all of them answer' };
+  return found === noDifference
+    ? { contents: 'equal', ...found, clause: 'all of them agree' }
+    : { contents: 'behind', ...found, clause: 'some nodes lack versions' };
 }
 
 /** Two nodes have the same versions of the keys that both keep if they report the same digest for each other. */
@@ -196,11 +199,11 @@ function listNotes(settings: LeaderlessSettings, hints: HintTotals, tombstones: 
 }
 
 /** Homes can be equal and still lack a write that is only in hints, or in a partition that has moved. */
-function findUndelivered(answered: readonly AnsweredReplica[]): string | null {
+function findUndelivered(answered: readonly AnsweredReplica[]): NodeDifference | null {
   for (const { id, status } of answered) {
     const home = answered.find((one) => one.id in status.hints.held);
-    if (home !== undefined) return `${home.id} has yet to get hints from ${id}`;
-    if (status.leftover > 0) return `${id} still has keys that have moved`;
+    if (home !== undefined) return differAt(home.id, `has yet to get hints from ${id}`);
+    if (status.leftover > 0) return differAt(id, 'still has keys that have moved');
   }
   return null;
 }

@@ -14,10 +14,10 @@ export function findHalt({ stopped, sources }: HaltingNode): string | null {
 /** Says how a halted server of a real engine can go on. Null for any other node. */
 export function adviseOnHalt(id: NodeId | null, snapshot: Snapshot): string | null {
   const node = snapshot.nodes.find((one) => one.id === id);
-  const halt = node === undefined ? null : findHalt(node);
-  if (node === undefined || halt === null) return null;
-  // If no command of replab ends a halt, its reason ends with the advice.
-  const own = /; ([^;]+)$/.exec(halt)?.[1] ?? 'remove the cause that its log names';
+  if (node === undefined || findHalt(node) === null) return null;
+  const { findings } = snapshot.health.shards[0]!;
+  const finding = findings.find((one) => one.node === id && one.manualFix !== undefined);
+  const own = finding?.manualFix ?? 'remove the cause that its log names';
   const advice = endCause(
     { remedy: findingTrouble(node.id, snapshot)?.remedy },
     `${own[0]!.toUpperCase()}${own.slice(1)}.`,

@@ -10,8 +10,8 @@ export interface SubscriptionState {
   /** Reads show the WAL of that node up to here. */
   readonly applied: number;
   readonly isHeard: boolean;
-  /** `lacksSchema`: the worker goes on by itself once the user has repeated a DDL statement here. */
-  readonly halt: (ApplyError & { readonly lacksSchema: boolean }) | null;
+  /** With `manualFix`, the worker goes on by itself once the user has repeated a DDL statement here. */
+  readonly halt: (ApplyError & { readonly manualFix: string | undefined }) | null;
 }
 
 export interface LogicalState {
@@ -82,12 +82,12 @@ export class LogicalProbe {
     const node = name.slice(subscriptionPrefix.length);
     if (error === undefined || Math.max(applied, parseLsn(reached)) > error.finish)
       return { node, applied, isHeard, halt: null };
-    const lacksSchema = schemaError.test(error.reason);
-    const reason = lacksSchema
-      ? `${error.reason}; repeat the DDL at this node, and it goes on`
-      : error.reason;
+    const manualFix = schemaError.test(error.reason)
+      ? 'repeat the DDL at this node, and it goes on'
+      : undefined;
+    const reason = manualFix === undefined ? error.reason : `${error.reason}; ${manualFix}`;
     // The worker connects and fails in turns, and the status must not change with that.
-    return { node, applied, isHeard: false, halt: { ...error, reason, lacksSchema } };
+    return { node, applied, isHeard: false, halt: { ...error, reason, manualFix } };
   }
 }
 

@@ -105,9 +105,10 @@ export class PhysicalControl implements LeaderControl {
    * A standby pauses if a setting such as `max_connections` is lower than on its primary, and a promotion then ends it.
    * Only its log says so. After `pg_wal_replay_pause()` it can still lead, so it must stay a candidate of a failover.
    */
-  async #explainPause(applied: number): Promise<Pick<ServerStatus, 'stopped' | 'needsSkip'>> {
+  async #explainPause(applied: number): Promise<Pick<ServerStatus, 'stopped' | 'needsSkip' | 'manualFix'>> {
+    const manualFix = 'the log of the server says why';
     if (this.#view.isAttached)
-      return { stopped: 'has paused its replay; the log of the server says why', needsSkip: false };
+      return { stopped: `has paused its replay; ${manualFix}`, needsSkip: false, manualFix };
     if (this.#started !== null && this.#pause?.applied !== applied) {
       const log = await readFile(this.#started.logFile, 'utf8').catch(() => '');
       const ofThisStart = log.slice(Math.max(0, log.lastIndexOf('starting PostgreSQL')));

@@ -30,10 +30,10 @@ export const leaderlessClient: ClientRules = {
 };
 
 /** True if nodes have different versions, and neither a hint nor a move of keys is about to change that. */
-function needsRepair({ nodes, divergence }: Snapshot): boolean {
+function needsRepair({ nodes, health }: Snapshot): boolean {
   const answering = nodes.filter(({ role }) => role !== null);
   const reports = answering.map((node) => readReplicaReport(node)!);
-  const isUnaudited = divergence.state === 'unknown' && answering.length === nodes.length;
+  const { isUnaudited = false } = health.shards[0]!;
   const isMoving = reports.some(
     ({ hints, leftover }) => leftover > 0 || answering.some(({ id }) => id in hints.homes),
   );

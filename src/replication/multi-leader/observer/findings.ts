@@ -1,6 +1,6 @@
 import { count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { HealthFinding } from '../../observer.ts';
+import type { ReportedFinding } from '../../observer.ts';
 import { successorOf } from '../../single-leader/operator/promotion.ts';
 import { rowOfPolicy } from '../data/policies.ts';
 import { movingHome } from '../homes.ts';
@@ -12,33 +12,42 @@ import {
   type RegionRound,
 } from './regions.ts';
 import { countLacking } from '../../version-vector.ts';
+import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
-function caution(node: NodeId | null, text: string, next: string | null = null): HealthFinding {
+function caution(node: NodeId | null, text: string, next: EncodedAdvice | null = null): ReportedFinding {
   return { level: 'caution', node, text, next };
 }
 
 /** The worst first. */
-export function listRegionFindings(round: RegionRound): readonly HealthFinding[] {
+export function listRegionFindings(round: RegionRound): readonly ReportedFinding[] {
   const { answered, regions, leaders, settings } = round;
-  const found: HealthFinding[] = [];
+  const found: ReportedFinding[] = [];
   const diverged = findDivergence(answered);
   if (leaders.length === 0)
     found.push({ level: 'bad', node: null, text: 'no region has a leader', next: null });
   if (diverged !== null)
-    found.push({ level: 'bad', node: null, text: `diverged: ${diverged}`, next: 'diff' });
+    found.push({
+      level: 'bad',
+      node: null,
+      text: `diverged: ${diverged.difference}`,
+      next: encodeAdvice('diff'),
+    });
   for (const { name, nodes, leader, offline } of regions) {
     const successor = successorOf(answered.filter(({ id }) => nodes.includes(id)));
     if (leader === null && successor !== null && nodes.length > 1)
-      found.push(caution(null, `the region ${name} has no leader`, `promote ${successor.id}`));
-    if (offline) found.push({ ...caution(null, `${name} is offline`, `online ${name}`), kind: 'no-path' });
+      found.push(caution(null, `the region ${name} has no leader`, encodeAdvice('promote', [successor.id])));
+    if (offline)
+      found.push({ ...caution(null, `${name} is offline`, encodeAdvice('online', [name])), kind: 'no-path' });
   }
   for (const [prefix, home] of settings.homes) {
     if (home === movingHome)
-      found.push(caution(null, `the home of ${prefix} is moving, so its writes wait`, 'home'));
+      found.push(caution(null, `the home of ${prefix} is moving, so its writes wait`, encodeAdvice('home')));
   }
   const open = countOpen(round);
   if (open > 0 && rowOfPolicy(settings.policy).usesHandler === true)
-    found.push(caution(null, `the handler has not resolved ${count(open, 'key')}`, 'conflicts'));
+    found.push(
+      caution(null, `the handler has not resolved ${count(open, 'key')}`, encodeAdvice('conflicts')),
+    );
   return [...found, ...findBrokenPaths(round), ...answered.flatMap((node) => listNodeFindings(node, round))];
 }
 
@@ -47,7 +56,7 @@ export function countOpen({ answered }: RegionRound): number {
   return Math.max(0, ...answered.map(({ status }) => status.totals.open));
 }
 
-export function findBrokenPaths({ regions }: Pick<RegionRound, 'regions'>): readonly HealthFinding[] {
+export function findBrokenPaths({ regions }: Pick<RegionRound, 'regions'>): readonly ReportedFinding[] {
   const active = regions.filter(isActiveRegion);
   const broken = active.flatMap((from) =>
     active
@@ -56,10 +65,15 @@ export function findBrokenPaths({ regions }: Pick<RegionRound, 'regions'>): read
   );
   if (broken.length === 0) return [];
   const more = broken.length === 1 ? '' : ` (${broken.length} paths are missing)`;
-  return [{ ...caution(null, `the topology has no path ${broken[0]}${more}`, 'topology'), kind: 'no-path' }];
+  return [
+    {
+      ...caution(null, `the topology has no path ${broken[0]}${more}`, encodeAdvice('topology')),
+      kind: 'no-path',
+    },
+  ];
 }
 
-function listNodeFindings(node: RegionNode, round: RegionRound): readonly HealthFinding[] {
+function listNodeFindings(node: RegionNode, round: RegionRound): readonly ReportedFinding[] {
   const { id, status } = node;
   const beyond = findBeyondLog(node, round);
   const atRisk = countLacking(status.totals.have, status.cut) - status.salvaging;

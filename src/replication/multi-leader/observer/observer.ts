@@ -2,15 +2,17 @@ import { formatHash, hash48 } from '../../../lib/hash.ts';
 import { count } from '../../../lib/text.ts';
 import { formatActor } from '../../actor.ts';
 import { firstLayout } from '../../layout.ts';
-import type {
-  ClusterReport,
-  HealthFinding,
-  ObservedCluster,
-  Observer,
-  ProbeAnswer,
-  ReplicaReport,
-  SeenNode,
-  ShardReport,
+import {
+  type ClusterReport,
+  type ReportedFinding,
+  type ObservedCluster,
+  type Observer,
+  type ProbeAnswer,
+  type ReplicaReport,
+  type SeenNode,
+  type ShardReport,
+  differAt,
+  noDifference,
 } from '../../observer.ts';
 import type { DiskId } from '../../node-id.ts';
 import { findOutdatedLog } from '../../single-leader/observer/outdated.ts';
@@ -131,7 +133,7 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
     };
   }
 
-  #findOutdated(all: readonly SeenNode[], round: RegionRound): readonly HealthFinding[] {
+  #findOutdated(all: readonly SeenNode[], round: RegionRound): readonly ReportedFinding[] {
     return round.regions.flatMap((region) => {
       const nodes = all.filter(({ id }) => region.nodes.includes(id));
       const silent = nodes
@@ -146,30 +148,30 @@ export class MultiLeaderObserver implements Observer<MultiLeaderStatus> {
 function reportRegions(
   nodes: readonly SeenNode<MultiLeaderStatus>[],
   round: RegionRound,
-  outdated: readonly HealthFinding[],
+  outdated: readonly ReportedFinding[],
 ): ShardReport {
   const { answered, leaders, all } = round;
   const ids = nodes.map(({ id }) => id);
   const silent = nodes.filter(({ replicas }) => replicas === null).map(({ id }) => id);
   const unaudited = nodes.find(({ replicas, isAudited }) => replicas !== null && !isAudited);
   const diverged = findDivergence(answered);
-  const difference =
+  const found =
     unaudited === undefined
-      ? (diverged ?? findBacklog(round) ?? '')
-      : `${unaudited.id} has yet to check its data`;
-  const known = difference === '' ? 'equal' : 'behind';
+      ? (diverged ?? findBacklog(round) ?? noDifference)
+      : differAt(unaudited.id, 'has yet to check its data');
+  const known = found === noDifference ? 'equal' : 'behind';
   const isUnknown = unaudited !== undefined || silent.length > 0;
   const writers = leaders.filter(({ status }) => status.stopped === null).map(({ id }) => id);
   const followers = answered.filter(({ status }) => status.role === 'follower').map(({ id }) => id);
   const minority = Math.floor((ids.length - 1) / 2);
   return {
-    summary: `${count(leaders.length, 'leader')}; ${difference || 'all nodes have the same data'}`,
+    summary: `${count(leaders.length, 'leader')}; ${found.difference || 'all nodes have the same data'}`,
     findings: [...outdated, ...listRegionFindings(round)].toSorted(
       (a, b) => Number(b.level === 'bad') - Number(a.level === 'bad'),
     ),
     missing: silent.length > 0 ? `waiting for an answer of ${silent.join(', ')}` : findUnlinked(round),
     contents: diverged !== null ? 'diverged' : isUnknown ? 'unknown' : known,
-    difference,
+    ...found,
     fingerprint: describeContents(answered),
     writers,
     lastWriter: null,

@@ -11,6 +11,7 @@ import {
 import type { MultiLeaderSettings } from '../settings.ts';
 import type { MultiLeaderStatus } from '../status.ts';
 import { findReached } from '../topology.ts';
+import { type NodeDifference, differAt } from '../../observer.ts';
 
 export interface RegionNode {
   readonly id: NodeId;
@@ -83,34 +84,35 @@ export function findBeyondLog(
 }
 
 /** I17: describes two nodes that have applied the same changes, and differ all the same. Null: there are none. */
-export function findDivergence(answered: readonly RegionNode[]): string | null {
+export function findDivergence(answered: readonly RegionNode[]): NodeDifference | null {
   const finished = answered.filter(({ status }) => status.totals.postponed === 0);
   for (const [first, ...others] of Map.groupBy(finished, ({ status }) =>
     String(status.totals.have),
   ).values()) {
     for (const { id, status } of others) {
-      const both = `${first!.id} and ${id} have the same changes`;
-      if (status.totals.digest !== first!.status.totals.digest) return `${both}, but different values`;
+      const both = `and ${id} have the same changes`;
+      if (status.totals.digest !== first!.status.totals.digest)
+        return differAt(first!.id, `${both}, but different values`);
       if (status.totals.answers !== first!.status.totals.answers)
-        return `${both}, but the handler gave them different answers`;
+        return differAt(first!.id, `${both}, but the handler gave them different answers`);
     }
   }
   return null;
 }
 
 /** Describes work that is left before the nodes can be equal. Null: there is none. */
-export function findBacklog({ answered, leaders, all, settings }: RegionRound): string | null {
+export function findBacklog({ answered, leaders, all, settings }: RegionRound): NodeDifference | null {
   for (const node of answered) {
     const { id, status } = node;
     const lacks = countLacking(status.totals.have, all);
     const why = settings.offline.length === 0 ? '' : ` (offline: ${someOf(settings.offline)})`;
-    if (lacks > 0) return `${id} lacks ${count(lacks, 'change')}${why}`;
-    if (status.role === 'leader' && !leaders.includes(node)) return `${id} still leads an old epoch`;
-    if (status.rewinding) return `${id} has yet to compare logs with its leader`;
+    if (lacks > 0) return differAt(id, `lacks ${count(lacks, 'change')}${why}`);
+    if (status.role === 'leader' && !leaders.includes(node)) return differAt(id, 'still leads an old epoch');
+    if (status.rewinding) return differAt(id, 'has yet to compare logs with its leader');
     if (status.salvaging > 0)
-      return `${id} has yet to return ${count(status.salvaging, 'change')} from before a failover`;
+      return differAt(id, `has yet to return ${count(status.salvaging, 'change')} from before a failover`);
     if (status.totals.postponed > 0)
-      return `${id} has yet to run the handler for ${count(status.totals.postponed, 'key')}`;
+      return differAt(id, `has yet to run the handler for ${count(status.totals.postponed, 'key')}`);
   }
   return null;
 }

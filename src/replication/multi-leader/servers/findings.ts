@@ -1,24 +1,26 @@
 import { someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { HealthFinding } from '../../observer.ts';
+import type { ReportedFinding } from '../../observer.ts';
 import { findBrokenPaths } from '../observer/findings.ts';
 import { compareMesh, type MeshNode, type MeshRound } from './round.ts';
+import { encodeAdvice } from '../../../lib/advice.ts';
 
 /** The worst first. */
-export function listMeshFindings(round: MeshRound): readonly HealthFinding[] {
+export function listMeshFindings(round: MeshRound): readonly ReportedFinding[] {
   const { answered } = round;
   const { contents, difference } = compareMesh(round);
-  const found: HealthFinding[] = [];
+  const found: ReportedFinding[] = [];
   if (answered.length === 0) found.push({ level: 'bad', node: null, text: 'no node answers', next: null });
   for (const { id, status } of answered) {
     const halted = status.sources.find(({ halt }) => halt !== null);
     if (halted === undefined) continue;
     // One conflict halts several nodes, and all findings share one line.
     const text = `halted at a transaction from ${halted.node}${found.length === 0 ? `: ${halted.halt}` : ''}`;
-    found.push({ level: 'bad', node: id, text, next: halted.needsSkip === false ? null : `skip ${id}` });
+    const next = halted.needsSkip === false ? null : encodeAdvice('skip', [id]);
+    found.push({ level: 'bad', node: id, text, next, manualFix: halted.manualFix });
   }
   if (contents === 'diverged')
-    found.push({ level: 'bad', node: null, text: `diverged: ${difference}`, next: 'diff' });
+    found.push({ level: 'bad', node: null, text: `diverged: ${difference}`, next: encodeAdvice('diff') });
   found.push(...findBrokenPaths(round));
   for (const node of answered) {
     const unheard = listUnheard(node, round);

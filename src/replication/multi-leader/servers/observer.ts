@@ -81,16 +81,16 @@ export class MeshObserver implements Observer<MeshStatus> {
 
 function reportMesh(round: MeshRound): ShardReport {
   const { members, answered } = round;
-  const { contents, difference } = compareMesh(round);
+  const { contents, ...found } = compareMesh(round);
   const writers = answered.map(({ id }) => id);
   const isComplete = answered.length === members.length;
   const minority = Math.floor((members.length - 1) / 2);
   return {
-    summary: `${count(writers.length, 'leader')}; ${difference || 'all nodes have the same data'}`,
+    summary: `${count(writers.length, 'leader')}; ${found.difference || 'all nodes have the same data'}`,
     findings: listMeshFindings(round),
     missing: findMeshMissing(round),
     contents: isComplete || contents === 'diverged' ? contents : 'unknown',
-    difference,
+    ...found,
     fingerprint: describeContents(answered),
     writers,
     lastWriter: null,
@@ -115,7 +115,10 @@ function reportServer(node: MeshNode, { regions, origins }: MeshRound): MeshRepl
     pending,
     have,
     sendsTo: regions.find(({ name }) => name === node.id)!.sendsTo,
-    sources,
+    sources: sources.map((source) => {
+      const { manualFix: _, ...shown } = source;
+      return shown;
+    }),
     conflicts: conflicts === null ? null : Object.values(conflicts).reduce((sum, one) => sum + one, 0),
     conflictKinds: conflicts,
     digest,

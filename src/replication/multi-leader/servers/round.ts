@@ -1,6 +1,6 @@
 import { count } from '../../../lib/text.ts';
 import type { NodeId } from '../../node-id.ts';
-import type { Agreement } from '../../observer.ts';
+import { type Agreement, type NodeDifference, differAt } from '../../observer.ts';
 import type { ModeOptions } from '../../protocol.ts';
 import type { RegionView } from '../observer/regions.ts';
 import { findReached } from '../topology.ts';
@@ -80,28 +80,26 @@ export function measureLack(
 }
 
 /** Compares the nodes that answer. `difference` is empty if they are equal. */
-export function compareMesh({ answered, origins, unit }: MeshRound): {
-  readonly contents: Agreement;
-  readonly difference: string;
-} {
+export function compareMesh({
+  answered,
+  origins,
+  unit,
+}: MeshRound): NodeDifference & { readonly contents: Agreement } {
   for (const node of answered) {
     const lacks = measureLack(node.id, readPositions(node), origins);
-    if (lacks > 0) return { contents: 'behind', difference: `${node.id} lacks ${count(lacks, unit)}` };
+    if (lacks > 0) return { contents: 'behind', ...differAt(node.id, `lacks ${count(lacks, unit)}`) };
   }
   const unread = answered.find(({ status }) => status.digest === null);
   if (unread !== undefined)
-    return { contents: 'unknown', difference: `${unread.id} has yet to check its data` };
+    return { contents: 'unknown', ...differAt(unread.id, 'has yet to check its data') };
   const [first] = answered;
   const other = answered.find(({ status }) => status.digest !== first!.status.digest);
   if (other === undefined) return { contents: 'equal', difference: '' };
-  const both = `${first!.id} and ${other.id}`;
+  const both = (clause: string): NodeDifference => differAt(first!.id, `and ${other.id} ${clause}`);
   const uneven = listOrigins(answered).find(
     (origin) => new Set(answered.map((node) => readPositions(node)[origin] ?? 0)).size > 1,
   );
   return uneven === undefined
-    ? { contents: 'diverged', difference: `${both} have received the same writes, but have different data` }
-    : {
-        contents: 'behind',
-        difference: `${both} differ, and not all nodes have the same writes of ${uneven}`,
-      };
+    ? { contents: 'diverged', ...both('have received the same writes, but have different data') }
+    : { contents: 'behind', ...both(`differ, and not all nodes have the same writes of ${uneven}`) };
 }

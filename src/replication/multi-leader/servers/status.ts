@@ -24,6 +24,7 @@ export interface MeshSource {
   readonly isHeard: boolean;
   /** The engine's error, in one line, if it cannot apply the next transaction from this source. */
   readonly halt: string | null;
-  /** False if the text of `halt` names a better remedy than `skip`. */
+  /** False if `manualFix` names a better remedy than `skip`. */
   readonly needsSkip?: boolean;
+  readonly manualFix?: string | undefined;
 }

@@ -1,11 +1,12 @@
 import { count, someOf } from '../../../lib/text.ts';
 import { diskOf } from '../../node-id.ts';
-import type { HealthFinding, SeenNode } from '../../observer.ts';
+import type { ReportedFinding, SeenNode, HealthFinding } from '../../observer.ts';
 import { compareEpochs, formatEpoch } from '../../position.ts';
 import { findElectorate } from '../operator/electorate.ts';
 import { isAutomatic } from '../failover-options.ts';
 import { lagOf } from './lag.ts';
 import { aheadOf, furthestOf, newestLeader, successorOf, type AnsweredNode } from '../operator/promotion.ts';
+import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
 interface SeenLeadership {
   readonly shard: number;
@@ -17,7 +18,7 @@ interface SeenLeadership {
 }
 
 /** The findings if a shard has no leader, several, or one that cannot take writes. The advice fits the settings. */
-export function judgeLeadership(seen: SeenLeadership): readonly HealthFinding[] {
+export function judgeLeadership(seen: SeenLeadership): readonly ReportedFinding[] {
   const { leader, answered, silent } = seen;
   if (leader !== null) {
     const why = whyNotServing(leader.status);
@@ -49,23 +50,23 @@ function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[
   );
 }
 
-function findShootout(seen: SeenLeadership): HealthFinding | null {
+function findShootout(seen: SeenLeadership): ReportedFinding | null {
   const shooters = findShooters(seen);
   if (shooters.length < 2) return null;
   const { id } = newestLeader(shooters)!;
   const reason = `${joinNames(shooters)} shut each other down when they meet, so start only ${id}`;
-  return electionFinding('leaders-shot', reason, `start ${id}`);
+  return electionFinding('leaders-shot', reason, encodeAdvice('start', [id]));
 }
 
-function warnOfCatch(seen: SeenLeadership, leader: AnsweredNode): readonly HealthFinding[] {
+function warnOfCatch(seen: SeenLeadership, leader: AnsweredNode): readonly ReportedFinding[] {
   const shooters = findShooters(seen);
   if (shooters.length === 0 || leader.status.settings['fencing'] !== 'off') return [];
   const text = `without fencing, the safety catch shuts ${leader.id} down when you start ${joinNames(shooters)}`;
   return [{ level: 'caution', node: null, text, next: fencingLine(leader), kind: 'needs-fencing' }];
 }
 
-function fencingLine({ status }: AnsweredNode): string {
-  return status.settings['catch'] === 'off' ? 'set fencing=on' : 'set fencing=on catch=off';
+function fencingLine({ status }: AnsweredNode): EncodedAdvice {
+  return encodeAdvice('set', ['fencing=on', ...(status.settings['catch'] === 'off' ? [] : ['catch=off'])]);
 }
 
 function joinNames(nodes: readonly { readonly id: string }[]): string {
@@ -73,7 +74,7 @@ function joinNames(nodes: readonly { readonly id: string }[]): string {
   return ids.length === 2 ? ids.join(' and ') : someOf(ids);
 }
 
-function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): HealthFinding {
+function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): ReportedFinding {
   const { present, needed } = findElectorate(seen.answered);
   const able = present.filter(
     ({ status }) => status.settingsAt > 0 && status.stopped === null && (needed > 0 || !status.keptOut),
@@ -88,11 +89,11 @@ function describeVacancy(seen: SeenLeadership, heir: AnsweredNode | null): Healt
     standing.length === 0
       ? 'the followers wait for the election timeout'
       : `${someOf(standing)} ${standing.length === 1 ? 'tries' : 'try'} to take over`;
-  return electionFinding('election-runs', doing, 'wait leader');
+  return electionFinding('election-runs', doing, encodeAdvice('wait', ['leader']));
 }
 
 /** Null unless quorum failover lacks the voters for an election. */
-function findLostMajority(seen: SeenLeadership): HealthFinding | null {
+function findLostMajority(seen: SeenLeadership): ReportedFinding | null {
   const { nodes, answered, silent } = seen;
   const { present, needed } = findElectorate(answered);
   if (present.length >= needed) return null;
@@ -116,7 +117,7 @@ function findLostMajority(seen: SeenLeadership): HealthFinding | null {
   return electionFinding(
     'too-few-voters',
     `${needs}, but ${joinNames(barred)}${cause} cannot vote`,
-    back ?? `${promoteLine(seen, successorOf(answered)!)} --force`,
+    back ?? promoteLine(seen, successorOf(answered)!, true),
   );
 }
 
@@ -124,14 +125,14 @@ function listDown(nodes: readonly SeenNode[]): readonly string[] {
   return nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
 }
 
-function bringBack(nodes: readonly SeenNode[]): string | null {
+function bringBack(nodes: readonly SeenNode[]): EncodedAdvice | null {
   const down = listDown(nodes);
   const paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
-  if (down.length > 0) return `start ${down.join()}`;
-  return paused.length > 0 ? `resume ${paused.join()}` : null;
+  if (down.length > 0) return encodeAdvice('start', [down]);
+  return paused.length > 0 ? encodeAdvice('resume', [paused]) : null;
 }
 
-function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): readonly HealthFinding[] {
+function findRivals(leader: AnsweredNode, answered: readonly AnsweredNode[]): readonly ReportedFinding[] {
   const old = answered
     .filter(({ id, status }) => status.role === 'leader' && id !== leader.id)
     .toSorted((a, b) => compareEpochs(b.status.epoch, a.status.epoch));
@@ -161,25 +162,24 @@ function nameLeader({ id, status }: AnsweredNode): string {
   return `${id} (${formatEpoch(status.epoch)})`;
 }
 
-function promoteLine({ shard, shards }: SeenLeadership, { id }: AnsweredNode): string {
-  return `promote ${id}${shards === 1 ? '' : ` --shard ${shard}`}`;
+function promoteLine({ shard, shards }: SeenLeadership, { id }: AnsweredNode, force = false): EncodedAdvice {
+  return encodeAdvice('promote', [id], { shard: shards > 1 && shard, force });
 }
 
-function badFinding(text: string, next: string | null): HealthFinding {
+function badFinding(text: string, next: EncodedAdvice | null): ReportedFinding {
   return { level: 'bad', node: null, text, next };
 }
 
 const electionKinds = ['election-runs', 'too-few-voters', 'leaders-shot'] as const;
-const noLeader = 'no leader: ';
 
 type ElectionFinding = HealthFinding & { readonly kind: (typeof electionKinds)[number] };
 
-function electionFinding(
+export function electionFinding(
   kind: ElectionFinding['kind'],
   reason: string,
-  next: string | null,
-): ElectionFinding {
-  return { ...badFinding(`${noLeader}${reason}`, next), kind };
+  next: EncodedAdvice | null,
+): ReportedFinding {
+  return { ...badFinding(`no leader: ${reason}`, next), kind, reason };
 }
 
 /** The finding that says why automatic failover has not chosen a leader yet, with only the reason as its text. */
@@ -187,5 +187,5 @@ export function findElectionFinding(findings: readonly HealthFinding[]): Electio
   const finding = findings.find((one): one is ElectionFinding =>
     electionKinds.some((kind) => kind === one.kind),
   );
-  return finding === undefined ? null : { ...finding, text: finding.text.slice(noLeader.length) };
+  return finding === undefined ? null : { ...finding, text: finding.reason ?? finding.text };
 }

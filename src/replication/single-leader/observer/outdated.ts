@@ -1,7 +1,8 @@
 import type { NodeId } from '../../node-id.ts';
-import type { HealthFinding, SeenNode } from '../../observer.ts';
+import type { ReportedFinding, SeenNode } from '../../observer.ts';
 import { compareEpochs, formatEpoch, type Epoch } from '../../position.ts';
 import { furthestOf, newestLeader, type AnsweredNode } from '../operator/promotion.ts';
+import { encodeAdvice } from '../../../lib/advice.ts';
 
 /** A node, and the epoch in which its log ends. */
 interface LogEnd {
@@ -23,7 +24,7 @@ export function findOutdated(
   standard: LogEnd & { readonly leads: boolean },
   others: readonly LogEnd[],
   nodes: readonly SeenNode[],
-): readonly HealthFinding[] {
+): readonly ReportedFinding[] {
   const [newest] = others.toSorted((a, b) => compareEpochs(b.epoch, a.epoch));
   if (newest === undefined || compareEpochs(newest.epoch, standard.epoch) <= 0) return [];
   const later = nodes.filter(({ id }) =>
@@ -37,7 +38,7 @@ export function findOutdated(
       level: standard.leads ? 'bad' : 'caution',
       node: standard.id,
       text: `${own}, but ${newest.id} has reached ${formatEpoch(newest.epoch)}`,
-      next: command === undefined ? null : `${command} ${absent.join()}`,
+      next: command === undefined ? null : encodeAdvice(command, [absent]),
       kind: 'outdated',
     },
   ];
@@ -48,7 +49,7 @@ export function findOutdatedLog(seen: {
   readonly answered: readonly AnsweredNode[];
   readonly silent: readonly AnsweredNode[];
   readonly nodes: readonly SeenNode[];
-}): readonly HealthFinding[] {
+}): readonly ReportedFinding[] {
   const { answered, silent, nodes } = seen;
   const standard = newestLeader(answered) ?? furthestOf(answered);
   if (standard === null) return [];

@@ -1,5 +1,14 @@
 import { count } from '../../../lib/text.ts';
-import type { Agreement, HealthFinding, ReplicaReport, SeenNode, ShardReport } from '../../observer.ts';
+import {
+  type Agreement,
+  type ReportedFinding,
+  type ReplicaReport,
+  type SeenNode,
+  type ShardReport,
+  type NodeDifference,
+  differAt,
+  noDifference,
+} from '../../observer.ts';
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { epochView } from '../../position-view.ts';
 import {
@@ -18,6 +27,7 @@ import { replicaView, unknownLag } from './replica-view.ts';
 import type { Halt, SingleLeaderStatus } from '../status.ts';
 import type { LagView, LeaderView } from './view.ts';
 import { findOutdatedLog } from './outdated.ts';
+import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
 
 /** The state of one shard, as the answers of its replicas show it. `leader` is the newest one that answered. */
 export interface SeenShard {
@@ -72,7 +82,7 @@ export function reportShard(seen: SeenShard): ShardReport {
     findings: findingsOf(seen, contents, lags),
     missing: missingIn(seen),
     contents,
-    difference: differenceIn(answered),
+    ...differenceIn(answered),
     fingerprint: answered
       .map(({ id, status: { digest } }) => `${id} ${formatPosition(digest.at)} ${digest.value}`)
       .join(),
@@ -138,14 +148,14 @@ function findingsOf(
   seen: SeenShard,
   contents: Agreement,
   lags: ReadonlyMap<NodeId, LagView>,
-): readonly HealthFinding[] {
+): readonly ReportedFinding[] {
   const outdated = findOutdatedLog(seen);
   const found = [...judgeLeadership(seen), ...outdated];
   const add = (
-    level: HealthFinding['level'],
+    level: ReportedFinding['level'],
     node: NodeId | null,
     text: string,
-    next: string | null = null,
+    next: EncodedAdvice | null = null,
   ) => void found.push({ level, node, text, next });
   const { answered, leader } = seen;
   // An old leader catches up only when the split brain ends.
@@ -154,20 +164,39 @@ function findingsOf(
   for (const { id, status } of answered) {
     const trouble =
       describeJoin(joinOf(status, seen), lags.get(id)!.entries) ?? troubleOf(status, lags.get(id)!, leader);
-    if (status.halt !== null) add('caution', id, status.stopped!, adviseOnHalt(id, status.halt));
+    if (status.halt !== null)
+      found.push({
+        level: 'caution',
+        node: id,
+        text: status.stopped!,
+        next: adviseOnHalt(id, status.halt),
+        isHalt: true,
+      });
     else if (status.openTransactions > 0)
-      add('caution', id, `has ${count(status.openTransactions, 'open transaction')}`, 'sql COMMIT');
+      add(
+        'caution',
+        id,
+        `has ${count(status.openTransactions, 'open transaction')}`,
+        encodeAdvice('sql', ['COMMIT']),
+      );
     else if (status.keptOut)
-      add('caution', id, 'stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=keep');
+      add(
+        'caution',
+        id,
+        'stays out with writes that the leader lacks (rejoin is refuse)',
+        encodeAdvice('set', ['rejoin=keep']),
+      );
     else if (trouble !== null) add('caution', id, trouble, fence);
   }
   if (leader !== null && outdated.length === 0) add('good', null, leadsText(leader));
   return found;
 }
 
-function adviseOnHalt(id: NodeId, { cause }: Halt): string {
-  if (cause === 'misfit') return `skip ${id}`;
-  return cause === 'page-size' ? `node rm ${id}` : `kill ${id} --wipe`;
+function adviseOnHalt(id: NodeId, { cause }: Halt): EncodedAdvice {
+  if (cause === 'misfit') return encodeAdvice('skip', [id]);
+  return cause === 'page-size'
+    ? encodeAdvice('node', ['rm', id])
+    : encodeAdvice('kill', [id], { wipe: true });
 }
 
 /** As a clause without the node's name: `is 3 entries behind`. */
@@ -223,19 +252,20 @@ function haveOtherContents({ digest: a }: SingleLeaderStatus, { digest: b }: Sin
   return a.value !== b.value || a.definitions !== b.definitions;
 }
 
-function differenceIn(answered: readonly AnsweredReplica[]): string {
+function differenceIn(answered: readonly AnsweredReplica[]): NodeDifference {
   const [first, ...others] = answered;
-  if (first === undefined) return '';
+  if (first === undefined) return noDifference;
   // Before this check, the digest only says what the data should be.
   const unaudited = answered.find(({ isAudited }) => !isAudited);
-  if (unaudited !== undefined) return `${unaudited.id} has yet to check its data`;
+  if (unaudited !== undefined) return differAt(unaudited.id, 'has yet to check its data');
   const at = formatPosition(first.status.digest.at);
   for (const { id, status } of others) {
     const here = formatPosition(status.digest.at);
-    if (here !== at) return `${id} is at ${here}, ${first.id} at ${at}`;
-    if (haveOtherContents(status, first.status)) return `${id} differs from ${first.id} at ${at}: diverged`;
+    if (here !== at) return differAt(id, `is at ${here}, ${first.id} at ${at}`);
+    if (haveOtherContents(status, first.status))
+      return differAt(id, `differs from ${first.id} at ${at}: diverged`);
   }
-  return '';
+  return noDifference;
 }
 
 /**

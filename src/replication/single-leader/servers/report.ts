@@ -1,5 +1,13 @@
 import { compareNodes, type NodeId } from '../../node-id.ts';
-import type { Agreement, HealthFinding, SeenNode, ShardReport } from '../../observer.ts';
+import {
+  type Agreement,
+  type ReportedFinding,
+  type SeenNode,
+  type ShardReport,
+  type NodeDifference,
+  differAt,
+  noDifference,
+} from '../../observer.ts';
 import { epochView, positionView } from '../../position-view.ts';
 import { zeroPosition } from '../../position.ts';
 import type { ModeOptions } from '../../protocol.ts';
@@ -20,6 +28,8 @@ import {
 import type { LogPlace } from './status.ts';
 import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
+import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
+import { electionFinding } from '../observer/leadership-findings.ts';
 
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
@@ -70,13 +80,13 @@ export function reportServers(seen: SeenServers): {
     findings: [
       ...judgeLeaders(seen, leaders),
       ...outdated,
-      ...(contents === 'diverged' ? [finding('bad', null, 'diverged', 'diff')] : []),
+      ...(contents === 'diverged' ? [finding('bad', null, 'diverged', encodeAdvice('diff'))] : []),
       ...answered.flatMap((one) => findTrouble(one, views.get(one.id)!, seen) ?? []),
       ...(leaders.length === 0 || outdated.length > 0 ? [] : [finding('good', null, leads)]),
     ],
     missing: findMissing(seen, views),
     contents,
-    difference: describeDifference(views),
+    ...describeDifference(views),
     fingerprint: [...views].map(([id, { digest }]) => `${id} ${digest?.value}`).join(),
     writers: newest,
     // Offsets in bytes say nothing about the number of writes.
@@ -180,24 +190,24 @@ function judgeContents(views: Views, nodes: number): Agreement {
   if (all.some(({ lag }) => lag.forked === true)) return 'forked';
   if (all.length < nodes || all.length === 0) return 'unknown';
   if (all.some(({ behind }) => (behind ?? 0) > 0)) return 'behind';
-  return describeDifference(views) === '' ? 'equal' : 'unknown';
+  return describeDifference(views) === noDifference ? 'equal' : 'unknown';
 }
 
-function describeDifference(views: Views): string {
+function describeDifference(views: Views): NodeDifference {
   const [first, ...others] = [...views];
-  if (first === undefined) return '';
+  if (first === undefined) return noDifference;
   const [firstId, { applied, digest }] = first;
   for (const [id, view] of others) {
     if ((view.behind ?? 0) > 0 || (first[1].behind ?? 0) > 0 || view.lag.forked === true)
-      return `${id} is at ${view.applied.text}, ${firstId} at ${applied.text}`;
+      return differAt(id, `is at ${view.applied.text}, ${firstId} at ${applied.text}`);
     if (view.digest === null || digest === null)
-      return `${digest === null ? firstId : id} has yet to check its data`;
-    if (view.digest.value !== digest.value) return `${id} differs from ${firstId} at ${applied.text}`;
+      return differAt(digest === null ? firstId : id, 'has yet to check its data');
+    if (view.digest.value !== digest.value) return differAt(id, `differs from ${firstId} at ${applied.text}`);
   }
-  return '';
+  return noDifference;
 }
 
-function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readonly HealthFinding[] {
+function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readonly ReportedFinding[] {
   const [newest, ...old] = leaders.map(({ id, epoch }) => `${id} (${epoch.text})`);
   if (newest === undefined) return [describeVacancy(seen)];
   if (old.length === 0) return [];
@@ -207,7 +217,7 @@ function judgeLeaders(seen: SeenServers, leaders: readonly LeaderView[]): readon
       finding('bad', null, `${names} ${old.length === 1 ? 'has' : 'have'} not stepped down for ${newest}`),
     ];
   const text = `${names} and ${newest}, a split brain with fencing off`;
-  return [{ ...finding('bad', null, text, 'set fencing=on'), kind: 'needs-fencing' }];
+  return [{ ...finding('bad', null, text, encodeAdvice('set', ['fencing=on'])), kind: 'needs-fencing' }];
 }
 
 function findOutdatedServer({
@@ -217,7 +227,7 @@ function findOutdatedServer({
   lineage,
   nodes,
   chosen,
-}: SeenServers): readonly HealthFinding[] {
+}: SeenServers): readonly ReportedFinding[] {
   const standard = leading[0] ?? sortByLog(answered, lineage)[0];
   if (standard === undefined || standard.id === chosen) return [];
   const toEnd = ({ id, status }: AnsweredServer) => ({
@@ -235,40 +245,49 @@ function findOutdatedServer({
   );
   if (found.length > 0 || !standard.status.leads || successor === undefined) return found;
   const text = `still leads, but ${successor.id} has replaced it`;
-  return [{ ...finding('bad', standard.id, text, `start ${successor.id}`), kind: 'outdated' }];
+  return [{ ...finding('bad', standard.id, text, encodeAdvice('start', [successor.id])), kind: 'outdated' }];
 }
 
-function describeVacancy({ nodes, answered, lineage, options }: SeenServers): HealthFinding {
+function describeVacancy({ nodes, answered, lineage, options }: SeenServers): ReportedFinding {
   const heirs = listHeirs(answered, lineage);
   const down = nodes.filter(({ state }) => state === 'killed' || state === 'stopped').map(({ id }) => id);
-  const start = down.length === 0 ? null : `start ${down.join()}`;
+  const start = down.length === 0 ? null : encodeAdvice('start', [down]);
   const { failover } = options;
   if (failover === undefined || heirs.length === 0)
     return finding('bad', null, 'no leader: writes are refused', start);
   if (failover === 'manual')
-    return finding('bad', null, 'no leader: writes are refused', `promote ${heirs[0]!.id}`);
+    return finding('bad', null, 'no leader: writes are refused', encodeAdvice('promote', [heirs[0]!.id]));
   const needed = failover === 'naive' ? 1 : majorityOf(nodes.length);
   if (answered.length >= needed)
-    return {
-      ...finding('bad', null, 'no leader: the followers wait for a failover', 'wait leader'),
-      kind: 'election-runs',
-    };
-  const text = `no leader: a failover needs ${needed} nodes, and ${answered.length} of ${nodes.length} answer`;
-  return { ...finding('bad', null, text, start), kind: 'too-few-voters' };
+    return electionFinding(
+      'election-runs',
+      'the followers wait for a failover',
+      encodeAdvice('wait', ['leader']),
+    );
+  const reason = `a failover needs ${needed} nodes, and ${answered.length} of ${nodes.length} answer`;
+  return electionFinding('too-few-voters', reason, start);
 }
 
 function findTrouble(
   { id, status }: AnsweredServer,
   view: LogReplicaReport,
   { unit, leading, answered }: SeenServers,
-): HealthFinding | null {
-  const caution = (text: string, next: string | null = null) => finding('caution', id, text, next);
-  if (status.stopped !== null && status.needsSkip === undefined)
-    return caution(status.stopped, `kill ${id} --wipe`);
-  if (status.stopped !== null)
-    return caution(status.stopped, status.needsSkip === true ? `skip ${id}` : null);
+): ReportedFinding | null {
+  const caution = (text: string, next: EncodedAdvice | null = null) => finding('caution', id, text, next);
+  const { stopped, needsSkip, manualFix } = status;
+  if (stopped !== null && needsSkip === undefined)
+    return { ...caution(stopped, encodeAdvice('kill', [id], { wipe: true })), isHalt: true };
+  if (stopped !== null)
+    return {
+      ...caution(stopped, needsSkip === true ? encodeAdvice('skip', [id]) : null),
+      isHalt: true,
+      manualFix,
+    };
   if (view.keptOut)
-    return caution('stays out with writes that the leader lacks (rejoin is refuse)', 'set rejoin=discard');
+    return caution(
+      'stays out with writes that the leader lacks (rejoin is refuse)',
+      encodeAdvice('set', ['rejoin=discard']),
+    );
   if (view.copy !== null) return caution(describeJoin(view, null)!);
   if (view.lag.forked === true) return caution('has entries that the leader lacks');
   if (status.degraded) return caution('acknowledges without its followers');
@@ -312,10 +331,10 @@ function findMissing({ nodes, answered, leading }: SeenServers, views: Views): s
 }
 
 function finding(
-  level: HealthFinding['level'],
+  level: ReportedFinding['level'],
   node: NodeId | null,
   text: string,
-  next: string | null = null,
-): HealthFinding {
+  next: EncodedAdvice | null = null,
+): ReportedFinding {
   return { level, node, text, next };
 }

@@ -32,8 +32,9 @@ export interface ServerStatus extends ReplicaStatus {
   readonly cannotLead?: true;
   /** The server's own part of `stopped`, if it has halted at a transaction. */
   readonly haltReason?: string | undefined;
-  /** Whether `skip` is the remedy for `stopped`. False: its text names another one. Absent: the node needs a new disk. */
+  /** Whether `skip` is the remedy for `stopped`. False: `manualFix` is. Absent: the node needs a new disk. */
   readonly needsSkip?: boolean;
+  readonly manualFix?: string | undefined;
   /** Changes whenever the data change. An engine whose log grows without writes has it, so that its digest stays valid. */
   readonly dataVersion?: string;
   /** A hash of all data at `applied`; null if it is not known. The host of the server fills it in. */

@@ -73,7 +73,9 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
       ({ status }) => status.pending + status.held + status.suspects.length > 0,
     );
     return (
-      findUnlinked(round) ?? findBacklog(round) ?? (busy === undefined ? null : `${busy.id} waits for others`)
+      findUnlinked(round) ??
+      findBacklog(round)?.difference ??
+      (busy === undefined ? null : `${busy.id} waits for others`)
     );
   }
 
