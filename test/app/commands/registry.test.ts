@@ -73,7 +73,7 @@ test('any other command has a `look` if its file writes keys or asks the supervi
   for (const name of commandNames.filter((one) => !others.includes(one))) {
     const [path] = globSync(`src/app/commands/*/${name}.ts`);
     const calls = readFileSync(path!, 'utf8').matchAll(/\.request\(\s*'([\w-]+)'|\bwriteKeys\(/g);
-    if ([...calls].some(([, method = '']) => !reading.includes(method)))
-      expect(await commands[name].load(), name).toHaveProperty('look');
+    if ([...calls].every(([, method = '']) => reading.includes(method))) continue;
+    expect(await commands[name].load(), name).toHaveProperty('look');
   }
 });
