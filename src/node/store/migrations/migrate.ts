@@ -17,6 +17,7 @@ const header = { version: 60, application: 68, length: 72 } as const;
  * files without SQLite, which would write beside them even in order to read.
  */
 export function findOlderFiles(disk: string): readonly string[] {
+  // The node that opens a missing or unreadable file reports it.
   const names = tryOr(() => readdirSync(disk), []).filter(
     (name) => name === nodeFileName || isDataFileName(name),
   );

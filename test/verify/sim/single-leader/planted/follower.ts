@@ -95,8 +95,8 @@ export const follower: readonly Planted[] = [
     edits: [
       [
         'replication/position.ts',
-        'const index = Math.min(endOf(mine, i, myLast), endOf(theirs, j, theirLast));',
-        'const end = Math.min(endOf(mine, i, myLast), endOf(theirs, j, theirLast));\n    const index = end < theirLast.index && end > mine[i]!.firstIndex ? end - 1 : end;',
+        'const index = Math.min(lastIndexOfEpoch(mine, i, myLast), lastIndexOfEpoch(theirs, j, theirLast));',
+        'const end = Math.min(lastIndexOfEpoch(mine, i, myLast), lastIndexOfEpoch(theirs, j, theirLast));\n    const index = end < theirLast.index && end > mine[i]!.firstIndex ? end - 1 : end;',
       ],
     ],
     caughtBy: ['what is cut is not in the log of the epoch it is cut for'],
