@@ -270,3 +270,9 @@ export function namedKeys(op: Op): readonly string[] | null {
   if ('keys' in op) return op.keys;
   return 'key' in op ? [op.key] : null;
 }
+
+/** The key of an operation. Null: the operation is not on a single key. */
+export function keyOfOp(op: Op): string | null {
+  if ('key' in op) return op.key;
+  return 'keys' in op && op.keys.length === 1 ? op.keys[0]! : null;
+}

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { hidePassword } from '../../lib/url-password.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** True if the nearest replab in a node_modules of `folder` or its parents is this one. npx looks there first. */
 export function isOfProject(program: string, folder: string): boolean {
@@ -44,17 +45,9 @@ function withoutPassword(spec: string): string {
 }
 
 function readManifest(folder: string): NpxManifest {
-  try {
-    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as NpxManifest;
-  } catch {
-    return {};
-  }
+  return tryOr(() => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as NpxManifest, {});
 }
 
 export function leadsTo(link: string, program: string): boolean {
-  try {
-    return realpathSync(link) === program;
-  } catch {
-    return false;
-  }
+  return tryOr(() => realpathSync(link) === program, false);
 }

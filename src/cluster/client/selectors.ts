@@ -108,7 +108,7 @@ function selectOne(word: string, snapshot: Snapshot, options: SelectOptions): re
   }
   if (regionsOf(snapshot).includes(word)) return selectOne(`@region:${word}`, snapshot, options);
   const { name, shard } = splitShard(word);
-  const found = pickOf(name)?.(ofShard(snapshot, checkShard(shard, snapshot)), options);
+  const found = pickOf(name)?.(ofShard(snapshot, checkedShard(shard, snapshot)), options);
   if (found === undefined) {
     const parts = word.trim().split(/\s+/);
     const meant = parts.every((part) => ids.includes(part))
@@ -161,12 +161,6 @@ function splitShard(word: string): { readonly name: string; readonly shard: numb
   return { name, shard: Number(shard) };
 }
 
-function checkShard(shard: number, snapshot: Snapshot): number {
-  const shards = shardCount(snapshot);
-  if (shard < shards) return shard;
-  throw new ReplabError('no-such-shard', { cluster: snapshot.cluster, shard, shards });
-}
-
 function pickOf(word: string): Pick | undefined {
   if (word === 'all') return selectors['@all']!.pick;
   const [, region] = ofRegion.exec(word) ?? [];
@@ -212,4 +206,11 @@ function roleOrState({ role, state }: NodeView): string {
 /** The selector for the node that takes the writes of a shard, for completion. */
 export function leaderSelector(shard: number): { readonly word: string; readonly means: string } {
   return { word: `@leader:${shard}`, means: `the leader of shard ${shard}` };
+}
+
+/** Throws `no-such-shard` if the cluster has fewer shards. */
+export function checkedShard(shard: number, snapshot: Snapshot): number {
+  const shards = shardCount(snapshot);
+  if (shard < shards) return shard;
+  throw new ReplabError('no-such-shard', { cluster: snapshot.cluster, shard, shards });
 }

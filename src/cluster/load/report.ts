@@ -54,9 +54,9 @@ export interface SessionCosts {
   readonly losses: number;
 }
 
-export interface LoadReport extends LoadTally, Anomalies {
+/** The facts that a report takes over from the run. */
+interface LoadSummary {
   readonly id: string;
-  readonly workload: string;
   readonly plan: LoadPlan;
   /** The engine and the mode of the cluster. */
   readonly engine: string;
@@ -71,12 +71,21 @@ export interface LoadReport extends LoadTally, Anomalies {
   readonly notBegun: number;
   /** The limit that ended the load; null if it ended as planned, or was stopped. */
   readonly limit: 'history' | 'operations' | null;
+  readonly sessions: SessionCosts;
+  /** Nodes whose data were final in the end, and were read. */
+  readonly finals: readonly string[];
+  /** The reason why the final values may not be final or complete, as a clause; null if the other figures say it. */
+  readonly doubt: string | null;
+  readonly history: string;
+}
+
+export interface LoadReport extends LoadSummary, LoadTally, Anomalies {
+  readonly workload: string;
   readonly okPerS: number;
   readonly reads: Side;
   readonly writes: Side;
   /** Answered reads, by the role that the node had. Empty if the mode has no roles for reads. */
   readonly readsAt: Readonly<Record<string, number>>;
-  readonly sessions: SessionCosts;
   readonly nodes: readonly {
     readonly id: string;
     readonly ok: number;
@@ -91,33 +100,16 @@ export interface LoadReport extends LoadTally, Anomalies {
     readonly count: number;
   }[];
   readonly windows: readonly Window[];
-  /** Nodes whose data were final in the end, and were read. */
-  readonly finals: readonly string[];
-  /** The reason why the final values may not be final or complete, as a clause; null if the other figures say it. */
-  readonly doubt: string | null;
   /** True if fewer operations were acknowledged than `--min` asks for. */
   readonly thin: boolean;
   /** Claims with too few observations. Their anomalies are null. */
   readonly unjudged: readonly string[];
-  readonly history: string;
 }
 
-export interface Measured {
-  readonly id: string;
-  readonly plan: LoadPlan;
-  readonly engine: string;
-  readonly mode: string;
-  readonly startTMs: number;
-  readonly tookMs: number;
-  readonly notBegun: number;
-  readonly limit: LoadReport['limit'];
+export interface Measured extends LoadSummary {
   readonly nodes: readonly string[];
   readonly recorded: readonly Recorded[];
   readonly found: Found;
-  readonly sessions: SessionCosts;
-  readonly finals: readonly string[];
-  readonly doubt: string | null;
-  readonly history: string;
 }
 
 export function reportOf(measured: Measured): LoadReport {

@@ -107,7 +107,13 @@ function prefixNames(prefix: string, data: PgData | Error): PgData {
 }
 
 /** A hash of the tables of all databases, and the number of keys. It needs a superuser. */
-export async function digestPgTables(connection: PgConnection): Promise<{ value: string; keys: number }> {
+export async function digestPgTables(
+  connection: PgConnection,
+): Promise<{ value: string; keys: number; hasOpenWrites: boolean }> {
+  // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
+  const writing = await connection.query(
+    "select from pg_stat_activity where backend_xid is not null and state = 'active'",
+  );
   const { sums, keys } = await sumTables(connection);
   const hash = createHash('sha256').update(sums);
   for (const database of await listOtherDatabases(connection)) {
@@ -115,7 +121,7 @@ export async function digestPgTables(connection: PgConnection): Promise<{ value:
     // The file of a dropped table stays until a checkpoint, which each node makes at its own time.
     if (database !== 'template1' || other.sums !== '') hash.update(JSON.stringify(database) + other.sums);
   }
-  return { value: hash.digest('hex').slice(0, 12), keys };
+  return { value: hash.digest('hex').slice(0, 12), keys, hasOpenWrites: writing.length > 0 };
 }
 
 /** The server adds up a hash of each row. */

@@ -1,4 +1,4 @@
-import type { Op } from '../../replication/request.ts';
+import { type Op, keyOfOp } from '../../replication/request.ts';
 
 interface Step {
   /** The number of earlier requests that have to end first. */
@@ -18,7 +18,7 @@ export class KeyOrder {
 
   /** `start` gets a function that it must call when the request has ended. */
   add(op: Op, start: (end: () => void) => void): void {
-    const key = keyOf(op);
+    const key = keyOfOp(op);
     const earlier = key === null ? [...this.#newest.values()] : this.#newestOn(key);
     const step: Step = {
       waitsFor: earlier.length,
@@ -43,9 +43,4 @@ export class KeyOrder {
       if (one.waitsFor === 0) one.start();
     }
   }
-}
-
-function keyOf(op: Op): string | null {
-  if ('key' in op) return op.key;
-  return 'keys' in op && op.keys.length === 1 ? op.keys[0]! : null;
 }

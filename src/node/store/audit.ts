@@ -13,6 +13,7 @@ import {
 import { loadHead } from './head.ts';
 import { readItems } from './table-store.ts';
 import { loadPartitions, versionOf } from './version-rows.ts';
+import type { LogRow } from './log-rows.ts';
 
 /**
  * Checks that a data.db has exactly what its node wrote: compares the rows with the digest, the log with its chain
@@ -55,17 +56,6 @@ function* auditRows(sql: DatabaseSync, file: string, format: LogFormat): Generat
   return sum === digest ? null : `${items > 0 ? 'a table, ' : ''}a key or a value is not what its node wrote`;
 }
 
-interface LogRow {
-  readonly idx: number;
-  readonly number: number;
-  readonly disk: number;
-  readonly chain: Hash48;
-  readonly total: number;
-  readonly wall: number;
-  readonly writes: string | null;
-  readonly body: string;
-}
-
 /** Each identified write that is applied must have its row in `dedupe`, and `dedupe` must have no other rows. */
 function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | null> {
   const { base, baseChain, baseTotal, applied } = loadHead(sql, file);
@@ -76,7 +66,7 @@ function* auditLog(sql: DatabaseSync, file: string): Generator<void, string | nu
       'select idx, number, disk, chain, total, wall, writes, body from replab_log where idx > ? order by idx',
     )
     .iterate(base.index);
-  for (const row of rows as Iterable<unknown> as Iterable<LogRow>) {
+  for (const row of rows as Iterable<unknown> as Iterable<LogRow & { readonly total: number }>) {
     index += 1;
     if (row.idx !== index) return `entry ${index} of its log is missing`;
     const { number, disk, wall, writes, body } = row;

@@ -17,7 +17,7 @@ export const logSchema = `
     wall integer not null, kind text not null, writes text, body text not null);
   create index replab_log_kind on replab_log (kind, idx) where kind <> 'rows'`;
 
-interface LogRow {
+export interface LogRow {
   readonly idx: number;
   readonly number: number;
   readonly disk: number;

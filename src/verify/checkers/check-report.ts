@@ -1,5 +1,4 @@
-import type { Checker, Figures, Finding } from './checker.ts';
-import { deadline, timeIsUp } from './checker.ts';
+import { type Checker, type Figures, type Finding, deadline, timeIsUp } from './checker.ts';
 import { checkers } from './checkers.ts';
 import { judgeHistory, reasonNotApplicable } from './judge.ts';
 import { drawLanes } from './lanes.ts';

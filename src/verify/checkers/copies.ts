@@ -1,5 +1,8 @@
 import { formatValue, type Value } from '../history/value.ts';
-import { elementsOf, type SubjectKind } from './subject.ts';
+import { elementsOf, type SubjectKind, type Subject } from './subject.ts';
+import type { Operation } from '../history/operation.ts';
+import { violated, type Finding } from './checker.ts';
+import { describeOperation } from './words.ts';
 
 /** A list has an element as often as it was appended, so claims count its copies. A set has an element once. */
 export function copyName(element: string, number: number): string {
@@ -25,7 +28,28 @@ export function copiesIn(value: Value, kind: SubjectKind): ReadonlySet<string> {
   return texts.size === elements.length ? texts : new Set(elements.map(countCopies(kind)));
 }
 
-export function findAbsent(due: Iterable<string>, shown: ReadonlySet<string>): string | null {
+function findAbsent(due: Iterable<string>, shown: ReadonlySet<string>): string | null {
   for (const copy of due) if (!shown.has(copy)) return copy;
+  return null;
+}
+
+/** Finds a copy that a read lacks. `due` has the copies of each key, each with the session's operation that showed or added it. */
+export function findAbsentCopy(
+  subject: Subject,
+  operation: Operation,
+  due: ReadonlyMap<string, ReadonlyMap<string, Operation>>,
+  how: 'shown' | 'added',
+): (() => Finding) | null {
+  for (const { kind, key, value } of subject.steps[operation.id]!) {
+    const copies = due.get(key);
+    if (kind !== 'read' || copies === undefined) continue;
+    const element = findAbsent(copies.keys(), copiesIn(value, subject.kind));
+    if (element === null) continue;
+    const earlier = copies.get(element)!;
+    return () => {
+      const why = `${describeOperation(operation)} does not show ${element}, which ${describeOperation(earlier)} of the same session had ${how} before`;
+      return violated(null, [why], [earlier, operation]);
+    };
+  }
   return null;
 }

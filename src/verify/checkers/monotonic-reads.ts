@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
-import { copiesIn, findAbsent } from './copies.ts';
+import { copiesIn, findAbsentCopy } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import { SessionReads } from './session-reads.ts';
@@ -289,7 +289,8 @@ function siblingsRule(
   };
 }
 
-function collectionRule({ steps, kind: model }: Subject): Rule {
+function collectionRule(subject: Subject): Rule {
+  const { steps, kind: model } = subject;
   const known = new Map<string, Map<string, Operation>>();
   return {
     read(operation) {
@@ -300,24 +301,6 @@ function collectionRule({ steps, kind: model }: Subject): Rule {
       }
     },
     expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && known.has(key)).length,
-    wentBack(operation) {
-      for (const { kind, key, value } of steps[operation.id]!) {
-        const before = known.get(key);
-        if (kind !== 'read' || before === undefined) continue;
-        const shown = copiesIn(value, model);
-        const element = findAbsent(before.keys(), shown);
-        if (element === null) continue;
-        const read = before.get(element)!;
-        return () =>
-          violated(
-            null,
-            [
-              `${describeOperation(operation)} does not show ${element}, which ${describeOperation(read)} of the same session had shown before`,
-            ],
-            [read, operation],
-          );
-      }
-      return null;
-    },
+    wentBack: (operation) => findAbsentCopy(subject, operation, known, 'shown'),
   };
 }

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import type { Value } from '../history/value.ts';
 import { Ancestry } from './ancestry.ts';
 import { violated, type Checker, type Finding } from './checker.ts';
-import { copiesIn, countCopies, findAbsent } from './copies.ts';
+import { countCopies, findAbsentCopy } from './copies.ts';
 import { Deletions } from './deletions.ts';
 import { isCollection } from './provenance.ts';
 import type { Subject } from './subject.ts';
@@ -95,7 +95,8 @@ function registerRule(
   };
 }
 
-function collectionRule({ steps, kind: model }: Subject): Rule {
+function collectionRule(subject: Subject): Rule {
+  const { steps, kind: model } = subject;
   const copies = new Map<string, (element: Value) => string>();
   const own = new Map<string, Map<string, Operation>>();
   return {
@@ -107,24 +108,6 @@ function collectionRule({ steps, kind: model }: Subject): Rule {
       }
     },
     expected: ({ id }) => steps[id]!.filter(({ kind, key }) => kind === 'read' && own.has(key)).length,
-    missed(operation) {
-      for (const { kind, key, value } of steps[operation.id]!) {
-        const added = own.get(key);
-        if (kind !== 'read' || added === undefined) continue;
-        const shown = copiesIn(value, model);
-        const element = findAbsent(added.keys(), shown);
-        if (element === null) continue;
-        const write = added.get(element)!;
-        return () =>
-          violated(
-            null,
-            [
-              `${describeOperation(operation)} does not show ${element}, which ${describeOperation(write)} of the same session had added before`,
-            ],
-            [write, operation],
-          );
-      }
-      return null;
-    },
+    missed: (operation) => findAbsentCopy(subject, operation, own, 'added'),
   };
 }

@@ -1,7 +1,7 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { conditions, conditionIn, type ConditionName } from '../../../modes/conditions.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
-import { selectNodes } from '../../../cluster/client/selectors.ts';
+import { selectNodes, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findingTrouble, troubleIn } from '../../../cluster/client/trouble.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
@@ -13,7 +13,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
 import { fixed, nodeWords } from '../shared/completes.ts';
 import { completing, integerOr, notOneOf, required, several } from '../params.ts';
-import { checkedShard, shardOption } from '../shared/shards.ts';
+import { shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
 import { advise, decodeAdvice } from '../../../lib/advice.ts';

@@ -1,12 +1,11 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
 import { listLost } from '../../../modes/single-leader/client/losses.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import type { CommandResult, Context } from '../command.ts';
-import { checkedShard } from '../shared/shards.ts';
 import { advise } from '../../../lib/advice.ts';
 
 type Promotion = Methods['promote'];

@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { selectNode } from '../../../cluster/client/selectors.ts';
+import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
@@ -7,7 +7,7 @@ import { readLogFormat } from '../../../replication/log-kinds.ts';
 import { type CommandResult, defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { completing, flag, integer, optional } from '../params.ts';
-import { checkedShard, shardOption } from '../shared/shards.ts';
+import { shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
 import { afterOption, type Cursor } from './log/cursor.ts';
 import { describeItems, listDiscarded } from './log/entry-items.ts';

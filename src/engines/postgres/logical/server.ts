@@ -159,13 +159,9 @@ export class LogicalServer {
   }
 
   async #digest(): ReturnType<ServerControl['digest']> {
-    const connection = await this.#lines.digest.connect();
-    const writers = await connection.query(
-      "select from pg_stat_activity where backend_xid is not null and state = 'active'",
-    );
-    const digest = await digestPgTables(connection);
+    const { hasOpenWrites, ...digest } = await digestPgTables(await this.#lines.digest.connect());
     this.#keys = digest.keys;
-    if (writers.length > 0) throw new Error('the log may contain a commit that reads do not show yet');
+    if (hasOpenWrites) throw new Error('the log may contain a commit that reads do not show yet');
     return digest;
   }
 }

@@ -81,14 +81,9 @@ export class PhysicalControl implements LeaderControl {
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {
-    const connection = await this.#lines.digest.connect();
-    // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
-    const writers = await connection.query(
-      "select from pg_stat_activity where backend_xid is not null and state = 'active'",
-    );
-    const digest = await digestPgTables(connection);
+    const { hasOpenWrites, ...digest } = await digestPgTables(await this.#lines.digest.connect());
     this.#keys = digest.keys;
-    if (writers.length > 0) throw new Error('the log may contain a commit that reads do not show yet');
+    if (hasOpenWrites) throw new Error('the log may contain a commit that reads do not show yet');
     return digest;
   }
 

@@ -3,7 +3,13 @@ import type { LeaderlessMessage } from '../../../replication/leaderless/message.
 import type { LeaderlessStatus } from '../../../replication/leaderless/status.ts';
 import { isRegional, levelOf } from '../../../replication/levels.ts';
 import type { DiskId, NodeId } from '../../../replication/node-id.ts';
-import { isWrite, type Outcome, type Request, type RequestId } from '../../../replication/request.ts';
+import {
+  isWrite,
+  type Outcome,
+  type Request,
+  type RequestId,
+  keyOfOp,
+} from '../../../replication/request.ts';
 import {
   covers,
   dotOfPosition,
@@ -14,7 +20,6 @@ import {
 import { must } from '../must.ts';
 import type { SimNode } from '../node.ts';
 import type { Turn } from '../turn.ts';
-import { keyOfOp } from './client.ts';
 import type { LeaderlessFacts } from './facts.ts';
 import type { LevelledRequest, QuorumRules } from './quorum-rules.ts';
 import { nameOfVersion, writtenBy } from './tries.ts';

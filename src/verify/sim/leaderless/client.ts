@@ -1,7 +1,7 @@
 import type { Rng } from '../../../lib/rng.ts';
 import { partitionOf } from '../../../replication/leaderless/ring.ts';
 import { nodesOfLayout } from '../../../replication/layout.ts';
-import { isWrite, type Op, type Outcome, type Request } from '../../../replication/request.ts';
+import { isWrite, type Op, type Outcome, type Request, keyOfOp } from '../../../replication/request.ts';
 import type { WorkloadOptions } from '../clients.ts';
 import type { TrialClient, TrialOperation } from '../trial.ts';
 import { uniqueValues } from '../values.ts';
@@ -110,10 +110,4 @@ export class LeaderlessClient implements TrialClient {
     if (roll < 97) return { kind: 'versions', key };
     return rng.pick<Op>([{ kind: 'size' }, { kind: 'scan', after: null, limit: 5 }]);
   }
-}
-
-/** The key of an operation. Null: the operation is not on a single key. */
-export function keyOfOp(op: Op): string | null {
-  if ('key' in op) return op.key;
-  return 'keys' in op && op.keys.length === 1 ? op.keys[0]! : null;
 }

@@ -1,10 +1,9 @@
 import { parseContext } from '../../../replication/context.ts';
 import type { Sibling } from '../../../replication/leaderless/siblings.ts';
-import { isWrite, type Request } from '../../../replication/request.ts';
+import { isWrite, type Request, keyOfOp } from '../../../replication/request.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
 import { must } from '../must.ts';
 import { tagIn } from '../values.ts';
-import { keyOfOp } from './client.ts';
 
 interface Tries {
   readonly request: Request;

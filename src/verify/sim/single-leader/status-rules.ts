@@ -1,5 +1,4 @@
-import type { Hash48 } from '../../../lib/hash.ts';
-import { addHash } from '../../../lib/hash.ts';
+import { type Hash48, addHash } from '../../../lib/hash.ts';
 import type { DiskId } from '../../../replication/node-id.ts';
 import {
   formatEpoch,

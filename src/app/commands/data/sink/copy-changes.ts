@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { openNodeReader } from '../../../../engines/replab/node-reader.ts';
-import { selectNode } from '../../../../cluster/client/selectors.ts';
+import { selectNode, checkedShard } from '../../../../cluster/client/selectors.ts';
 import { readLogHistory, requireRows } from '../../../../modes/single-leader/client/change-stream.ts';
 import { chooseLog } from '../../../../modes/single-leader/client/choose-log.ts';
 import { catchUpStore } from '../../../../modes/single-leader/sink/catch-up.ts';
@@ -14,7 +14,6 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { ofShard } from '../../../../model/shard-view.ts';
 import { positionView } from '../../../../replication/position-view.ts';
 import type { CommandResult, Context, StreamItem } from '../../command.ts';
-import { checkedShard } from '../../shared/shards.ts';
 import { listDocuments, openTarget } from './by-hand.ts';
 import { describeAbandoned, describeSinkStep, SinkTally, summarizeSink } from './report.ts';
 import { hidePassword } from '../../../../lib/url-password.ts';
