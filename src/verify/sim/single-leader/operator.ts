@@ -1,7 +1,7 @@
 import { unreachable } from '../../../lib/assert.ts';
 import type { Rng } from '../../../lib/rng.ts';
-import { diskName, type NodeId } from '../../../replication/node-id.ts';
-import { formatEpoch, type Epoch } from '../../../replication/position.ts';
+import { diskName, type NodeId, isNodeId } from '../../../replication/node-id.ts';
+import { formatEpoch, type Epoch, compareEpochs, comparePositions } from '../../../replication/position.ts';
 import type {
   PromotionPlan,
   PromotionStep,
@@ -21,13 +21,19 @@ import {
 } from '../../../replication/single-leader/operator/promotion.ts';
 import type { SingleLeaderStatus } from '../../../replication/single-leader/status.ts';
 import { Operator } from '../operator.ts';
-import { drawMs } from '../scheduler.ts';
+import { drawMs, type Range } from '../scheduler.ts';
 import type { World } from '../world.ts';
-import { commandNodes, controlMs } from './control-channel.ts';
 import type { SingleLeaderJudge } from './judge.ts';
-import { findNeededPromotion, findNeededSettings } from './needed-help.ts';
 import { Resizer } from './resizer.ts';
 import { drawFailoverSettings, drawSettings } from './settings.ts';
+import type { OperatorCommand, ModeOptions } from '../../../replication/protocol.ts';
+import type { Outcome } from '../../../replication/request.ts';
+import type { SimNode } from '../node.ts';
+import { fullMembersOf } from '../../../replication/single-leader/membership.ts';
+import { readDiskConfig } from './disk-configs.ts';
+
+const controlMs: Range = [1, 25];
+const answerWithinMs = 3000;
 
 /** The actions that a seed can draw beside the faults of every mode. */
 export const operatorActions = [
@@ -233,7 +239,7 @@ export class SingleLeaderOperator extends Operator {
       }
       case 'command':
         this.#tellPromotion(value, promoting);
-        commandNodes({ world: this.#world, rng: this.#rng }, value.nodes, value.command, goOn);
+        this.#commandNodes(value.nodes, value.command, goOn);
         return;
       default:
         unreachable(value);
@@ -265,11 +271,90 @@ export class SingleLeaderOperator extends Operator {
       .join(' ');
     this.#world.note(`set ${text} on ${node.id} (${diskName(node.disk)})`);
     this.#busy = true;
-    commandNodes(
-      { world: this.#world, rng: this.#rng },
-      [node.id],
-      { kind: 'set', settings },
-      () => void (this.#busy = false),
-    );
+    this.#commandNodes([node.id], { kind: 'set', settings }, () => void (this.#busy = false));
   }
+
+  /** Sends a command to several nodes. The outcome is null for a node that dies first or takes too long. */
+  #commandNodes(
+    nodes: readonly NodeId[],
+    command: OperatorCommand,
+    answer: (outcomes: readonly (Outcome | null)[]) => void,
+  ): void {
+    const outcomes = new Map<NodeId, Outcome | null>();
+    for (const node of nodes) {
+      this.#commandNode(this.#world.node(node), command, (outcome) => {
+        outcomes.set(node, outcome);
+        if (outcomes.size === nodes.length) answer(nodes.map((one) => outcomes.get(one)!));
+      });
+    }
+  }
+
+  #commandNode(node: SimNode, command: OperatorCommand, answer: (outcome: Outcome | null) => void): void {
+    const world = this.#world;
+    let open = true;
+    const done = (outcome: Outcome | null): void => {
+      if (!open) return;
+      open = false;
+      if (outcome?.type === 'refused') world.note(`${node.id} refuses: ${outcome.detail ?? outcome.code}`);
+      answer(outcome);
+    };
+    const { process } = node;
+    const id = world.expectReply(node.id, done);
+    world.clock.after(drawMs(this.#rng, controlMs), () => {
+      if (process !== null && node.process === process) node.operate(id, command);
+      else done(null);
+    });
+    world.clock.after(answerWithinMs, () => done(null));
+  }
+}
+
+/**
+ * The promotion that a cluster without a leader needs, judged by its disks. Null if its settings promise that it finds
+ * a leader by itself: help would then hide a failover that does not work.
+ */
+function findNeededPromotion(world: World<AnsweredNode['status']>): 'plain' | 'forced' | null {
+  const disks = [...world.nodes.values()]
+    .toSorted((a, b) => comparePositions(b.store.log.last(), a.store.log.last()))
+    .map(({ disk, store, status }) => {
+      const entry = store.log.newest('config');
+      return {
+        disk,
+        isKeptOut: status?.keptOut === true,
+        hasBegun: entry !== null,
+        config: readDiskConfig(world.options, entry),
+      };
+    });
+  const furthest = disks[0]!;
+  const { failover } = furthest.config.settings;
+  if (!furthest.hasBegun || failover === 'manual') return 'plain';
+  // The setting rejoin=refuse leaves it to a person whether the writes of such a node come back.
+  const candidates = disks.filter(({ isKeptOut }) => failover === 'quorum' || !isKeptOut);
+  const best = candidates.find(({ disk, hasBegun, config }) => hasBegun && config.counts(disk))?.config;
+  if (best?.settings.failover !== failover) return failover === 'quorum' ? 'forced' : 'plain';
+  const voters = disks.filter(({ disk }) => best.counts(disk));
+  return failover === 'quorum' && voters.length < best.majority ? 'forced' : null;
+}
+
+/** The settings that a leader needs before the cluster can become whole, or null. All nodes must have answered. */
+function findNeededSettings(nodes: readonly AnsweredNode[]): ModeOptions | null {
+  const leaders = nodes.map(({ status }) => status).filter(({ role }) => role === 'leader');
+  if (leaders.length > 0 && needsMissingNode(leaders.at(-1)!, nodes))
+    return { sync: 'all', 'on-sync-lost': 'block' };
+  const isOvertaken = leaders.some(({ epoch }) =>
+    nodes.some(({ status }) => compareEpochs(status.voted, epoch) > 0),
+  );
+  if (isOvertaken && leaders.every(({ settings }) => settings['fencing'] === 'off'))
+    return { fencing: 'on', catch: 'off' };
+  if (nodes.some(({ status }) => status.keptOut)) return { rejoin: 'keep' };
+  return null;
+}
+
+/** A failover can bring back a rule that needs a removed node. The leader then accepts no other change before this one. */
+function needsMissingNode(
+  { settings, membership }: AnsweredNode['status'],
+  nodes: readonly AnsweredNode[],
+): boolean {
+  const sync = settings['sync']!;
+  const full = fullMembersOf(membership).filter((member) => nodes.some(({ id }) => id === member));
+  return isNodeId(sync) ? !full.includes(sync) : Number(sync) >= full.length;
 }
