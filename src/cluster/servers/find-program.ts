@@ -1,6 +1,7 @@
 import { delimiter, isAbsolute, join, resolve as resolvePath } from 'node:path';
 import { isProgram } from '../control/is-program.ts';
 import { loadExeca } from '../control/load-execa.ts';
+import type { Installation } from './kind.ts';
 
 /** Packages install servers in these directories, but not every user has them on the path. */
 const serverDirs = ['/usr/local/sbin', '/usr/sbin', '/usr/local/bin', '/opt/homebrew/bin'];
@@ -23,6 +24,16 @@ export function findProgram(
     : [...(env['PATH'] ?? '').split(delimiter), ...serverDirs, ...more];
   const paths = dirs.filter((dir) => isAbsolute(dir)).flatMap((dir) => names.map((name) => join(dir, name)));
   return paths.find(isProgram) ?? null;
+}
+
+/** The installation of an engine that needs no program besides its server. */
+export async function findLoneServer(
+  names: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<Installation | null> {
+  const server = findProgram(names, env);
+  const version = server === null ? null : await readProgramVersion(server);
+  return server === null || version === null ? null : { version, server, programs: {} };
 }
 
 /** The only folders in which replab may look for engines; null if the user has not named any. */

@@ -28,6 +28,7 @@ import {
   type EtcdRange,
 } from './keys.ts';
 import { runEtcdOperation } from './operations.ts';
+import { finishOpening } from '../../cluster/servers/closing.ts';
 
 /** The server gives these errors before a request enters the log. After any other one, a write may still happen. */
 const refusals: readonly (readonly [RegExp, RefusedCode])[] = [
@@ -41,18 +42,9 @@ const lackOfQuorum = /leader|timed out|deadline|cancel|stopped|closing|connectio
 
 export const openEtcdDriver: OpenDriver = async (endpoint, signal) => {
   const gateway = await EtcdGateway.open(endpoint, signal);
-  const close = (): void => gateway.close();
-  signal.addEventListener('abort', close);
-  try {
-    // The proxy accepts a connection before it knows whether the server does.
-    await gateway.call('maintenance/status');
-    return new EtcdDriver(endpoint, gateway);
-  } catch (error) {
-    close();
-    throw error;
-  } finally {
-    signal.removeEventListener('abort', close);
-  }
+  // The proxy accepts a connection before it knows whether the server does.
+  await finishOpening(gateway, signal, () => gateway.call('maintenance/status'));
+  return new EtcdDriver(endpoint, gateway);
 };
 
 /** A text that looks like bytes in hex must not equal these bytes, so it gets one more backslash. */

@@ -1,4 +1,4 @@
-import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import { findLoneServer } from '../../cluster/servers/find-program.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { parseDuration } from '../../lib/duration.ts';
@@ -64,10 +64,6 @@ export const etcdEngine = defineServerEngine({
   warning: 'etcd runs without a login: every user of this machine can read and write this cluster.',
   login: { user: null, database: null },
   modes: { 'single-leader': etcdLeaderMode },
-  async find(env) {
-    const server = findProgram(['etcd'], env);
-    const version = server === null ? null : await readProgramVersion(server);
-    return server === null || version === null ? null : { version, server, programs: {} };
-  },
+  find: (env) => findLoneServer(['etcd'], env),
   loadDriver: async () => (await import('./driver.ts')).openEtcdDriver,
 });

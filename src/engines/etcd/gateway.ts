@@ -8,6 +8,7 @@ import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
 import type { LogPlace } from '../../replication/single-leader/servers/status.ts';
+import { useAndClose } from '../../cluster/servers/closing.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
 export interface EtcdReply {
@@ -185,15 +186,7 @@ export async function withEtcdGateway<T>(
   signal: AbortSignal,
   use: (gateway: EtcdGateway) => Promise<T>,
 ): Promise<T> {
-  const gateway = await EtcdGateway.open(endpoint, signal);
-  const close = (): void => gateway.close();
-  signal.addEventListener('abort', close);
-  try {
-    return await use(gateway);
-  } finally {
-    signal.removeEventListener('abort', close);
-    close();
-  }
+  return await useAndClose(await EtcdGateway.open(endpoint, signal), signal, use);
 }
 
 export interface EtcdStatus extends EtcdReply {

@@ -22,6 +22,7 @@ import { findLastGtid } from './gtid.ts';
 import { readMariaKeys, writeMariaKeys } from './keys.ts';
 import { runMariaSql } from './run-sql.ts';
 import { liftMariaRowLimit, listMariaTables, readMariaData } from './tables.ts';
+import { finishOpening } from '../../cluster/servers/closing.ts';
 
 type Place = NonNullable<EngineContents['place']>;
 type Effect = OrRefused<{ readonly result: Result }>;
@@ -41,16 +42,9 @@ const showSemiSync = ['no_tx', 'status'].map(
 export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
   signal.throwIfAborted();
   const connection = new MariaConnection(endpoint);
-  const abort = (): void => connection.close();
-  signal.addEventListener('abort', abort);
-  try {
-    const found = await connection.readRows(
-      `${liftMariaRowLimit}; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`,
-    );
-    return new MariaDriver(connection, found.length > 0);
-  } finally {
-    signal.removeEventListener('abort', abort);
-  }
+  const setUp = `${liftMariaRowLimit}; SHOW VARIABLES LIKE 'innodb_snapshot_isolation'`;
+  const found = await finishOpening(connection, signal, () => connection.readRows(setUp));
+  return new MariaDriver(connection, found.length > 0);
 };
 
 /** A server that has its own domain takes writes before that domain has a transaction. */

@@ -3,7 +3,6 @@ import type { Installation } from '../../cluster/servers/kind.ts';
 import { sqlEngineOperations } from '../../cluster/servers/sql-operations.ts';
 import { defineServerEngine } from '../engine-row.ts';
 import { defineMeshEngineMode } from '../../replication/multi-leader/servers/mode.ts';
-import type { Op } from '../../replication/request.ts';
 import { electionTimeout, wordOption } from '../../replication/shared-options.ts';
 import type { ServerMode } from '../../cluster/servers/server-engine.ts';
 import { binlogOption } from './options.ts';
@@ -36,8 +35,8 @@ export const mariadbEngine = defineServerEngine({
     backslashClients: 'psql or the mariadb client',
   },
   modes: {
-    'single-leader': defineMariaLeader(sqlEngineOperations),
-    'multi-leader': defineMariaMesh(sqlEngineOperations),
+    'single-leader': defineMariaLeader(),
+    'multi-leader': defineMariaMesh(),
   },
   find: findMariadb,
   loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
@@ -56,19 +55,19 @@ async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null>
   return version === null ? null : { version, server, programs };
 }
 
-function defineMariaMesh(operations: readonly Op['kind'][]): ServerMode {
+function defineMariaMesh(): ServerMode {
   return {
     face: defineMeshEngineMode({
       summary: 'each server takes writes and copies the binary logs of others; it resolves no conflicts',
       options: [binlogOption, electionTimeout],
-      operations,
+      operations: sqlEngineOperations,
       unit: 'transaction',
     }),
     loadRecipe: async () => (await import('./mesh-control.ts')).mariaMeshRecipe,
   };
 }
 
-function defineMariaLeader(operations: readonly Op['kind'][]): ServerMode {
+function defineMariaLeader(): ServerMode {
   return {
     face: defineLeaderEngineMode({
       summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
@@ -83,7 +82,7 @@ function defineMariaLeader(operations: readonly Op['kind'][]): ServerMode {
         ...supervisedOptions,
         binlogOption,
       ],
-      operations,
+      operations: sqlEngineOperations,
       unit: 'transaction',
       findOptionsMistake: () => null,
     }),

@@ -4,6 +4,7 @@ import { maxResult } from '../../replication/limits.ts';
 import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { createPgClient } from './client.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
+import { finishOpening, useAndClose } from '../../cluster/servers/closing.ts';
 
 /** The result of one statement. All values are in the text form of PostgreSQL. */
 export interface PgResult {
@@ -69,17 +70,8 @@ export class PgConnection {
   static async #connect(endpoint: Endpoint, signal: AbortSignal): Promise<PgConnection> {
     signal.throwIfAborted();
     const connection = new PgConnection(endpoint);
-    const close = (): void => connection.close();
-    signal.addEventListener('abort', close);
-    try {
-      await connection.#client.connect();
-      return connection;
-    } catch (error) {
-      close();
-      throw error;
-    } finally {
-      signal.removeEventListener('abort', close);
-    }
+    await finishOpening(connection, signal, () => connection.#client.connect());
+    return connection;
   }
 
   get isOpen(): boolean {
@@ -132,18 +124,12 @@ export class PgConnection {
   async visit<T>(database: string, use: (other: PgConnection) => Promise<T>): Promise<T> {
     const { signal } = this.#closed;
     const other = await PgConnection.open({ ...this.#endpoint, database }, signal);
-    const close = (): void => other.close();
-    signal.addEventListener('abort', close);
-    try {
-      signal.throwIfAborted();
+    return await useAndClose(other, signal, async () => {
       const result = await use(other);
       // The server would log each RST.
       await other.#client.end();
       return result;
-    } finally {
-      signal.removeEventListener('abort', close);
-      close();
-    }
+    });
   }
 
   /** Ends the connection in a way that the server does not log. The process does not wait for the server. */

@@ -30,6 +30,7 @@ import { parsePgTransaction } from './sql-text.ts';
 import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
 import { readPgFacts, selectPgPlace, toPgPlace, type PgFacts, type PgPlaceRow } from './wal-place.ts';
+import { finishOpening } from '../../cluster/servers/closing.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 
@@ -56,17 +57,7 @@ const selectRule = `select current_setting('synchronous_commit') as level,
 
 export const openPostgresDriver: OpenDriver = async (endpoint, signal) => {
   const connection = await PgConnection.open(endpoint, signal);
-  const close = (): void => connection.close();
-  signal.addEventListener('abort', close);
-  try {
-    signal.throwIfAborted();
-    return new PostgresDriver(connection, await readPgFacts(connection));
-  } catch (error) {
-    close();
-    throw error;
-  } finally {
-    signal.removeEventListener('abort', close);
-  }
+  return new PostgresDriver(connection, await finishOpening(connection, signal, readPgFacts));
 };
 
 class PostgresDriver implements Driver {

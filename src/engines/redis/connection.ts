@@ -4,6 +4,7 @@ import type { RespValue } from '../../node/process/resp-value.ts';
 import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { speakResp, type RespConnection } from '../../cluster/servers/resp-connection.ts';
+import { finishOpening } from '../../cluster/servers/closing.ts';
 
 /** Callers have their own deadlines, and close the connection then. */
 const foreverMs = 2 ** 31 - 1;
@@ -28,17 +29,8 @@ export class RedisConnection {
   static async open(endpoint: Endpoint, signal: AbortSignal): Promise<RedisConnection> {
     signal.throwIfAborted();
     const connection = new RedisConnection(endpoint);
-    const close = (): void => connection.close();
-    signal.addEventListener('abort', close);
-    try {
-      await connection.call(...listLogin(endpoint));
-      return connection;
-    } catch (error) {
-      close();
-      throw error;
-    } finally {
-      signal.removeEventListener('abort', close);
-    }
+    await finishOpening(connection, signal, () => connection.call(...listLogin(endpoint)));
+    return connection;
   }
 
   /** Sends the commands in one piece, so that Redis runs them in a row. Rejects only if the connection breaks. */

@@ -1,4 +1,4 @@
-import { findProgram, readProgramVersion } from '../../cluster/servers/find-program.ts';
+import { findLoneServer } from '../../cluster/servers/find-program.ts';
 import { redisLeaderMode } from './mode.ts';
 import { defineServerEngine } from '../engine-row.ts';
 
@@ -18,10 +18,6 @@ export const redisEngine = defineServerEngine({
   login: { user: 'default', database: null },
   isLoginRefusal: ({ message }) => message.startsWith('WRONGPASS'),
   modes: { 'single-leader': redisLeaderMode },
-  async find(env) {
-    const server = findProgram(['redis-server', 'valkey-server'], env);
-    const version = server === null ? null : await readProgramVersion(server);
-    return server === null || version === null ? null : { version, server, programs: {} };
-  },
+  find: (env) => findLoneServer(['redis-server', 'valkey-server'], env),
   loadDriver: async () => (await import('./driver.ts')).openRedisDriver,
 });

@@ -3,6 +3,7 @@ import { formatServerAddress } from '../../cluster/servers/attached/attachment.t
 import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { RedisConnection } from './connection.ts';
 import { parseRedisInfo } from './info.ts';
+import { useAndClose } from '../../cluster/servers/closing.ts';
 
 const otherModes = new Map([
   [
@@ -25,8 +26,7 @@ const otherModes = new Map([
 export async function requireStandalone(endpoint: Endpoint, signal: AbortSignal): Promise<void> {
   // Both other modes refuse SELECT.
   const connection = await RedisConnection.open({ ...endpoint, database: null }, signal);
-  signal.addEventListener('abort', () => connection.close());
-  const info = parseRedisInfo(await connection.call(['INFO', 'server']).finally(() => connection.close()));
+  const info = parseRedisInfo(await useAndClose(connection, signal, (one) => one.call(['INFO', 'server'])));
   // The second name is that of Valkey.
   const other = otherModes.get(info.get('redis_mode') ?? info.get('server_mode') ?? '');
   if (other === undefined) return;

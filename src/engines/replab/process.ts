@@ -9,24 +9,22 @@ import { unreachable } from '../../lib/assert.ts';
 import type { NodeConditions } from '../../faults/conditions.ts';
 import type { FromNode, MemberAddresses, NodeInit, NodeReport, ToNode } from '../../node/process/ipc.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
-import type { OperatorCommand, ShutDownOrder, TraceEvent } from '../../replication/protocol.ts';
+import type { OperatorCommand } from '../../replication/protocol.ts';
 import type { Outcome } from '../../replication/request.ts';
 import {
   BootError,
   type NodeExit,
   type NodeProcess,
   type NodeReady,
+  type NodeStart,
 } from '../../cluster/servers/node-runner.ts';
 import { continueTree, stopTree } from '../../cluster/servers/process-tree.ts';
 import { lastWords } from '../../cluster/servers/log-tail.ts';
 import { Pending } from './pending.ts';
 
-export interface ReplabProcessOptions {
-  readonly logFile: string;
+export interface ReplabProcessOptions extends Pick<NodeStart, 'logFile' | 'onEvent' | 'onShutDown'> {
   /** The position in the log where the output of this process begins. */
   readonly logStart: number;
-  onEvent(name: string, fields: TraceEvent['fields']): void;
-  onShutDown(order: ShutDownOrder): void;
 }
 
 /** A stopped process answers no probes, and its IPC channel must not fill up meanwhile. */

@@ -10,6 +10,7 @@ import type { UrlServer } from '../urls/url-parts.ts';
 import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
 import type { Attachment } from '../../control/attachment.ts';
 import type { ModeName } from '../../../replication/modes.ts';
+import { useAndClose } from '../closing.ts';
 
 /** A server may be down for a while. Other failures, such as a wrong password, do not end by themselves. */
 const absences = /ECONNREFUSED|ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|timeout expired/;
@@ -145,19 +146,5 @@ async function visitServer(
       : describeServerError(error, server);
     const text = `${id} (${formatServerAddress(endpoint)}) cannot be used: ${reason}`;
     return { id, endpoint, failure: { isAbsent: late.aborted || absences.test(reason), text } };
-  }
-}
-
-async function useAndClose<T extends { close(): void }>(
-  connection: T,
-  signal: AbortSignal,
-  use: (connection: T) => Promise<unknown>,
-): Promise<void> {
-  signal.addEventListener('abort', () => connection.close());
-  try {
-    signal.throwIfAborted();
-    await use(connection);
-  } finally {
-    connection.close();
   }
 }
