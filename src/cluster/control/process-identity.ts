@@ -78,11 +78,9 @@ export async function waitGone(
  */
 export function listMarked(mark: string): readonly ProcessIdentity[] {
   if (process.platform !== 'linux') return [];
-  const needle = `\0${markVariable}=${mark}\0`;
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
-    .filter((name) => `\0${readOrNull(`/proc/${name}/environ`) ?? ''}`.includes(needle))
-    .flatMap((name) => identify(Number(name)) ?? []);
+  return listPids()
+    .filter((pid) => pid !== process.pid && readProcWords(pid, 'environ').includes(`${markVariable}=${mark}`))
+    .flatMap((pid) => identify(pid) ?? []);
 }
 
 /** All descendants of `root`, parents first; empty when `root` has ended. */
@@ -104,16 +102,10 @@ function listParents(): readonly (readonly [pid: number, parent: number])[] {
     const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n');
     return lines.map((line) => line.trim().split(/\s+/).map(Number) as [number, number]);
   }
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .flatMap((name) => {
-      const stat = readOrNull(`/proc/${name}/stat`);
-      // Field 4, behind the command's name and the state.
-      return stat === null
-        ? []
-        : [[Number(name), Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[1])]];
-    })
-    .map(([pid, parent]) => [pid!, parent!] as const);
+  return listPids().flatMap((pid) => {
+    const stat = readProcStat(pid);
+    return stat === null ? [] : [[pid, stat.parent] as const];
+  });
 }
 
 function observe(pid: number): Observed | 'unknown' | null {
@@ -122,12 +114,10 @@ function observe(pid: number): Observed | 'unknown' | null {
 
 let bootId: string | undefined;
 
-/** proc(5): after the command name in parentheses, state is field 3 and starttime (ticks since boot) field 22. */
 function observeLinux(pid: number): Observed | 'unknown' | null {
-  const stat = readOrNull(`/proc/${pid}/stat`);
+  const stat = readProcStat(pid);
   if (stat === null) return exists(pid) ? 'unknown' : null;
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [state, ticks] = [fields[0], fields[19]];
+  const { state, ticks } = stat;
   if (state === undefined || ticks === undefined || 'ZXx'.includes(state)) return null;
   bootId ??= (readOrNull('/proc/sys/kernel/random/boot_id') ?? '').trim().slice(0, 8);
   return { startTime: `${bootId}:${ticks}`, state: state === 'T' ? 'paused' : 'alive' };
@@ -158,6 +148,25 @@ function exists(pid: number): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
+}
+
+/** Only for Linux, like the other readers of /proc. */
+export function listPids(): readonly number[] {
+  return readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? [Number(name)] : []));
+}
+
+/** proc(5): after the command name in parentheses, state is field 3, the parent 4 and the start (ticks since boot) 22. */
+export function readProcStat(
+  pid: number,
+): { state: string | undefined; parent: number; ticks: string | undefined } | null {
+  const stat = readOrNull(`/proc/${pid}/stat`);
+  if (stat === null) return null;
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return { state: fields[0], parent: Number(fields[1] ?? 0), ticks: fields[19] };
+}
+
+export function readProcWords(pid: number, file: 'cmdline' | 'environ'): readonly string[] {
+  return (readOrNull(`/proc/${pid}/${file}`) ?? '').split('\0');
 }
 
 function readOrNull(path: string): string | null {

@@ -1,10 +1,16 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readRecord } from './cluster-record.ts';
-import { identify, markVariable, type ProcessIdentity } from './process-identity.ts';
+import {
+  identify,
+  markVariable,
+  type ProcessIdentity,
+  listPids,
+  readProcStat,
+  readProcWords,
+} from './process-identity.ts';
 import { stateRoot } from './state-dir.ts';
-import { tryOr } from '../../lib/try-or.ts';
 
 /** A process of a cluster that no supervisor controls any more, or a supervisor that has lost its directory. */
 export interface StrayProcess {
@@ -80,31 +86,23 @@ interface ClusterProcess {
 
 function listClusterProcesses(): readonly ClusterProcess[] {
   if (process.platform !== 'linux') return [];
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name) && Number(name) !== process.pid)
-    .flatMap((pid) => {
-      const argv = wordsOf(`/proc/${pid}/cmdline`);
-      const supervises = directoryOfSupervisor(argv);
-      const rootOfNode = supervises === null ? rootOf(wordsOf(`/proc/${pid}/environ`)) : null;
-      return supervises === null && rootOfNode === null
-        ? []
-        : [
-            {
-              pid: Number(pid),
-              ...statOf(pid),
-              supervises,
-              rootOfNode,
-              isLoad: argv.some((word) => loadEntry.test(word)),
-            },
-          ];
-    });
+  return listPids().flatMap((pid) => {
+    if (pid === process.pid) return [];
+    const argv = readProcWords(pid, 'cmdline');
+    const supervises = directoryOfSupervisor(argv);
+    const rootOfNode = supervises === null ? rootOf(readProcWords(pid, 'environ')) : null;
+    if (supervises === null && rootOfNode === null) return [];
+    const { parent = 0, ticks = 0 } = readProcStat(pid) ?? {};
+    const isLoad = argv.some((word) => loadEntry.test(word));
+    return [{ pid, parent, startedAt: Number(ticks), supervises, rootOfNode, isLoad }];
+  });
 }
 
-const loadEntry = /\/load(\.js|\/main\.ts)$/;
+const loadEntry = /\/load(\.[jt]s|\/main\.ts)$/;
 
-/** `node …/supervisor.js DIR`, or from source `node …/supervisor/main.ts DIR`. */
+/** `node …/supervisor.js DIR`, or from source with `supervisor.ts` (in older versions `supervisor/main.ts`). */
 function directoryOfSupervisor(argv: readonly string[]): string | null {
-  const at = argv.findIndex((word) => /\/supervisor(\.js|\/main\.ts)$/.test(word));
+  const at = argv.findIndex((word) => /\/supervisor(\.[jt]s|\/main\.ts)$/.test(word));
   const dir = argv[at + 1];
   return at < 1 || dir === undefined || !basename(argv[0]!).startsWith('node') ? null : dir;
 }
@@ -115,21 +113,6 @@ function rootOf(environ: readonly string[]): string | null {
     environ.map((word) => [word.slice(0, word.indexOf('=')), word.slice(word.indexOf('=') + 1)]),
   );
   return stateRoot(env);
-}
-
-/** proc(5): the command name in parentheses is field 2, the parent field 4, the start field 22. */
-function statOf(pid: string): Pick<ClusterProcess, 'parent' | 'startedAt'> {
-  const stat = textOf(`/proc/${pid}/stat`);
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return { parent: Number(fields[1] ?? 0), startedAt: Number(fields[19] ?? 0) };
-}
-
-function wordsOf(path: string): readonly string[] {
-  return textOf(path).split('\0');
-}
-
-function textOf(path: string): string {
-  return tryOr(() => readFileSync(path, 'utf8'), '');
 }
 
 function isSameProcess(a: ProcessIdentity, b: ProcessIdentity): boolean {
