@@ -23,18 +23,6 @@ import {
 import type { ClientRules } from './client-rules.ts';
 import type { ErrorFacts, RequestFact } from '../control/errors/facts.ts';
 
-/**
- * Reads and writes the keys of one cluster. An operation goes to the shard of its key. If it is not done, the promise
- * rejects with a ReplabError, whose row in the error table says whether that is definite.
- */
-export interface KeyValueClient {
-  /** Writes at the node that takes writes, or at the node `at`. A write that may have been done is never repeated. */
-  write(op: WriteOp, options: WriteOptions): Promise<Answered>;
-  /** Reads at one node. */
-  read(op: ClientRead, options: ReadOptions): Promise<Answered>;
-  close(): void;
-}
-
 interface AskOptions {
   readonly withinMs: number;
   readonly parts?: RequestParts;
@@ -62,22 +50,19 @@ export interface Answered extends Omit<OkAnswer, 'type'> {
 /** If the leader moves more often than this while one write looks for it, the write fails. */
 const maxHops = 5;
 
-/** `region`: where the client is, which decides the links that it uses; null: it is beside the nodes. */
-export function createKeyValueClient(
-  cluster: ClusterConnection,
-  region: string | null = null,
-): KeyValueClient {
-  return new LinkedClient(cluster, region);
-}
-
-class LinkedClient implements KeyValueClient {
+/**
+ * Reads and writes the keys of one cluster. An operation goes to the shard of its key. If it is not done, the promise
+ * rejects with a ReplabError, whose row in the error table says whether that is definite.
+ */
+export class KeyValueClient {
   readonly #cluster: ClusterConnection;
   readonly #place: ClientPlace;
   readonly #rules: ClientRules;
   /** The open connections, by address. */
   readonly #connections = new Map<string, NodeConnection>();
 
-  constructor(cluster: ClusterConnection, region: string | null) {
+  /** `region`: where the client is, which decides the links that it uses; null: it is beside the nodes. */
+  constructor(cluster: ClusterConnection, region: string | null = null) {
     this.#cluster = cluster;
     this.#place = placeIn(cluster, region);
     this.#rules = cluster.kind.rules;
@@ -88,12 +73,14 @@ class LinkedClient implements KeyValueClient {
     this.#connections.clear();
   }
 
+  /** Writes at the node that takes writes, or at the node `at`. A write that may have been done is never repeated. */
   write(op: WriteOp, options: WriteOptions): Promise<Answered> {
     const end = performance.now() + options.withinMs;
     if (options.at !== null) return this.#write(op, options, { end, isFirst: true });
     return awaitLeader(this.#cluster, end, (attempt) => this.#write(op, options, attempt));
   }
 
+  /** Reads at one node. */
   read(op: ClientRead, options: ReadOptions): Promise<Answered> {
     const end = performance.now() + options.withinMs;
     if (options.at !== 'leader') return this.#read(op, options, { end, isFirst: true });

@@ -9,7 +9,7 @@ import { parsePosition, type Position, compareEpochs } from '../../replication/p
 import type { WriteOp } from '../../replication/request.ts';
 import type { ClusterConnection } from './cluster-connection.ts';
 import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
-import { createKeyValueClient, type Answered, type KeyValueClient, type ReadOptions } from './key-value.ts';
+import { type Answered, KeyValueClient, type ReadOptions } from './key-value.ts';
 import type {
   Lost,
   Session,
@@ -74,7 +74,7 @@ class ClusterSession implements Session {
   constructor(cluster: ClusterConnection, options: SessionOptions) {
     this.as = options.as;
     this.#cluster = cluster;
-    this.#client = createKeyValueClient(cluster, options.region ?? null);
+    this.#client = new KeyValueClient(cluster, options.region ?? null);
     this.#place = placeIn(cluster, options.region ?? null);
     this.#options = options;
     this.#chance = options.chance ?? createChance(0);

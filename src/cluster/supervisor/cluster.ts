@@ -11,7 +11,7 @@ import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import { openEventLog, type EventLog } from './event-log.ts';
 import { openClusterAddresses } from './cluster-addresses.ts';
-import { createFaultControl, type FaultControl } from './fault-control.ts';
+import { FaultControl } from './fault-control.ts';
 import type { ClusterOperator } from './operator.ts';
 import { Loads } from './loads.ts';
 import { clientsFor } from './machine-limits.ts';
@@ -98,7 +98,7 @@ export async function createCluster(
   events.subscribe((event) => observer.noteEvent?.(event));
   const sampler = new Sampler({ nodes, hits, shards: spec.shards, mode: face, observer });
   keepObserverMemory({ dir, record, observer, sampler, events });
-  const faults = createFaultControl({ ...world, engine, regions: regionNames(spec.regions), nodes, nowMs });
+  const faults = new FaultControl({ ...world, engine, regions: regionNames(spec.regions), nodes, nowMs });
   const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
   const operator = kind.createOperator(parts);
   const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(record.now) });

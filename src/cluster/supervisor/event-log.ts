@@ -76,23 +76,15 @@ function readEvents(path: string): ClusterEvent[] {
 }
 
 function readLines(path: string): (ClusterEvent & { readonly axisMs?: number })[] {
-  const events: ClusterEvent[] = [];
-  for (const line of readOrEmpty(path).split('\n')) {
-    const event = parse(line);
-    if (event !== null) events.push(event);
-  }
-  return events;
+  const lines = readOrEmpty(path).split('\n');
+  return lines.flatMap((line) => parse(line) ?? []);
 }
 
 /** Null if the line is not a complete event, for example after a crash. */
 function parse(line: string): ClusterEvent | null {
   if (!line.endsWith('}')) return null;
-  try {
-    const event = JSON.parse(line) as Partial<ClusterEvent> | null;
-    return typeof event?.seq === 'number' ? (event as ClusterEvent) : null;
-  } catch {
-    return null;
-  }
+  const event = tryOr(() => JSON.parse(line) as Partial<ClusterEvent> | null, null);
+  return typeof event?.seq === 'number' ? (event as ClusterEvent) : null;
 }
 
 function endsInsideLine(path: string): boolean {

@@ -18,25 +18,13 @@ import type { NodeId } from '../../replication/node-id.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { FaultsSet } from '../proxy/message.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
-import type { EventLog } from './event-log.ts';
 import type { ManagedNode } from './node.ts';
 import type { NodeHits } from './node-hits.ts';
-import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { Engine } from '../servers/kind.ts';
+import type { RunningCluster } from './cluster.ts';
 
-export interface FaultControl {
-  inject(request: Methods['fault']['params']): Promise<Methods['fault']['result']>;
-  /** Null: all faults. */
-  heal(ids: readonly string[] | null): Promise<Methods['heal']['result']>;
-  /** Call it after the nodes have changed (see `fitFaultToNodes`). Returns the faults that end because of that. */
-  fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]>;
-  /** Refuses all further changes, because the cluster goes down. Settles when the current change is complete. */
-  stop(): Promise<void>;
-  views(hits: Readonly<Record<string, HitView>>): readonly FaultView[];
-}
-
-export interface FaultDependencies {
+export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'events' | 'nowMs'> {
   readonly cluster: string;
   readonly engine: Engine;
   readonly regions: readonly string[];
@@ -44,21 +32,13 @@ export interface FaultDependencies {
   /** The hits that nodes have reported for the faults on them. */
   readonly hits: NodeHits;
   readonly proxy: Pick<Proxy, 'setFaults'>;
-  readonly record: RecordFile;
-  readonly events: EventLog;
-  /** The time since `up`. */
-  nowMs(): number;
-}
-
-export function createFaultControl(world: FaultDependencies): FaultControl {
-  return new Control(world);
 }
 
 /**
  * Changes the record before it tells the proxy and the nodes, so that a node that starts meanwhile already gets the new
  * faults.
  */
-class Control implements FaultControl {
+export class FaultControl {
   readonly #world: FaultDependencies;
   /** When each fault began, in ms since `up`. */
   readonly #since = new Map<string, number>();
@@ -81,10 +61,12 @@ class Control implements FaultControl {
     return this.#turns.run(() => this.#inject(request));
   }
 
+  /** Null: all faults. */
   heal(ids: readonly string[] | null): Promise<Methods['heal']['result']> {
     return this.#turns.run(() => this.#heal(ids));
   }
 
+  /** Call it after the nodes have changed (see `fitFaultToNodes`). Returns the faults that end because of that. */
   fitToNodes(beside: NodeId | null): Promise<readonly EndedFault[]> {
     return this.#turns.run(async () => {
       const { record, regions } = this.#world;
@@ -98,6 +80,7 @@ class Control implements FaultControl {
     });
   }
 
+  /** Refuses all further changes, because the cluster goes down. Settles when the current change is complete. */
   stop(): Promise<void> {
     this.#endings.stop();
     return this.#turns.close();

@@ -5,17 +5,11 @@ import { ReplabError } from '../control/errors/errors.ts';
 import type { Changed, Facts, Methods } from '../control/message.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
-import type { EventLog } from './event-log.ts';
 import { startLoadProcess, type LoadProcess } from './load-process.ts';
-import type { Reaper } from './reaper-link.ts';
-import type { RecordFile } from './record-file.ts';
+import type { RunningCluster } from './cluster.ts';
 
-interface LoadsDependencies {
+interface LoadsDependencies extends Pick<RunningCluster, 'dir' | 'events' | 'record' | 'reaper'> {
   readonly cluster: string;
-  readonly dir: string;
-  readonly events: EventLog;
-  readonly record: RecordFile;
-  readonly reaper: Reaper;
   readonly mark: string;
 }
 

@@ -1,19 +1,10 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { paths } from '../control/state-dir.ts';
 import { isNewerFormat } from '../../lib/format-version.ts';
-import type { Observer } from '../../replication/observer.ts';
-import type { EventLog } from './event-log.ts';
-import type { RecordFile } from './record-file.ts';
-import type { Sampler } from './sampler.ts';
 import { tryOr } from '../../lib/try-or.ts';
+import type { RunningCluster } from './cluster.ts';
 
-interface Dependencies {
-  readonly dir: string;
-  readonly record: RecordFile;
-  readonly observer: Observer;
-  readonly sampler: Sampler;
-  readonly events: EventLog;
-}
+type Dependencies = Pick<RunningCluster, 'dir' | 'record' | 'observer' | 'sampler' | 'events'>;
 
 /** A file without `schema` has version 1. */
 const schema = 'replab.observed/1';

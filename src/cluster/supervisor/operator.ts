@@ -1,16 +1,9 @@
-import type { ClusterSpec } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Methods, MovedKeys } from '../control/message.ts';
 import type { MethodCall } from '../control/server.ts';
-import type { EventLog } from './event-log.ts';
-import type { FaultControl } from './fault-control.ts';
-import type { ManagedNode } from './node.ts';
-import type { RecordFile } from './record-file.ts';
-import type { Roster } from './roster.ts';
-import type { Round, Sampler } from './sampler.ts';
-import type { Observer } from '../../replication/observer.ts';
+import type { Round } from './sampler.ts';
 import type { ServerControl, ServerNode } from '../servers/server.ts';
-import type { ClusterKind } from '../servers/kind.ts';
+import type { RunningCluster } from './cluster.ts';
 
 /** The operations on a cluster that depend on its mode. */
 export interface ClusterOperator {
@@ -72,14 +65,7 @@ export type Led = Pick<Methods['promote']['result'], 'shard' | 'node' | 'epoch'>
 
 export type SettingTexts = Readonly<Record<string, string>>;
 
-export interface OperatorDependencies {
-  readonly spec: ClusterSpec;
-  readonly kind: ClusterKind;
-  readonly nodes: readonly ManagedNode[];
-  readonly roster: Pick<Roster, 'announce' | 'changes'>;
-  readonly sampler: Sampler;
-  readonly observer: Observer;
-  readonly record: RecordFile;
-  readonly events: EventLog;
-  readonly faults: Pick<FaultControl, 'views'>;
-}
+export type OperatorDependencies = Pick<
+  RunningCluster,
+  'spec' | 'kind' | 'nodes' | 'roster' | 'sampler' | 'observer' | 'record' | 'events' | 'faults'
+>;

@@ -69,10 +69,7 @@ function isRunning({ nodes }: RunningCluster, id: NodeId): boolean {
 
 /** True if no fault cuts the way between two nodes in either direction. */
 export function linksPass(
-  {
-    spec,
-    faults,
-  }: Pick<RunningCluster, 'spec'> & { readonly faults: Pick<RunningCluster['faults'], 'views'> },
+  { spec, faults }: Pick<RunningCluster, 'spec' | 'faults'>,
   a: NodeId,
   b: NodeId,
 ): boolean {

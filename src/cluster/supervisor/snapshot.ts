@@ -1,39 +1,27 @@
-import type { FaultView, LinkView, NodeView, ReplicaView, Snapshot } from '../../model/snapshot.ts';
+import type { NodeView, ReplicaView, Snapshot } from '../../model/snapshot.ts';
 import type { ProbeReport } from '../servers/node-runner.ts';
-import { compareNodes, type DiskId, type NodeId } from '../../replication/node-id.ts';
-import type { ClusterReport, ModeFields, NodeState, ShardReport } from '../../replication/observer.ts';
+import { compareNodes } from '../../replication/node-id.ts';
+import type { ClusterReport, ModeFields, ShardReport } from '../../replication/observer.ts';
 import { judgeHealth, worstContents } from './health.ts';
 import { formatServerAddress } from '../servers/attached/attachment.ts';
 
 /** All observations of a cluster at one time. */
-export interface Observations {
-  readonly cluster: string;
-  readonly mode: string;
-  readonly engine: string;
-  /** The number of the probe round. */
-  readonly seq: number;
-  /** The time since `up`. */
-  readonly tMs: number;
+export interface Observations extends Pick<
+  Snapshot,
+  'cluster' | 'mode' | 'engine' | 'seq' | 'tMs' | 'phase' | 'events' | 'addresses' | 'links' | 'faults'
+> {
   /** The current time, on the clock of `seenAt` and `silentSince`. */
   readonly nowMs: number;
-  readonly phase: Snapshot['phase'];
-  readonly events: number;
   readonly nodes: readonly NodeObservation[];
   /** The judgement of the mode's observer. */
   readonly report: ClusterReport;
   readonly fields: ModeFields;
-  readonly addresses: Snapshot['addresses'];
-  readonly links: readonly LinkView[];
-  readonly faults: readonly FaultView[];
 }
 
-export interface NodeObservation {
-  readonly id: NodeId;
-  readonly state: NodeState;
-  readonly endedBy: string | null;
-  readonly pid: number | null;
-  readonly region: string | null;
-  readonly disk: DiskId;
+export interface NodeObservation extends Pick<
+  NodeView,
+  'id' | 'state' | 'endedBy' | 'pid' | 'region' | 'disk'
+> {
   /** The port of the client link. */
   readonly clientPort: number | null;
   /** The ports for clients in a region, by region. */

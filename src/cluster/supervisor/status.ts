@@ -1,34 +1,15 @@
 import { clientAt, clientPlace, linkName } from '../../model/place.ts';
 import { regionNames, regionOf } from '../../model/regions.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import type { ClusterSpec } from '../../model/spec.ts';
 import type { ProbeReport } from '../servers/node-runner.ts';
-import type { ClusterReport, Observer, SeenNode } from '../../replication/observer.ts';
-import type { Proxy } from '../proxy/host.ts';
+import type { ClusterReport, SeenNode } from '../../replication/observer.ts';
 import type { ProxyCounters } from '../proxy/message.ts';
-import type { EventLog } from './event-log.ts';
-import type { FaultControl } from './fault-control.ts';
 import type { ManagedNode } from './node.ts';
-import type { Round, Sampler } from './sampler.ts';
+import type { Round } from './sampler.ts';
 import { buildSnapshot, type NodeObservation } from './snapshot.ts';
-import type { ClusterKind } from '../servers/kind.ts';
+import type { RunningCluster } from './cluster.ts';
 
-export interface StatusDependencies {
-  readonly spec: ClusterSpec;
-  readonly kind: ClusterKind;
-  readonly nodes: readonly ManagedNode[];
-  readonly sampler: Sampler;
-  readonly observer: Observer;
-  readonly proxy: Pick<Proxy, 'counters'>;
-  readonly faults: FaultControl;
-  readonly events: EventLog;
-  /** The port of every link, by the name of the link. */
-  readonly ports: Readonly<Record<string, number>>;
-  /** The ports of the hubs, by node and service. */
-  readonly hubs?: Readonly<Record<string, Readonly<Record<string, number>>>>;
-  readonly addresses: Snapshot['addresses'];
-  readonly recorder: { offer(snapshot: Snapshot, upMs: number): void };
-  nowMs(): number;
+export interface StatusDependencies extends RunningCluster {
   phase(): Snapshot['phase'];
 }
 
@@ -124,7 +105,7 @@ function observe(
     ),
     directHost: ready?.host,
     directPort: ready?.clientPort ?? null,
-    sentinelPort: hubs?.[id]?.['sentinel'],
+    sentinelPort: hubs[id]?.['sentinel'],
     report,
     seenAt,
     silentSince: process === null || report !== null ? null : (process.silentSince() ?? seenAt),

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:net';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createKeyValueClient, type KeyValueClient } from '../../../src/cluster/client/key-value.ts';
+import { KeyValueClient } from '../../../src/cluster/client/key-value.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Outcome } from '../../../src/replication/request.ts';
 import { lonelyLeader, okOf, scriptedNode } from '../../node/process/scripted-node.ts';
@@ -24,7 +24,7 @@ function client(
   over: Readonly<Record<string, NodeSample>> = {},
   region: string | null = null,
 ): KeyValueClient {
-  const created = createKeyValueClient(clusterAt(ports, leader, over), region);
+  const created = new KeyValueClient(clusterAt(ports, leader, over), region);
   onTestFinished(() => created.close());
   return created;
 }
@@ -126,7 +126,7 @@ describe('writes', () => {
         const shards = health.shards.map((shard) => ({ ...shard, writers: Object.keys(ports) }));
         return { ...snapshot, health: { ...health, shards } };
       };
-      const keys = createKeyValueClient({ ...cluster, recentSnapshot });
+      const keys = new KeyValueClient({ ...cluster, recentSnapshot });
       onTestFinished(() => keys.close());
       return keys;
     };
