@@ -1,6 +1,6 @@
 import type { ClusterConnection as Connection } from '../../cluster/client/cluster-connection.ts';
-import { openSession } from '../../cluster/client/session.ts';
-import type { SessionRead, SessionWrite, Session } from '../../cluster/client/session/contract.ts';
+import { Session } from '../../cluster/client/session.ts';
+import type { SessionRead, SessionWrite } from '../../cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees, guaranteeWords } from '../../cluster/client/session/guarantees.ts';
 import { parseReadPolicy, refusePolicy, type ReadPolicy } from '../../cluster/client/session/read-policy.ts';
 import { showCounts } from '../../cluster/client/session/state.ts';
@@ -146,7 +146,7 @@ function readDoneOf(answered: SessionRead) {
 function openClientSession(connection: Connection, options: ClientOptions): Session {
   const { as = null, guarantees = [], read, seed = 0 } = options;
   const { region = null, showEpoch = false, waitMs } = options;
-  return openSession(connection, {
+  return new Session(connection, {
     as,
     guarantees:
       guarantees.length === 0

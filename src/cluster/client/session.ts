@@ -12,7 +12,6 @@ import { placeIn, shardFor, snapshotFor } from './cluster-view.ts';
 import { type Answered, KeyValueClient, type ReadOptions } from './key-value.ts';
 import type {
   Lost,
-  Session,
   SessionOptions,
   SessionRead,
   SessionReadOptions,
@@ -53,14 +52,11 @@ const defaultWaitMs = 1000;
 /** If a node is silent for this time plus the round trip, a read goes on to another node, if there is one. */
 const silentReadMs = 1000;
 
-/** Opens a session. If data that it has seen is lost, the next operation reports the loss, and the session goes on. */
-export function openSession(cluster: ClusterConnection, options: SessionOptions): Session {
-  if (options.showEpoch === true && !cluster.kind.engine.checksClientEpochs)
-    throw unsupportedByEngine(cluster, 'Fencing by the epoch of a client');
-  return new ClusterSession(cluster, options);
-}
-
-class ClusterSession implements Session {
+/**
+ * Runs the operations of one user, one after another, with guarantees about their order. If data that it has seen is
+ * lost, the next operation reports the loss, and the session goes on.
+ */
+export class Session {
   readonly as: string | null;
   readonly #cluster: ClusterConnection;
   readonly #client: KeyValueClient;
@@ -72,6 +68,8 @@ class ClusterSession implements Session {
   #state: Omit<SessionState, 'contexts'>;
 
   constructor(cluster: ClusterConnection, options: SessionOptions) {
+    if (options.showEpoch === true && !cluster.kind.engine.checksClientEpochs)
+      throw unsupportedByEngine(cluster, 'Fencing by the epoch of a client');
     this.as = options.as;
     this.#cluster = cluster;
     this.#client = new KeyValueClient(cluster, options.region ?? null);
@@ -92,10 +90,15 @@ class ClusterSession implements Session {
     return { ...this.#state, contexts: this.#contexts.all };
   }
 
+  /** The writes that the session has seen, for another device of the same user. */
   token(): IssuedToken {
     return tokenOf(this.#cluster, this.#state.seen, this.#contexts.all);
   }
 
+  /**
+   * Adds the writes that another device has seen. Throws `bad-token` if the token belongs to another cluster or to
+   * earlier data.
+   */
   learn(token: SessionToken): void {
     refuseForeignToken(token, this.#cluster);
     this.#change({ seen: mergeSeen(this.#state.seen, seenIn(token, 'the token')) });
@@ -106,6 +109,7 @@ class ClusterSession implements Session {
     this.#client.close();
   }
 
+  /** Writes once. If the outcome is unknown, the write can be repeated under its number. */
   async write(op: WriteOp, options: SessionWriteOptions): Promise<SessionWrite> {
     const seq = options.repeat ?? this.#state.nextSeq;
     if (options.repeat === undefined) this.#change({ nextSeq: seq + 1 });

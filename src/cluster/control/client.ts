@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createConnection, type Socket } from 'node:net';
 import { errorFromWire, ReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
@@ -39,7 +40,9 @@ interface Waiting {
 
 /** Rejects with the system's error (`ENOENT`, `ECONNREFUSED`) when no process listens there. */
 export async function connectControl(options: ConnectOptions): Promise<ControlClient> {
-  return new Connection(await dial(options.socketPath), options);
+  const socket = createConnection(options.socketPath);
+  await once(socket, 'connect');
+  return new Connection(socket, options);
 }
 
 class Connection implements ControlClient {
@@ -115,15 +118,4 @@ class Connection implements ControlClient {
     for (const id of this.#waiting.keys()) this.#removeWaiting(id)?.reject(this.#failure);
     this.#socket.destroy();
   }
-}
-
-function dial(socketPath: string): Promise<Socket> {
-  return new Promise((resolve, reject) => {
-    const socket = createConnection(socketPath);
-    socket.once('error', reject);
-    socket.once('connect', () => {
-      socket.off('error', reject);
-      resolve(socket);
-    });
-  });
 }

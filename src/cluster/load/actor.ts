@@ -7,8 +7,8 @@ import { registerValue } from '../../verify/history/value.ts';
 import type { Answer, Call } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { keyRulesOf } from '../client/mode-rules.ts';
-import { openSession } from '../client/session.ts';
-import type { SessionWrite, Session } from '../client/session/contract.ts';
+import { Session } from '../client/session.ts';
+import type { SessionWrite } from '../client/session/contract.ts';
 import { parseGuarantees } from '../client/session/guarantees.ts';
 import { parseReadPolicy } from '../client/session/read-policy.ts';
 import { firstState, type SessionCounts } from '../client/session/state.ts';
@@ -57,7 +57,7 @@ function openActorSession(cluster: ClusterConnection, { as, plan, client, seed }
   const named = guarantee.length > 0 || keyRulesOf(cluster).hasContexts;
   // Clients without a region are spread over the regions, or only one node would get writes.
   const groups = region === null ? cluster.kind.rules.regional?.listGroups(cluster.spec) : undefined;
-  return openSession(cluster, {
+  return new Session(cluster, {
     near: groups?.[client % groups.length],
     as: named ? as : null,
     guarantees: guarantee === '' ? [] : parseGuarantees(guarantee),

@@ -44,15 +44,7 @@ export interface Window extends LoadTally {
 }
 
 /** The costs of session guarantees, over all users. */
-export interface SessionCosts {
-  /** The number of reads that waited at a replica. `waitedMs`: the sum of their waits. */
-  readonly waits: number;
-  readonly waitedMs: number;
-  /** How often a read was sent on to another replica. */
-  readonly moves: number;
-  /** How often data that a user had seen turned out to be lost. */
-  readonly losses: number;
-}
+export type SessionCosts = Pick<SessionCounts, 'waits' | 'waitedMs' | 'moves' | 'losses'>;
 
 /** The facts that a report takes over from the run. */
 interface LoadSummary {

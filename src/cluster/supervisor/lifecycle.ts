@@ -53,7 +53,7 @@ export async function catchUp(cluster: RunningCluster, kept: boolean, progress: 
   for (let said = ''; ; await pause()) {
     const round = await sampler.fresh();
     roster.changes.refuseIfClosed();
-    if (kept) await cluster.operator.finishEarlier(round);
+    if (kept) await cluster.operator.finishEarlier?.(round);
     const missing = whatIsMissing(judgeRound(cluster, round));
     if (missing === null) return;
     if (missing !== said) progress(missing);

@@ -10,7 +10,7 @@ export interface ClusterOperator {
   /** Makes the replicas of a new cluster serve. With `kept` data, it does so only in shards that have never served. */
   setUp(kept: boolean): Promise<readonly Led[]>;
   /** Completes operations that a dead supervisor has left unfinished. Called while a cluster with kept data starts. */
-  finishEarlier(round: Round): Promise<void>;
+  finishEarlier?(round: Round): Promise<void>;
   promote(
     what: Methods['promote']['params'],
     call?: Pick<MethodCall<'promote'>, 'item' | 'signal'>,

@@ -84,7 +84,6 @@ function defineMariaLeader(): ServerMode {
       ],
       operations: sqlEngineOperations,
       unit: 'transaction',
-      findOptionsMistake: () => null,
     }),
     loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
   };

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openSession } from '../../../src/cluster/client/session.ts';
+import { Session } from '../../../src/cluster/client/session.ts';
 import type { SessionOptions } from '../../../src/cluster/client/session/contract.ts';
 import { keptGuarantees, parseGuarantees } from '../../../src/cluster/client/session/guarantees.ts';
 import { parseToken } from '../../../src/cluster/client/session/token.ts';
@@ -42,7 +42,7 @@ async function leaderless(
     spec: { ...at.spec, mode: 'leaderless', options: settings },
   };
   const open = (more: Partial<SessionOptions> = {}) => {
-    const session = openSession(cluster, { as: 'ann', ...options, ...more });
+    const session = new Session(cluster, { as: 'ann', ...options, ...more });
     onTestFinished(() => session.close());
     return session;
   };

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { openSession } from '../../../src/cluster/client/session.ts';
+import { Session } from '../../../src/cluster/client/session.ts';
 import type { SessionOptions } from '../../../src/cluster/client/session/contract.ts';
 import type { Guarantee } from '../../../src/cluster/client/session/guarantees.ts';
 import { parseReadPolicy } from '../../../src/cluster/client/session/read-policy.ts';
@@ -39,7 +39,7 @@ async function three(
 ) {
   const nodes = await Promise.all(scripts.map((script, i) => scriptedNode(script, { self: `n${i + 1}` })));
   const ports = Object.fromEntries(nodes.map(({ clientPort }, i) => [`n${i + 1}`, clientPort]));
-  const session = openSession(clusterAt(ports, 'n1'), { as: 'alice', waitMs: 20, ...options });
+  const session = new Session(clusterAt(ports, 'n1'), { as: 'alice', waitMs: 20, ...options });
   onTestFinished(() => session.close());
   return {
     session,
@@ -226,7 +226,7 @@ test.for(['leader', 'n3', '@follower.1', 'nearest', 'sticky'])(
       looks += 1;
       return cluster.recentSnapshot();
     };
-    const session = openSession({ ...cluster, recentSnapshot: look, freshSnapshot: look }, { as: 'alice' });
+    const session = new Session({ ...cluster, recentSnapshot: look, freshSnapshot: look }, { as: 'alice' });
     onTestFinished(() => session.close());
     await session.read(get, { ...within, policy: parseReadPolicy(policy) });
     expect(looks).toBe(1);

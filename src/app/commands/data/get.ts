@@ -3,7 +3,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { asksLeader, policyWords, refusePolicy } from '../../../cluster/client/session/read-policy.ts';
-import type { Session, SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
+import type { SessionRead, SessionReadOptions } from '../../../cluster/client/session/contract.ts';
 import { siblingsIn, valueIn, resultAs } from '../../../cluster/client/node-connection.ts';
 import { count } from '../../../lib/text.ts';
 import { nodeList, type NodeId, compareNodes } from '../../../replication/node-id.ts';
@@ -23,6 +23,7 @@ import { escapeControls } from '../../../lib/controls.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { quoted } from '../shared/quoted.ts';
 import { table, type TableCell } from '../shared/table.ts';
+import type { Session } from '../../../cluster/client/session.ts';
 
 export const getCommand = defineCommand({
   name: 'get',

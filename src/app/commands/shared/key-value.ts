@@ -6,9 +6,9 @@ import {
   type RecordedOp,
 } from '../../../cluster/client/manual-history.ts';
 import { keyRulesOf } from '../../../cluster/client/mode-rules.ts';
-import { openSession } from '../../../cluster/client/session.ts';
+import { Session } from '../../../cluster/client/session.ts';
 import { keptGuarantees } from '../../../cluster/client/session/guarantees.ts';
-import type { Lost, Session, SessionWrite } from '../../../cluster/client/session/contract.ts';
+import type { Lost, SessionWrite } from '../../../cluster/client/session/contract.ts';
 import type { HeldIdentity, IdentityRecord } from '../../../cluster/client/session/identity.ts';
 import { samePosition, zeroPosition, type Position } from '../../../replication/position.ts';
 import { type PositionView, positionView } from '../../../replication/position-view.ts';
@@ -83,7 +83,7 @@ export async function withUser<T>(
       as,
       process: takeProcess(held),
     });
-    const session = openSession(cluster, {
+    const session = new Session(cluster, {
       as,
       guarantees: keptGuarantees(asked, cluster, input.guarantee === null),
       showEpoch,

@@ -1,32 +1,12 @@
 import type { Chance } from '../../../lib/chance.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { WriteOp } from '../../../replication/request.ts';
 import type { Answered } from '../key-value.ts';
-import type { ClientRead, RequestParts } from '../node-connection.ts';
+import type { RequestParts } from '../node-connection.ts';
 import type { Guarantee } from './guarantees.ts';
 import type { Moved, ReadWait } from './read-in-order.ts';
 import type { ReadPolicy } from './read-policy.ts';
-import type { SessionCounts, SessionState } from './state.ts';
-import type { IssuedToken, SessionToken } from './token.ts';
-
-/** Runs the operations of one user, one after another, with guarantees about their order. */
-export interface Session {
-  readonly as: string | null;
-  /** Writes once. If the outcome is unknown, the write can be repeated under its number. */
-  write(op: WriteOp, options: SessionWriteOptions): Promise<SessionWrite>;
-  read(op: ClientRead, options: SessionReadOptions): Promise<SessionRead>;
-  /** The writes that the session has seen, for another device of the same user. */
-  token(): IssuedToken;
-  /**
-   * Adds the writes that another device has seen. Throws `bad-token` if the token belongs to another cluster or to
-   * earlier data.
-   */
-  learn(token: SessionToken): void;
-  state(): SessionState;
-  readonly counts: SessionCounts;
-  close(): void;
-}
+import type { SessionState } from './state.ts';
 
 export interface SessionOptions {
   /** The name of the user. Null: the session has no name, so its writes carry no number and cannot be repeated. */

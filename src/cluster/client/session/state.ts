@@ -30,6 +30,7 @@ export interface SessionCounts {
   readonly waitedMs: number;
   /** How often a read went on to another replica. */
   readonly moves: number;
+  /** How often data that the user had seen turned out to be lost. */
   readonly losses: number;
   readonly unknown: number;
 }

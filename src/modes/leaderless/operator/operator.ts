@@ -8,7 +8,6 @@ export function createLeaderlessOperator(dependencies: OperatorDependencies): Cl
   const { spec } = dependencies;
   return {
     ...keepConfiguration(dependencies),
-    finishEarlier: () => Promise.resolve(),
     promote() {
       const detail = `The mode ${spec.mode} has no leaders: there is nothing to promote`;
       return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail }));

@@ -17,7 +17,6 @@ export function createMeshOperator(dependencies: OperatorDependencies): ClusterO
   const { spec, record } = dependencies;
   return {
     ...keepConfiguration(dependencies),
-    finishEarlier: () => Promise.resolve(),
     planStart(node) {
       const isFirstStart = record.now.servedLife !== record.now.life;
       return { source: isFirstStart ? null : findDonor(dependencies, node), leads: true };

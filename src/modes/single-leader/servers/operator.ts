@@ -43,7 +43,6 @@ export function createServerOperator(dependencies: OperatorDependencies): Cluste
       recordLeader(dependencies, look.leader.id, look.leader.control.elect !== undefined);
       return [{ shard: 0, node: look.leader.id, epoch: epochOfServer(look, look.leader) }];
     },
-    finishEarlier: () => Promise.resolve(),
     planStart: (node, control) => planServerStart(dependencies, node, control as LeaderControl),
     refuseOtherDisk: (node) => refuseLeaderDisk(dependencies, node),
     promote,
