@@ -1,6 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, renameSync, rmSync } from 'node:fs';
-import { createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import * as v from 'valibot';
 import { ReplabError, toReplabError } from './errors/errors.ts';
@@ -60,7 +61,7 @@ export async function serveControl(options: ControlServerOptions): Promise<Contr
   // it ends: by then that may be the socket of another cluster under this one's name.
   const bound = `${options.socketPath}~`;
   rmSync(bound, { force: true });
-  await listen(server, bound);
+  await once(server.listen(bound), 'listening');
   chmodSync(bound, 0o600);
   renameSync(bound, options.socketPath);
   return {
@@ -180,14 +181,4 @@ function sameToken(given: string, expected: string): boolean {
 
 function errorReply(id: number | null, error: ReplabError): ControlReply {
   return { id, error: { code: error.code, facts: error.facts } };
-}
-
-function listen(server: Server, path: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(path, () => {
-      server.off('error', reject);
-      resolve();
-    });
-  });
 }

@@ -222,13 +222,14 @@ interface SlotClient {
  */
 async function runSlot(
   dependencies: LoadDependencies,
-  { slot, slots, client, session, actor }: SlotClient,
+  slotClient: SlotClient,
   onDone: (recorded: Recorded) => void,
 ): Promise<void> {
+  const { slot, slots } = slotClient;
   for (let process = slot; ;) {
     const dueMs = await dependencies.pace.next(slot);
     if (dueMs === null) return;
-    const recorded = await runOperation(dependencies, { process, client, session, actor }, dueMs);
+    const recorded = await runOperation(dependencies, slotClient, process, dueMs);
     if (recorded.operation.outcome === 'info') process += slots;
     onDone(recorded);
     if (recorded.code !== null) await dependencies.pace.rest();
@@ -237,12 +238,8 @@ async function runSlot(
 
 async function runOperation(
   { generator, history, workload, live, nowMs }: LoadDependencies,
-  {
-    process,
-    client,
-    session,
-    actor,
-  }: Pick<SlotClient, 'client' | 'session' | 'actor'> & { readonly process: number },
+  { client, session, actor }: SlotClient,
+  process: number,
   dueMs: number,
 ): Promise<Recorded> {
   const { f, key, value, call } = generator.next(client);

@@ -4,6 +4,7 @@ import type { ClusterConnection } from '../client/cluster-connection.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { paths } from '../control/state-dir.ts';
 import type { LoadDocument } from './announced.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** The release f0f1354 did not measure these. */
 const unmeasured: Partial<LoadDocument> = {
@@ -16,12 +17,8 @@ const unmeasured: Partial<LoadDocument> = {
 
 /** The report of a load that has ended; null if there is none. Throws `state-newer`. */
 export function readLoadReport({ name, dir, spec }: ClusterConnection, id: string): LoadDocument | null {
-  let stored: { readonly schema?: unknown } | null;
-  try {
-    stored = JSON.parse(readFileSync(paths.loadReport(dir, id), 'utf8')) as typeof stored;
-  } catch {
-    return null;
-  }
+  const path = paths.loadReport(dir, id);
+  const stored = tryOr(() => JSON.parse(readFileSync(path, 'utf8')) as { schema?: unknown } | null, null);
   const schema = stored?.schema;
   if (isNewerFormat(schema, 'replab.load/1')) throw new ReplabError('state-newer', { cluster: name, schema });
   if (schema !== 'replab.load/1') return null;

@@ -23,6 +23,7 @@ import type { NodeHits } from './node-hits.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import type { Engine } from '../servers/kind.ts';
 import type { RunningCluster } from './cluster.ts';
+import { connectivityAmong } from '../../faults/connectivity.ts';
 
 export interface FaultDependencies extends Pick<RunningCluster, 'record' | 'events' | 'nowMs'> {
   readonly cluster: string;
@@ -95,6 +96,17 @@ export class FaultControl {
       untilMs: this.#endings.of(fault.id),
       hit: hitOf(fault, hits, this.#world.hits),
     }));
+  }
+
+  /** Which nodes reach each other, in both directions, under the faults in force. Nodes notice a cut only after a timeout. */
+  readCuts(): (a: NodeId, b: NodeId) => boolean {
+    const { regions, engine } = this.#world;
+    const { cutBy } = connectivityAmong(this.#ids, regions, this.views({}), engine.name);
+    return (a, b) => cutBy(a, b).length + cutBy(b, a).length === 0;
+  }
+
+  linksPass(a: NodeId, b: NodeId): boolean {
+    return this.readCuts()(a, b);
   }
 
   get #ids(): readonly NodeId[] {

@@ -1,4 +1,4 @@
-import { setMaxListeners } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Methods, NodeAction } from '../control/message.ts';
@@ -52,14 +52,8 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     snapshot: ({ fresh }) => snapshot(fresh),
     watch: ({ everyMs }, call) => watchCluster(world, everyMs, call),
     events: (params, call) => follow(cluster, params, call),
-    async fault(params) {
-      await whileUp();
-      return await cluster.faults.inject(params);
-    },
-    async heal({ ids }) {
-      await whileUp();
-      return await cluster.faults.heal(ids);
-    },
+    fault: (params) => whileUp().then(() => cluster.faults.inject(params)),
+    heal: ({ ids }) => whileUp().then(() => cluster.faults.heal(ids)),
     async node(params, { item }) {
       await whileUp();
       const done = await actOn(cluster, params, (progress) => item({ progress }));
@@ -70,21 +64,15 @@ export function createHandlers(cluster: RunningCluster, life: Life): Handlers {
     ...createChangeHandlers(cluster, changeNodes),
     async disk({ action, node: id, name }) {
       await whileUp();
-      const node = find(cluster, id);
+      const node = cluster.roster.requireNode(id);
       if (action === 'restore') cluster.operator.refuseOtherDisk?.(id);
       const { event, bytes, frozenMs } = await node[action](name);
       return { changed: true, event, node: id, name, bytes, frozenMs, disk: diskName(node.disk) };
     },
     reset: (_params, { item }) => changeNodes(() => resetCluster(cluster, (progress) => item({ progress }))),
-    async promote(params, call) {
-      await whileUp();
-      return await cluster.operator.promote(params, call);
-    },
+    promote: (params, call) => whileUp().then(() => cluster.operator.promote(params, call)),
     skip: ({ node }) => whileUp().then(() => skipAt(cluster, node)),
-    async set({ settings, expected }) {
-      await whileUp();
-      return await cluster.operator.set(settings, expected);
-    },
+    set: ({ settings, expected }) => whileUp().then(() => cluster.operator.set(settings, expected)),
     async load({ plan, pid }, { item, signal }) {
       await whileUp();
       refuseTooManyClients(plan.clients, cluster.spec.nodes.length);
@@ -114,10 +102,10 @@ function createChangeHandlers(
       moved: (await operator.members.awaitKeys?.(node, changeCallOf(cluster, call))) ?? null,
     }),
     'node-rm': ({ node, force = false }, call) =>
-      inTurn(() => removeNode(cluster, find(cluster, node), force, call)),
+      inTurn(() => removeNode(cluster, cluster.roster.requireNode(node), force, call)),
     repair: ({ nodes }, call) =>
       inTurn(() => {
-        const named = nodes.map((id) => find(cluster, id).id);
+        const named = nodes.map((id) => cluster.roster.requireNode(id).id);
         if (operator.repair !== undefined) return operator.repair(named, changeCallOf(cluster, call));
         const detail = `The mode ${spec.mode} needs no repair: its nodes catch up from the log`;
         throw new ReplabError('unsupported', { cluster: spec.name, detail });
@@ -143,9 +131,7 @@ async function follow(
   if (following && !signal.aborted) {
     setMaxListeners(0, signal);
     const unsubscribe = events.subscribe(item);
-    await new Promise((resolve) => {
-      signal.addEventListener('abort', resolve, { once: true });
-    });
+    await once(signal, 'abort');
     unsubscribe();
   }
   return { last: events.last };
@@ -177,7 +163,7 @@ async function actOn(
   progress: (line: string) => void,
 ): Promise<Methods['node']['result']> {
   const { action } = params;
-  const chosen = [...new Set(params.nodes)].map((id) => find(cluster, id));
+  const chosen = [...new Set(params.nodes)].map((id) => cluster.roster.requireNode(id));
   progress(`${action} ${chosen.map(({ id }) => id).join(', ')}`);
   const done = await Promise.allSettled(chosen.map((node) => actions[action](node, params)));
   const acted = done.map((one) => {
@@ -193,10 +179,4 @@ async function actOn(
       return { id, changed, lostInFlight, lostUnsynced, disk: diskName(disk) };
     }),
   };
-}
-
-function find({ nodes, spec }: RunningCluster, id: NodeId): ManagedNode {
-  const node = nodes.find((one) => one.id === id);
-  if (node !== undefined) return node;
-  throw new ReplabError('no-such-node', { cluster: spec.name, node: id, nodes: spec.nodes.join(', ') });
 }

@@ -1,22 +1,18 @@
 import { codeOfStoreError } from '../servers/disk-failure.ts';
 import { ReplabError, isPortShortage } from '../control/errors/errors.ts';
-import { BootError, type NodeRunner, type LostUnsynced } from '../servers/node-runner.ts';
+import { BootError, type LostUnsynced } from '../servers/node-runner.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
 import type { DiskId, NodeId } from '../../replication/node-id.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
-import type { EventLog } from './event-log.ts';
 import type { DiskDependencies } from './node-disk.ts';
-import type { Reaper } from './reaper-link.ts';
 import { messageOf } from '../../lib/text.ts';
 import type { ErrorFacts } from '../control/errors/facts.ts';
+import type { RunningCluster } from './cluster.ts';
 
 /** The parts of the cluster that a node needs. */
-export interface NodeDependencies extends DiskDependencies {
-  readonly runner: NodeRunner;
+export interface NodeDependencies extends DiskDependencies, Pick<RunningCluster, 'events' | 'reaper'> {
   readonly proxy: Pick<Proxy, 'upstream' | 'identify' | 'discard'>;
-  readonly events: EventLog;
-  readonly reaper: Reaper;
   readonly mark: string;
   logFile(node: NodeId): string;
   init(node: NodeId, disk: DiskId): NodeInit;

@@ -3,27 +3,17 @@ import { join } from 'node:path';
 import type { Durability } from '../../model/spec.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import { paths, savedDisksOf } from '../control/state-dir.ts';
-import {
-  nothingSynced,
-  type EngineDisk,
-  type LostUnsynced,
-  type NodeProcess,
-  type Synced,
-} from '../servers/node-runner.ts';
+import { nothingSynced, type LostUnsynced, type NodeProcess, type Synced } from '../servers/node-runner.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import { diskOf, lifeOf, noDisk, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import { toDiskError } from '../servers/disk-failure.ts';
 import type { NodeHits } from './node-hits.ts';
-import type { RecordFile } from './record-file.ts';
+import type { RunningCluster } from './cluster.ts';
 
-export interface DiskDependencies {
+export interface DiskDependencies extends Pick<RunningCluster, 'dir' | 'record' | 'runner'> {
   readonly cluster: string;
-  /** The cluster's directory. */
-  readonly dir: string;
   readonly durability: Durability;
-  readonly record: RecordFile;
   readonly hits: NodeHits;
-  readonly runner: { readonly disk: EngineDisk };
 }
 
 /** A new disk that is complete, but does not belong to a node yet. */

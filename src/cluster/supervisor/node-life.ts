@@ -80,16 +80,13 @@ export class NodeLife {
     this.#world.proxy.identify(this.#id, process.identity?.pid ?? null).catch(() => {});
     if (process.identity !== null) reaper.watch(process.identity);
     void process.exited.then((exit) => this.#onExit(process, exit));
-    const ready = await this.#boot(process);
-    return { ...unchanged, changed: true, event: this.#serve(process, ready) };
+    return await this.#serve(process);
   }
 
-  #serve(process: NodeProcess, { boot }: NodeReady): number {
-    return this.#event('started', {
-      pid: process.identity?.pid ?? null,
-      disk: diskName(this.#storage.id),
-      boot,
-    });
+  async #serve(process: NodeProcess): Promise<Acted> {
+    const { boot } = await this.#boot(process);
+    const fields = { pid: process.identity?.pid ?? null, disk: diskName(this.#storage.id), boot };
+    return { ...unchanged, changed: true, event: this.#event('started', fields) };
   }
 
   /**
@@ -142,8 +139,7 @@ export class NodeLife {
   /** Starts the node in its process, or in a new one if that process has ended. */
   async goOn(process: NodeProcess | null): Promise<Acted> {
     if (process === null || this.#process !== process) return await this.start();
-    const ready = await this.#boot(process);
-    return { ...unchanged, changed: true, event: this.#serve(process, ready) };
+    return await this.#serve(process);
   }
 
   async #boot(process: NodeProcess): Promise<NodeReady> {

@@ -3,6 +3,7 @@ import type { RecordingFacts } from '../control/recording-facts.ts';
 import { manualHistory, paths } from '../control/state-dir.ts';
 import { readMachineMs } from '../../node/process/recording/axis.ts';
 import { readLastAxisMs } from './event-log.ts';
+import { tryOr } from '../../lib/try-or.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 
 /** A larger difference between the two clocks shows that the machine has restarted or slept, or has another date. */
@@ -10,12 +11,9 @@ const driftMs = 1000;
 
 /** A cluster of f0f1354 has no axis, but its history of single commands goes on, and so must the times in it. */
 function readManualHistoryMs(dir: string): number {
-  try {
-    const times = readFileSync(paths.history(dir, manualHistory), 'utf8').match(/(?<="time":)\d+(?=\}$)/gm);
-    return Math.ceil(Number(times?.at(-1) ?? 0) / 1e6);
-  } catch {
-    return 0;
-  }
+  const text = tryOr(() => readFileSync(paths.history(dir, manualHistory), 'utf8'), '');
+  const times = text.match(/(?<="time":)\d+(?=\}$)/gm);
+  return Math.ceil(Number(times?.at(-1) ?? 0) / 1e6);
 }
 
 /** Begins the time axis of a new cluster, or continues that of kept data. The axis never goes back. */

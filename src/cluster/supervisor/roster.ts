@@ -7,19 +7,14 @@ import type { ModeOptions } from '../../replication/protocol.ts';
 import type { Proxy } from '../proxy/host.ts';
 import type { OpenLink } from '../proxy/message.ts';
 import type { ManagedNode } from './node.ts';
-import type { RecordFile } from './record-file.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { ReplabError } from '../control/errors/errors.ts';
 import type { Engine } from '../servers/kind.ts';
-import type { NodeRunner } from '../servers/node-runner.ts';
+import type { RunningCluster } from './cluster.ts';
 
-export interface RosterDependencies {
-  readonly record: RecordFile;
+export interface RosterDependencies extends Pick<RunningCluster, 'record' | 'runner' | 'ports'> {
   readonly proxy: Pick<Proxy, 'open' | 'openHubs' | 'closeLinks'>;
   readonly engine: Engine;
-  readonly runner: NodeRunner;
-  /** The ports of the links that are open. */
-  readonly ports: Readonly<Record<string, number>>;
   createNode(id: NodeId): ManagedNode;
 }
 
@@ -71,6 +66,13 @@ export class Roster {
     this.hubs[node] = ports;
     if (first === undefined && services.length > 0)
       record.change({ hubs: { ...record.now.hubs, [node]: ports } });
+  }
+
+  requireNode(id: NodeId): ManagedNode {
+    const node = this.nodes.find((one) => one.id === id);
+    if (node !== undefined) return node;
+    const { name: cluster, nodes } = this.spec;
+    throw new ReplabError('no-such-node', { cluster, node: id, nodes: nodes.join(', ') });
   }
 
   /** The node to which a link or a hub with this port leads. */

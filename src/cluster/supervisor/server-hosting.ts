@@ -1,7 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { connectivityAmong } from '../../faults/connectivity.ts';
 import { assert } from '../../lib/assert.ts';
-import { regionNames } from '../../model/regions.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { NodeRunner } from '../servers/node-runner.ts';
 import { buildEndpoint } from '../servers/login.ts';
@@ -54,7 +52,7 @@ async function loadRunner(
       return { members, peers, hubs: roster.hubs, options: configuration?.options ?? spec.options };
     },
     findNode: (_host, port) => cluster().roster.findNodeAt(port),
-    reaches: (a, b) => isRunning(cluster(), b) && linksPass(cluster(), a, b),
+    reaches: (a, b) => isRunning(cluster(), b) && cluster().faults.linksPass(a, b),
     awaitNode: (id) => awaitNode(cluster(), id),
     planStart: (node, control) => ({
       ...(cluster().operator.planStart?.(node, control) ?? { source: null, leads: false }),
@@ -65,16 +63,6 @@ async function loadRunner(
 
 function isRunning({ nodes }: RunningCluster, id: NodeId): boolean {
   return nodes.some((node) => node.id === id && ['running', 'starting'].includes(node.state));
-}
-
-/** True if no fault cuts the way between two nodes in either direction. */
-export function linksPass(
-  { spec, faults }: Pick<RunningCluster, 'spec' | 'faults'>,
-  a: NodeId,
-  b: NodeId,
-): boolean {
-  const { cutBy } = connectivityAmong(spec.nodes, regionNames(spec.regions), faults.views({}), spec.engine);
-  return cutBy(a, b).length + cutBy(b, a).length === 0;
 }
 
 /** Nodes that start together get their processes one after the other, so a missing one may come within this time. */

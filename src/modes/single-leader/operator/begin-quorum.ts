@@ -4,7 +4,6 @@ import type { AnsweredNode } from '../../../replication/single-leader/operator/p
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
 import { beginPauses } from '../../../cluster/control/growing-pause.ts';
-import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { describeLimit } from '../../../cluster/control/errors/facts.ts';
 
@@ -17,7 +16,7 @@ const confirmMs = 10_000;
  * majority has acknowledged. So every member must take part in this change.
  */
 export function refuseAbsentMembers(dependencies: OperatorDependencies, { id, status }: ShardLeader): void {
-  const reaches = readCuts(dependencies);
+  const reaches = dependencies.faults.readCuts();
   const members = fullMembersOf(status.membership);
   const absent = dependencies.nodes.find(
     (node) =>

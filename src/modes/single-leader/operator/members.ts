@@ -22,7 +22,6 @@ import type {
   SettingTexts,
 } from '../../../cluster/supervisor/operator.ts';
 import { beginPauses } from '../../../cluster/control/growing-pause.ts';
-import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { shardField } from './running-node.ts';
 
@@ -124,7 +123,7 @@ async function findLeaders(dependencies: OperatorDependencies): Promise<readonly
 async function lookAtShards(dependencies: OperatorDependencies): Promise<readonly (LedShard | null)[]> {
   const { sampler, spec } = dependencies;
   const { reports } = await sampler.fresh();
-  const reaches = readCuts(dependencies);
+  const reaches = dependencies.faults.readCuts();
   return shardsOf(spec.shards).map((shard) => {
     const answered = logsOf(reports, shard);
     const leader = newestLeader(answered);

@@ -27,7 +27,6 @@ import {
 import type { Outcome } from '../../../replication/request.ts';
 import { firstNodeOf, shardsOf } from '../../../replication/shard.ts';
 import type { OperatorDependencies, SettingTexts } from '../../../cluster/supervisor/operator.ts';
-import { readCuts } from './cuts.ts';
 import { logsOf } from './logs.ts';
 import { findRunning, shardField } from './running-node.ts';
 import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
@@ -66,7 +65,7 @@ export async function promoteNode(
   const steps = chooseSteps(params, {
     node: id,
     ...(settings === undefined ? {} : { settings }),
-    reaches: readCuts(dependencies),
+    reaches: dependencies.faults.readCuts(),
     draw(leader, answered) {
       const drawn = drawEpoch(dependencies, { ...params, node: leader }, answered);
       event ??= drawn.event;

@@ -8,11 +8,8 @@ export function shardField({ spec }: OperatorDependencies, shard: number): { rea
   return spec.shards === 1 ? {} : { shard };
 }
 
-export function findRunning({ spec, nodes }: OperatorDependencies, id: NodeId): ManagedNode {
-  const node = nodes.find((one) => one.id === id);
-  if (node === undefined) {
-    throw new ReplabError('no-such-node', { cluster: spec.name, node: id, nodes: spec.nodes.join(', ') });
-  }
+export function findRunning({ spec, roster }: OperatorDependencies, id: NodeId): ManagedNode {
+  const node = roster.requireNode(id);
   if (node.process === null)
     throw new ReplabError('node-down', { cluster: spec.name, node: id, state: node.state });
   return node;

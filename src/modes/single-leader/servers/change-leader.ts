@@ -10,7 +10,6 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import { findRunning } from '../operator/running-node.ts';
 import {
   epochOfServer,
@@ -101,7 +100,7 @@ function chooseHeir(
 
 async function handOver(world: ChangeWorld, first: ServersLook, node: NodeId | null): Promise<ChangedLeader> {
   const old = first.leader!;
-  const near = first.servers.filter(({ id }) => linksPass(world, id, old.id)).map(({ id }) => id);
+  const near = first.servers.filter(({ id }) => world.faults.linksPass(id, old.id)).map(({ id }) => id);
   const { id } = chooseHeir(world, first, node === null ? { among: near } : { node });
   const hasAll = (look: ServersLook, mark: LiveServer): boolean => {
     const heir = findServer(look, id);

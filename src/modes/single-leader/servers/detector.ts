@@ -2,7 +2,6 @@ import { parseDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { listHeirs } from '../../../replication/single-leader/servers/servers.ts';
 import type { OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import type { LiveServer, ServersLook } from './look.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 import { majorityOf } from '../../../replication/quorum.ts';
@@ -48,7 +47,9 @@ export class LeaderLossDetector {
     const needed = failover === 'naive' ? 1 : majorityOf(this.#dependencies.nodes.length);
     // A follower that has not noticed the loss yet may have the longest log, so all that are in reach take part.
     const inReach = (from: NodeId, servers: readonly LiveServer[]): readonly NodeId[] =>
-      servers.map(({ id }) => id).filter((id) => id === from || linksPass(this.#dependencies, from, id));
+      servers
+        .map(({ id }) => id)
+        .filter((id) => id === from || this.#dependencies.faults.linksPass(from, id));
     const first = missing.find(({ id }) => inReach(id, missing).length >= needed);
     if (first === undefined) return null;
     return { among: inReach(first.id, heirs), ms: Math.round(nowMs - this.#contacts.get(first.id)!.goodMs) };
@@ -62,7 +63,7 @@ export class LeaderLossDetector {
       known?.leader === leader ? known : { hasHeard: false, goodMs: nowMs, missingSinceMs: null };
     const runs = this.#dependencies.nodes.some((node) => node.id === leader && node.state === 'running');
     const isVacant = look.servers.some((one) => one.id === leader && !one.status.leads);
-    const isHealthy = runs && !isVacant && linksPass(this.#dependencies, id, leader);
+    const isHealthy = runs && !isVacant && this.#dependencies.faults.linksPass(id, leader);
     const misses = isVacant || (!status.hearsSource && (before.hasHeard || !isHealthy));
     const contact = {
       leader,

@@ -12,7 +12,6 @@ import { finishStep } from './change-leader.ts';
 import { lookAtAll, type LiveServer, type ServersLook } from './look.ts';
 import { readLeaderRecord } from './chosen-leader.ts';
 import { within } from '../../../cluster/servers/server-prober.ts';
-import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 
 /** A Sentinel asks the master for its replicas every ten seconds. */
 const discoveryMs = 25_000;
@@ -86,7 +85,7 @@ async function awaitDiscovery(dependencies: OperatorDependencies, item: ChangeCa
   for (let tries = 0; performance.now() < endMs; tries += 1, await wait(100)) {
     const { servers, leader } = await lookAtAll(dependencies);
     if (leader === null) return;
-    const near = servers.filter(({ id }) => id === leader.id || linksPass(dependencies, id, leader.id));
+    const near = servers.filter(({ id }) => id === leader.id || dependencies.faults.linksPass(id, leader.id));
     const answers = await Promise.all(
       near.map(({ control }) =>
         within(control.knowsMembers?.(near.length) ?? Promise.resolve(true), 1000).catch(() => false),

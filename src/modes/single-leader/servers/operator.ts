@@ -4,7 +4,6 @@ import { within } from '../../../cluster/servers/server-prober.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { keepConfiguration } from '../../../cluster/supervisor/configuration.ts';
 import type { ClusterOperator, OperatorDependencies } from '../../../cluster/supervisor/operator.ts';
-import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import {
   changeServerLeader,
   type ChangedLeader,
@@ -130,7 +129,7 @@ class LeaderKeeper {
       return world.nodes.every(({ id }) => {
         if (this.#reconciler.isBusyWith(id)) return false;
         const status = look.servers.find((one) => one.id === id)?.status;
-        if (id === leader || status === undefined || !linksPass(world, id, leader)) return true;
+        if (id === leader || status === undefined || !world.faults.linksPass(id, leader)) return true;
         return status.source !== leader || status.hearsSource || status.stopped !== null;
       });
     });

@@ -1,6 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import { judgeServer } from '../../../replication/single-leader/servers/servers.ts';
-import { linksPass } from '../../../cluster/supervisor/server-hosting.ts';
 import { finishStep, type ChangeWorld } from './change-leader.ts';
 import { epochOfServer, type LiveServer, type ServersLook } from './look.ts';
 import { readLeaderRecord, recordFollower } from './chosen-leader.ts';
@@ -35,7 +34,7 @@ export class Reconciler {
     if (leader?.id !== chosen) return this.#releaseDetached(look, chosen);
     for (const server of servers) {
       const { id, status } = server;
-      if (id === chosen || this.#running.has(id) || !linksPass(this.#world, id, chosen)) continue;
+      if (id === chosen || this.#running.has(id) || !this.#world.faults.linksPass(id, chosen)) continue;
       const relation = judgeServer(look.lineage, leader.status, status);
       const isForked = relation === 'forked' || (relation === 'unrelated' && status.source !== chosen);
       if (this.#needsOrder(look, server, isForked)) this.#run(id, () => this.#follow(look, server, isForked));
