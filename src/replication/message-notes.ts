@@ -29,7 +29,7 @@ export interface MessageMeaning {
 }
 
 /** A place in a sequence of writes. */
-export type WriteMark = readonly [sequence: number, place: number];
+export type WriteMark = readonly [sequence: number, index: number];
 
 export interface CarriedWrite {
   /** The position that the client of the write gets, such as `1@n1/5`. */

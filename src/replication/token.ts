@@ -39,7 +39,7 @@ export function formatShards(shards: ShardPositions): string {
 /**
  * The place of a write, in a form that `parseShards` reads: `1@n1/12`, or `1=1@n2/4` in another shard than the first.
  */
-export function formatPlace(shard: number, position: Position): string {
+export function formatShardPosition(shard: number, position: Position): string {
   const text = formatPosition(position);
   return String(shard) === onlyShard ? text : `${shard}=${text}`;
 }

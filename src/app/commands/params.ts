@@ -52,7 +52,7 @@ export function mayBeEmpty<T extends Arg<unknown>>(arg: T): T {
 }
 
 /** The same argument or option, with completion. */
-export function completing<T extends Arg<unknown> | Option<unknown>>(completes: Completes, of: T): T {
+export function withCompletion<T extends Arg<unknown> | Option<unknown>>(completes: Completes, of: T): T {
   return { ...of, completes };
 }
 

@@ -6,13 +6,13 @@ import { wordsOfPlaceholder } from './shared/completes.ts';
 /** An argument or an option with a value. */
 export type Valued = Pick<Arg<unknown> | Option<unknown>, 'placeholder' | 'completes'>;
 
-interface Place {
+interface Slot {
   readonly of: Valued;
   /** The arguments before this word, in their canonical spelling. */
   readonly before: readonly string[];
 }
 
-type Spelling = (typed: string, place: Place) => string;
+type Spelling = (typed: string, slot: Slot) => string;
 
 /** Each applies only where its word is a possible value. */
 const otherNames: ReadonlyMap<string, string> = new Map(
@@ -59,17 +59,17 @@ function lowerPart(part: RegExp): Spelling {
   return (typed) => typed.replace(part, lowerAscii);
 }
 
-const setting: Spelling = (typed, place) => {
+const setting: Spelling = (typed, slot) => {
   const [, typedName, value] = /^([^=]+)=(.*)$/s.exec(typed) ?? [];
   if (typedName === undefined || value === undefined) return typed;
-  const { completes } = place.of;
+  const { completes } = slot.of;
   const settings = (completes?.kind === 'words' ? completes.settings : undefined) ?? [];
   const name = respellAs(
     typedName.trim(),
     settings.map((one) => one.name),
   );
   const of = settings.find((one) => one.name === name) ?? { placeholder: 'WORDS' };
-  return `${name}=${respell('up', name, value, { ...place, of })}`;
+  return `${name}=${respell('up', name, value, { ...slot, of })}`;
 };
 
 function each(keys: string, spelling: Spelling): readonly (readonly [string, Spelling])[] {
@@ -101,7 +101,7 @@ const spellings: ReadonlyMap<string, Spelling> = new Map([
     'up.page-size',
     (typed) => lowerAscii(typed).replaceAll(/(\d+) ?k(?:i?b)?\b/g, (_, size) => String(Number(size) * 1024)),
   ],
-  ['up.conflict', (typed, place) => (typed.includes('=') ? lowerPart(/^custom=/i) : ownWords)(typed, place)],
+  ['up.conflict', (typed, slot) => (typed.includes('=') ? lowerPart(/^custom=/i) : ownWords)(typed, slot)],
   ['up.latency', wordOrFile(/^[a-z-]+$|^[\d.,]+\s?[a-z]+$|^[^{/]+=/i)],
   ['disk.value', (typed, { before }) => (before[1] === 'slow' ? respellWords(typed) : typed)],
   ['sink.action', (typed, { before }) => (before.length === 1 ? lowerAscii(typed) : typed)],
@@ -124,17 +124,12 @@ export function findSpelling(command: string, name: string, of: Valued): Spellin
 }
 
 /** The canonical spelling of the value of an argument or option. Commands see no other. */
-export function respell(command: string, name: string, typed: string, place: Place): string {
-  return (findSpelling(command, name, place.of) ?? asTyped)(typed, place);
+export function respell(command: string, name: string, typed: string, slot: Slot): string {
+  return (findSpelling(command, name, slot.of) ?? asTyped)(typed, slot);
 }
 
 /** True if no part of the value is text of a user. */
-export function hasOnlyOwnWords(
-  command: string,
-  name: string,
-  typed: string,
-  { of, before }: Place,
-): boolean {
+export function hasOnlyOwnWords(command: string, name: string, typed: string, { of, before }: Slot): boolean {
   const spelling = findSpelling(command, name, of);
   if (spelling === setting) return !/^(?:homes|publish|conflict)=/i.test(typed);
   return spelling === ownWords || (command === 'disk' && before[1] === 'slow');

@@ -12,7 +12,7 @@ export async function checkLines(lab: Lab, lineFault: LineFault): Promise<void> 
   for (const { commands } of blocksOf(lab)) {
     for (const command of commands) {
       await checkLine(lab.file, command, lineFault);
-      checkFaultPlace(lab, command);
+      checkFaultLine(lab, command);
     }
   }
   for (const { setUp, goal, examples } of lab.tasks) {
@@ -57,7 +57,7 @@ async function checkLine(file: string, { line, words }: CommandLine, lineFault: 
 }
 
 /** A run reads the hits of faults only from its first cluster. */
-function checkFaultPlace(lab: Lab, { line, words }: CommandLine): void {
+function checkFaultLine(lab: Lab, { line, words }: CommandLine): void {
   const name = findClusterName(words);
   if (Object.hasOwn(faultKinds, words[0] ?? '') && name !== null && name !== findFirstCluster(lab))
     throw mistake(lab.file, line, `A lab can use \`${words[0]}\` only in its first cluster, not in ${name}.`);

@@ -79,7 +79,7 @@ export interface JudgedQuestion {
 /** Runs one lab on its own cluster, which `close` takes down. */
 export class LabRun {
   readonly lab: Lab;
-  readonly place: RunDir;
+  readonly runDir: RunDir;
   readonly #settings: RunSettings;
   readonly #transcript: LabTranscript;
   readonly #faults = new FaultWatch();
@@ -93,7 +93,7 @@ export class LabRun {
     this.lab = lab;
     this.#settings = settings;
     this.#transcript = new LabTranscript(lab);
-    this.place = makeRunDir(root, lab, { lab: lab.name, file: lab.file, seed, again });
+    this.runDir = makeRunDir(root, lab, { lab: lab.name, file: lab.file, seed, again });
   }
 
   /** Waits as a reader does before the next command, or until `signal` aborts. The first command does not wait. */
@@ -130,7 +130,7 @@ export class LabRun {
       exit: invoked.exit,
       event: eventOf(invoked.document),
       ms,
-      said: outputOf(invoked, this.place.dir),
+      said: outputOf(invoked, this.runDir.dir),
       document: invoked.document,
       ...this.#busy.noteOn(verdict, listCheckedFields(line)),
     });
@@ -220,22 +220,22 @@ export class LabRun {
   ): Promise<{ readonly dir: string | null; readonly left: string | null }> {
     const { seed, again } = this.#settings;
     const onRecorded = ending && this.#settings.onRecorded;
-    if (keep || onRecorded) this.place.collect();
+    if (keep || onRecorded) this.runDir.collect();
     if (ending && (keep || onRecorded))
-      this.place.write(labPageFile, JSON.stringify(this.#transcript.describe(ending, seed, again)));
+      this.runDir.write(labPageFile, JSON.stringify(this.#transcript.describe(ending, seed, again)));
     const reasons: string[] = [];
-    for (const cluster of this.place.clusters()) {
+    for (const cluster of this.runDir.clusters()) {
       const reason = await this.#takeDown(cluster);
       if (reason !== null) reasons.push(reason);
     }
-    if (reasons.length > 0) return { dir: this.place.dir, left: reasons.join('\n') };
+    if (reasons.length > 0) return { dir: this.runDir.dir, left: reasons.join('\n') };
     try {
-      await onRecorded?.(this.place.dir);
+      await onRecorded?.(this.runDir.dir);
     } finally {
-      if (keep) this.place.keep();
-      else this.place.remove();
+      if (keep) this.runDir.keep();
+      else this.runDir.remove();
     }
-    return { dir: keep ? this.place.dir : null, left: null };
+    return { dir: keep ? this.runDir.dir : null, left: null };
   }
 
   /** Says why the cluster is still up; null if it is down. */
@@ -252,20 +252,20 @@ export class LabRun {
 
   #invoke(words: readonly string[], isOfLab = false): Promise<Invoked> {
     const { invoke, seed } = this.#settings;
-    const { cluster, root } = this.place;
+    const { cluster, root } = this.runDir;
     // The last `-c` counts, so a line can name another cluster in the state directory of this run.
     const located = locateFiles(words, dirname(this.lab.file));
     const own = renameCluster(located, findFirstCluster(this.lab), cluster);
     const named = ['-c', cluster, '--seed', String(seed), ...own];
     if (isOfLab && own[0] === 'down' && !own.includes('--keep'))
-      this.place.collectFormer(named[named.lastIndexOf('-c') + 1]!);
+      this.runDir.collectFormer(named[named.lastIndexOf('-c') + 1]!);
     return invoke(named, { root, last: this.#last, bound: true });
   }
 
   /** Keeps saved results in memory, because a lab may take its cluster down and use them afterwards. */
   #keepSaved(): void {
-    for (const cluster of this.place.clusters())
-      this.#saved = { ...this.#saved, ...readSaved(clusterDir(this.place.root, cluster)) };
+    for (const cluster of this.runDir.clusters())
+      this.#saved = { ...this.#saved, ...readSaved(clusterDir(this.runDir.root, cluster)) };
   }
 
   #results(): Beside {
@@ -275,7 +275,7 @@ export class LabRun {
   /** Null when the cluster is not up. */
   async snapshot(): Promise<Snapshot | null> {
     try {
-      const cluster = await openCluster({ name: this.place.cluster, root: this.place.root });
+      const cluster = await openCluster({ name: this.runDir.cluster, root: this.runDir.root });
       return await cluster.freshSnapshot().finally(() => cluster.close());
     } catch (error) {
       if (error instanceof ReplabError) return null;

@@ -155,7 +155,7 @@ const markTexts = {
 } as const;
 
 /** The sentence that introduces a block, only before the first block with each mark. */
-export function markText(lab: Pick<Lab, 'sections'>, block: Block): string | null {
+export function introduceBlock(lab: Pick<Lab, 'sections'>, block: Block): string | null {
   const first = blocksOf(lab).find(({ mark }) => mark === block.mark);
   return block.mark === 'set-up' || first !== block ? null : markTexts[block.mark];
 }

@@ -6,7 +6,7 @@ import { ReplabError, userFileError } from '../../cluster/control/errors/errors.
 import { type ExitCode, exitCodes, outcomeOf } from '../../cluster/control/errors/exit-codes.ts';
 import { unreachable } from '../../lib/assert.ts';
 import { exactDuration } from '../../lib/duration.ts';
-import { listLabPlaces, removeLabPlace } from '../../cluster/control/lab-places.ts';
+import { listLabDirs, removeLabDir } from '../../cluster/control/lab-places.ts';
 import type { LabAid } from './aid.ts';
 import { findLabOn, type Opened, openAll, openEach, openLab, wordFor } from './catalogue.ts';
 import { checkEach, checkLines } from './check-lines.ts';
@@ -117,7 +117,7 @@ function requireLabs({ labs, faulty }: Opened, dir: string): void {
 
 /** Removes the folders of runs that were killed. Their clusters ended with them. */
 async function removeAbandonedRuns(root: string): Promise<void> {
-  for (const { dir, state } of listLabPlaces(root)) if (state === 'left') await removeLabPlace(dir);
+  for (const { dir, state } of listLabDirs(root)) if (state === 'left') await removeLabDir(dir);
 }
 
 function settingsOf(

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { labClusterName, labPlaces, stateOfPlace } from '../../cluster/control/lab-cluster.ts';
+import { labClusterName, labRunsDir, stateOfRun } from '../../cluster/control/lab-cluster.ts';
 import { placeRecord } from '../../cluster/control/lab-places.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors/errors.ts';
@@ -36,16 +36,16 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
     .replace('T', '-');
   const name = `${lab.name}-${stamp}-${id}`;
   const cluster = labClusterName(lab.name, id);
-  const dir = join(labPlaces(root), name);
+  const dir = join(labRunsDir(root), name);
   const record = (where: string, runner: ProcessIdentity | null): void =>
     write(where, placeRecord, `${JSON.stringify({ ...about, cluster, runner }, null, 2)}\n`);
   // The folder gets its final name only when it has a record of its runner, because other runs remove folders without
   // one.
-  const unseen = join(labPlaces(root), `.${name}`);
-  makePrivateDir(stateOfPlace(unseen));
+  const unseen = join(labRunsDir(root), `.${name}`);
+  makePrivateDir(stateOfRun(unseen));
   record(unseen, identify(process.pid));
   renameSync(unseen, dir);
-  const state = stateOfPlace(dir);
+  const state = stateOfRun(dir);
   const clusters = (): readonly string[] => [
     ...new Set([cluster, ...listClusters(state).map((one) => one.name)]),
   ];

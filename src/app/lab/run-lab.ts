@@ -76,7 +76,10 @@ export async function runLab(lab: Lab, options: LabRunOptions): Promise<LabResul
   const result = { lab, seed: options.seed, steps, explained, measures, findings, again: options.again };
   const ms = Math.round(performance.now() - began);
   if (keep)
-    run.place.write('result.json', `${JSON.stringify({ ...result, lab: lab.name, verdict, ms }, null, 2)}\n`);
+    run.runDir.write(
+      'result.json',
+      `${JSON.stringify({ ...result, lab: lab.name, verdict, ms }, null, 2)}\n`,
+    );
   const failures = steps.filter((step) => step.verdict !== 'passed');
   const { dir, left } = await run.close(keep, { verdict, failures, measures, predictions: [] });
   if (left !== null) steps.push({ ...noStep, text: 'down', verdict: 'broken', said: left });

@@ -4,7 +4,7 @@ import { shellLines } from '../../lib/shell-lines.ts';
 import type { LabAid } from './aid.ts';
 import { wordFor } from './catalogue.ts';
 import { writeHandout } from './exercises/handout.ts';
-import { markText, type Block, type Lab, type LabPart, type Section } from './lab.ts';
+import { introduceBlock, type Block, type Lab, type LabPart, type Section } from './lab.ts';
 import { blankOut } from './placeholders.ts';
 import { advise } from '../../lib/advice.ts';
 
@@ -67,7 +67,7 @@ function partPage(lab: Lab, part: LabPart, width: number): string {
 }
 
 function blockPage(lab: Lab, block: Block, width: number): string {
-  const told = markText(lab, block);
+  const told = introduceBlock(lab, block);
   // Code is indented by two.
   const lines = block.commands.flatMap(({ text, comment }) => [
     ...commentLines(comment, width - 2),

@@ -9,7 +9,7 @@ import {
   chaptersOf,
   explanationsOf,
   hintsOf,
-  markText,
+  introduceBlock,
   type Block,
   type Chapter,
   type CommandLine,
@@ -44,7 +44,7 @@ export async function* stepLab(lab: Lab, options: StepOptions): AsyncGenerator<S
     yield said(() => [
       aid.readable('Enter runs the next command. You can also type a command of your own. q leaves.'),
       'To look at the cluster from another terminal:',
-      `  ${aid.calledElsewhere} watch -c ${run.place.cluster}`,
+      `  ${aid.calledElsewhere} watch -c ${run.runDir.cluster}`,
     ]);
     yield* steps.all();
   } finally {
@@ -160,7 +160,7 @@ class Steps {
   }
 
   async *#block(block: Block): StepItems {
-    const told = markText(this.#run.lab, block);
+    const told = introduceBlock(this.#run.lab, block);
     if (told !== null) yield this.#text(told);
     for (const command of block.commands) if (!(yield* this.#command(command, block.mark))) return false;
     return true;

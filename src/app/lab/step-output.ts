@@ -5,7 +5,7 @@ import { hideFolder } from './run-dir.ts';
  * The output as a shell shows it, but without the run's folder, which is removed with the lab.
  * `expect-exit` prints the expected error with advice that does not help here, so only its cause is shown.
  */
-export function outputOf({ out, err, document }: Invoked, place: string): string {
+export function outputOf({ out, err, document }: Invoked, runDir: string): string {
   const { document: inner } = (document ?? {}) as { readonly document?: { readonly error?: Refusal } | null };
   const refusal = inner?.error;
   const texts = refusal === undefined ? [out, err] : [`replab: ${refusal.what}\n  why: ${refusal.why}`, out];
@@ -13,7 +13,7 @@ export function outputOf({ out, err, document }: Invoked, place: string): string
     .map((text) => text.trimEnd())
     .filter((text) => text !== '')
     .join('\n');
-  return hideFolder(said, place);
+  return hideFolder(said, runDir);
 }
 
 interface Refusal {

@@ -12,7 +12,7 @@ import type { ConditionRow } from './condition.ts';
 import type { DiffNodes } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import type { Guarantee } from './session/guarantees.ts';
-import type { PlaceRules } from './servers/place-rules.ts';
+import type { PointRules } from './servers/place-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 import type { LoadRules } from './load-rules.ts';
 import type { VersionConflicts, HaltConflicts, ConflictSearch } from './listed-conflict.ts';
@@ -41,7 +41,7 @@ export interface ClientRules {
    */
   readonly leader: LeaderRules | null;
   /** For a real engine whose nodes share one log. */
-  readonly places?: PlaceRules;
+  readonly points?: PointRules;
   /** For modes in which each region has one node that takes writes. */
   readonly regional?: RegionalRules;
   /** The conditions of `wait` that have another meaning in this mode. */

@@ -7,7 +7,7 @@ import type { HealthFinding } from '../../replication/observer.ts';
 import type { Advice } from '../../lib/advice.ts';
 
 /** A text for people that says what is missing; null if nothing is. */
-export type Missing = string | null;
+export type UnmetReason = string | null;
 
 /** Why a snapshot does not meet a condition. */
 export interface Unmet {
@@ -53,7 +53,7 @@ export function chosen<N extends Pick<NodeView, 'id' | 'state'>>(
 /** The first node that lacks something, or null. */
 export function firstMissing<N extends Pick<NodeView, 'id'>>(
   nodes: readonly N[],
-  missing: (node: N) => Missing,
+  missing: (node: N) => UnmetReason,
 ): Unmet | null {
   for (const node of nodes) {
     const found = missing(node);

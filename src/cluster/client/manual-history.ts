@@ -19,7 +19,7 @@ import { makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import type { Header } from '../../verify/history/operation.ts';
 import { registerValue, type Value } from '../../verify/history/value.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import { roundAxisMs } from '../../node/process/recording/axis.ts';
+import { roundRecordingTime } from '../../node/process/recording/axis.ts';
 import { openAxisClock } from './axis-clock.ts';
 import type { KeyRules } from './mode-rules.ts';
 
@@ -76,7 +76,7 @@ export class ManualHistory {
     try {
       makePrivateDir(paths.histories(dir));
       begin(this.#path, {
-        beganMs: roundAxisMs(this.#axisMs()),
+        beganMs: roundRecordingTime(this.#axisMs()),
         life,
         nodes,
         initial: null,

@@ -27,7 +27,7 @@ export function keyRulesOf({ kind, spec }: Pick<ClusterConnection, 'kind' | 'spe
 }
 
 /** `3 at the leader, 1 at followers`; empty if all nodes are alike. */
-export function readPlaces(mode: string, readsAt: Readonly<Record<string, number>>): string {
+export function describeReadRoles(mode: string, readsAt: Readonly<Record<string, number>>): string {
   const roles = Object.entries(findMode(mode)?.readRoles ?? {});
   return roles.map(([role, words]) => `${readsAt[role] ?? 0} ${words}`).join(', ');
 }

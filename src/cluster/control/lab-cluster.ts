@@ -3,12 +3,12 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The folder for lab runs. Its name begins with a dot, so no cluster can have it. */
-export function labPlaces(root: string): string {
+export function labRunsDir(root: string): string {
   return join(root, '.labs');
 }
 
 /** The state directory for the cluster of a lab run, inside the folder of the run. */
-export function stateOfPlace(dir: string): string {
+export function stateOfRun(dir: string): string {
   return join(dir, 'replab');
 }
 
@@ -19,13 +19,13 @@ export function labClusterName(lab: string, id: string): string {
 /** The state directory that contains a cluster. The cluster of a lab is in the folder of its run. */
 export function rootOfCluster(root: string, cluster: string | undefined): string {
   if (cluster?.startsWith('lab-') !== true || existsSync(join(root, cluster))) return root;
-  return labRoots(root).find((place) => existsSync(join(place, cluster))) ?? root;
+  return labRoots(root).find((labRoot) => existsSync(join(labRoot, cluster))) ?? root;
 }
 
 /** The state directories of the clusters of labs. */
 export function labRoots(root: string): readonly string[] {
   return tryOr(
-    () => readdirSync(labPlaces(root)).map((name) => stateOfPlace(join(labPlaces(root), name))),
+    () => readdirSync(labRunsDir(root)).map((name) => stateOfRun(join(labRunsDir(root), name))),
     [],
   );
 }

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { labPlaces, stateOfPlace } from './lab-cluster.ts';
+import { labRunsDir, stateOfRun } from './lab-cluster.ts';
 import { isAlive, type ProcessIdentity } from './process-identity.ts';
 import { listClusters, removeTree } from './state-dir.ts';
 import { takeDownCluster } from './take-down.ts';
@@ -9,14 +9,14 @@ import { tryOr } from '../../lib/try-or.ts';
 /** The file in which a run records its process. */
 export const placeRecord = 'run.json';
 
-export interface LabPlace {
+export interface LabDir {
   readonly dir: string;
   /** `kept`: the run is over, and its files were kept on request. `left`: its process died without cleaning up. */
   readonly state: 'running' | 'kept' | 'left';
 }
 
-export function listLabPlaces(root: string): readonly LabPlace[] {
-  const base = labPlaces(root);
+export function listLabDirs(root: string): readonly LabDir[] {
+  const base = labRunsDir(root);
   const names = tryOr(() => readdirSync(base).toSorted(), null);
   if (names === null) return [];
   return names.flatMap((name) => {
@@ -27,7 +27,7 @@ export function listLabPlaces(root: string): readonly LabPlace[] {
 }
 
 /** Null for a new run that has not written its record yet. Until then, the name of its folder begins with a dot. */
-function stateOf(dir: string): LabPlace['state'] | null {
+function stateOf(dir: string): LabDir['state'] | null {
   try {
     const { runner } = JSON.parse(readFileSync(join(dir, placeRecord), 'utf8')) as {
       readonly runner: ProcessIdentity | null;
@@ -40,8 +40,8 @@ function stateOf(dir: string): LabPlace['state'] | null {
 }
 
 /** Takes down the clusters of a run whose process has died, and removes its folder. */
-export async function removeLabPlace(dir: string): Promise<void> {
-  const root = stateOfPlace(dir);
+export async function removeLabDir(dir: string): Promise<void> {
+  const root = stateOfRun(dir);
   for (const { name } of listClusters(root)) await takeDownCluster(root, name, { keep: false });
   removeTree(dir);
 }

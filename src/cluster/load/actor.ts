@@ -2,7 +2,7 @@ import { unreachable } from '../../lib/assert.ts';
 import { createChance } from '../../lib/chance.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { WriteOp } from '../../replication/request.ts';
-import { formatPlace } from '../../replication/token.ts';
+import { formatShardPosition } from '../../replication/token.ts';
 import { registerValue } from '../../verify/history/value.ts';
 import type { Answer, Call } from '../../verify/workloads/workload.ts';
 import type { ClusterConnection } from '../client/cluster-connection.ts';
@@ -144,5 +144,5 @@ function partsOf(level: string | undefined): { readonly level?: string } {
 function writeResult(written: SessionWrite): CallResult {
   const { node, shard, at } = written;
   const left = registerValue(siblingsIn(written) ?? []);
-  return { node, answer: typeof left === 'string' ? null : left, at: formatPlace(shard, at) };
+  return { node, answer: typeof left === 'string' ? null : left, at: formatShardPosition(shard, at) };
 }

@@ -1,6 +1,6 @@
 import type { Checker, Finding } from '../../verify/checkers/checker.ts';
 import { judgeHistory } from '../../verify/checkers/judge.ts';
-import { logPlacesOf } from '../../verify/checkers/log-places.ts';
+import { logPositionsOf } from '../../verify/checkers/log-places.ts';
 import { lostWrites } from '../../verify/checkers/lost-writes.ts';
 import { monotonicReads } from '../../verify/checkers/monotonic-reads.ts';
 import { readYourWrites } from '../../verify/checkers/read-your-writes.ts';
@@ -113,9 +113,9 @@ export function findAnomalies(
 
 /** Counts the lost writes of a counter by position alone, since its reads do not show single writes. */
 function lostInLogs(subject: Subject): Pick<Anomalies, 'lostWrites' | 'undecidedWrites'> {
-  const places = logPlacesOf(subject);
-  if (places === null) return { lostWrites: null, undecidedWrites: null };
-  const { kept, lost, undecided } = places.counts;
+  const logPositions = logPositionsOf(subject);
+  if (logPositions === null) return { lostWrites: null, undecidedWrites: null };
+  const { kept, lost, undecided } = logPositions.counts;
   const isKnown = lost > 0 || (undecided === 0 && kept > 0);
   return { lostWrites: isKnown ? lost : null, undecidedWrites: undecided };
 }

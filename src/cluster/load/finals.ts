@@ -119,11 +119,11 @@ async function recordFinalReads(
 ): Promise<Pick<Finals, 'nodes' | 'operations' | 'doubt'>> {
   const keys = generator.keys();
   const nodes = readings.flatMap((reading) => reading.nodes);
-  const open = nodes.map((node, place) =>
+  const open = nodes.map((node, index) =>
     keys.map((key, i) => ({
       key,
       operation: history.begin({
-        process: process + place * keys.length + i,
+        process: process + index * keys.length + i,
         session: node === null ? 'final' : `final ${node}`,
         f: 'read',
         key,
@@ -133,9 +133,9 @@ async function recordFinalReads(
     })),
   );
   const pages = await readSteadyPages(readings, `${prefix}/`, planAgain);
-  const ended = open.map((own, place) => {
-    const page = pages?.[place] ?? null;
-    const node = nodes[place]!;
+  const ended = open.map((own, index) => {
+    const page = pages?.[index] ?? null;
+    const node = nodes[index]!;
     const all = own.map(({ key, operation }) =>
       page === null
         ? operation.ended('fail', node, null)
@@ -144,7 +144,7 @@ async function recordFinalReads(
     return page === null ? [] : all;
   });
   return {
-    nodes: nodes.filter((node, place) => node !== null && (pages?.[place] ?? null) !== null) as string[],
+    nodes: nodes.filter((node, index) => node !== null && (pages?.[index] ?? null) !== null) as string[],
     operations: ended.flat(),
     doubt: pages === null ? 'late writes still changed the data, so no value is final' : doubt,
   };

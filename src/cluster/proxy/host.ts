@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import type { ActiveFault } from '../../faults/fault.ts';
 import { unreachable } from '../../lib/assert.ts';
 import type { ClientPlace } from '../../model/place.ts';
-import type { RecordingPlace } from '../../node/process/recording/journal.ts';
+import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type {
   FaultsSet,
@@ -28,7 +28,7 @@ export interface Proxy {
   open(
     links: readonly OpenLink[],
     mostClients?: number,
-    recording?: RecordingPlace,
+    recording?: RecordingTarget,
   ): Promise<Readonly<Record<string, number>>>;
   /**
    * Binds a listener for each of these places, which passes connections on to the links from there. Returns the ports.

@@ -1,7 +1,7 @@
 import type { ActiveFault } from '../../faults/fault.ts';
 import { frameHeaderBytes, readSentUs } from '../../node/process/frame.ts';
 import { BatchJournal } from '../../node/process/recording/batch-journal.ts';
-import type { RecordingPlace } from '../../node/process/recording/journal.ts';
+import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import { proxyJournals, type FaultsRecord, type LossRecord } from '../../node/process/recording/records.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 
@@ -10,9 +10,9 @@ export class LinkRecorder {
   readonly #faults: BatchJournal<FaultsRecord>;
   readonly #losses: BatchJournal<LossRecord>;
 
-  constructor(place: RecordingPlace) {
-    this.#faults = new BatchJournal(place, proxyJournals.faults);
-    this.#losses = new BatchJournal(place, proxyJournals.losses);
+  constructor(target: RecordingTarget) {
+    this.#faults = new BatchJournal(target, proxyJournals.faults);
+    this.#losses = new BatchJournal(target, proxyJournals.losses);
     this.noteFaults([]);
   }
 

@@ -1,7 +1,7 @@
 import type { ClientPlace, LinkId } from '../../model/place.ts';
 import type { HitView, LinkView } from '../../model/snapshot.ts';
 import type { ActiveFault } from '../../faults/fault.ts';
-import type { RecordingPlace } from '../../node/process/recording/journal.ts';
+import type { RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 
 /** A link to open. `latencyMs` is the distance between its ends in each direction, for the link's life (default 0). */
@@ -66,7 +66,7 @@ export interface ProxyMethods {
     params: {
       readonly links: readonly OpenLink[];
       readonly mostClients: number;
-      readonly recording?: RecordingPlace | undefined;
+      readonly recording?: RecordingTarget | undefined;
     };
     result: Readonly<Record<string, number>>;
   };

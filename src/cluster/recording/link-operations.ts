@@ -2,24 +2,24 @@ import type { MessageMeaning, WriteMark } from '../../replication/message-notes.
 import type { NewLife } from './cluster-phases.ts';
 import type { MatchedMessage } from './match-messages.ts';
 import { OperationIndex } from './operation-index.ts';
-import type { OperationPlace, RecordedHistory } from './recording.ts';
+import type { OperationRef, RecordedHistory } from './recording.ts';
 
 /** A write that has arrived at a node, which has not acknowledged it yet. */
 interface Unconfirmed {
   readonly mark: WriteMark;
   readonly arrivedUs: number;
-  readonly place: OperationPlace;
+  readonly ref: OperationRef;
 }
 
 /** Limits that keep the work for each acknowledgement small, even if all of them are lost or a node is stuck. */
 const mostRepeated = 100;
 const mostEarly = 2000;
-const noOperations: readonly OperationPlace[] = [];
+const noOperations: readonly OperationRef[] = [];
 
 /** Links messages to the operations of clients. It must get the messages in the order of sending. */
 export class OperationLinker {
   readonly #index: OperationIndex;
-  readonly #byId = new Map<string, readonly OperationPlace[]>();
+  readonly #byId = new Map<string, readonly OperationRef[]>();
   /** By receiver, sender, shard and sequence, in the order of sending. */
   readonly #unconfirmed = new Map<string, Unconfirmed[]>();
   readonly #livesAhead: NewLife[];
@@ -29,7 +29,7 @@ export class OperationLinker {
     this.#index = new OperationIndex(histories);
   }
 
-  link(message: MatchedMessage, { id, writes, confirms, serves }: MessageMeaning): readonly OperationPlace[] {
+  link(message: MatchedMessage, { id, writes, confirms, serves }: MessageMeaning): readonly OperationRef[] {
     const { from, to, shard, sentUs, arrivedUs } = message;
     while ((this.#livesAhead[0]?.startedMs ?? Infinity) * 1000 <= sentUs)
       this.#beginLife(this.#livesAhead.shift()!);
@@ -41,18 +41,18 @@ export class OperationLinker {
       serves && this.#index.findServed(serves.key, from, sentUs / 1000, serves.isForward ? to : null);
     if (served) found.add(served);
     for (const write of writes ?? []) {
-      const place = this.#index.findWrite(write, shard, sentUs / 1000);
-      if (place === null) continue;
-      found.add(place);
+      const ref = this.#index.findWrite(write, shard, sentUs / 1000);
+      if (ref === null) continue;
+      found.add(ref);
       const { mark } = write;
       if (mark !== undefined && arrivedUs !== null)
-        this.#listUnconfirmed(`${to} ${from} ${shard} ${mark[0]}`).push({ mark, arrivedUs, place });
+        this.#listUnconfirmed(`${to} ${from} ${shard} ${mark[0]}`).push({ mark, arrivedUs, ref });
     }
-    for (const mark of confirms ?? []) for (const place of this.#confirm(message, mark)) found.add(place);
-    const places = found.size === 0 ? noOperations : [...found];
+    for (const mark of confirms ?? []) for (const ref of this.#confirm(message, mark)) found.add(ref);
+    const refs = found.size === 0 ? noOperations : [...found];
     if (id !== undefined && known === undefined && (serves !== undefined || found.size > 0))
-      this.#byId.set(id, places);
-    return places;
+      this.#byId.set(id, refs);
+    return refs;
   }
 
   /** After a `reset`, epochs and indexes count from 1 again. */
@@ -63,7 +63,7 @@ export class OperationLinker {
   }
 
   /** If an acknowledgement is dropped, the next one stands for the same writes. */
-  #confirm(message: MatchedMessage, [sequence, upTo]: WriteMark): readonly OperationPlace[] {
+  #confirm(message: MatchedMessage, [sequence, upTo]: WriteMark): readonly OperationRef[] {
     const { from, to, shard, sentUs, arrivedUs, end } = message;
     const waiting = this.#unconfirmed.get(`${from} ${to} ${shard} ${sequence}`);
     if (waiting === undefined || waiting.length === 0) return noOperations;
@@ -76,7 +76,7 @@ export class OperationLinker {
       const early = here.filter((one) => !isConfirmed(one)).slice(-mostEarly);
       waiting.splice(0, arrived, ...early);
     }
-    return here.filter(isConfirmed).map(({ place }) => place);
+    return here.filter(isConfirmed).map(({ ref }) => ref);
   }
 
   #listUnconfirmed(name: string): Unconfirmed[] {

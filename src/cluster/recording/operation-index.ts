@@ -2,10 +2,10 @@ import { shortenForNote, type CarriedWrite } from '../../replication/message-not
 import type { NodeId } from '../../replication/node-id.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { findBoundary } from '../../lib/sorted.ts';
-import type { OperationPlace, RecordedHistory } from './recording.ts';
+import type { OperationRef, RecordedHistory } from './recording.ts';
 
 interface Indexed {
-  readonly place: OperationPlace;
+  readonly ref: OperationRef;
   readonly operation: Operation;
   /** The key and the value as nodes see them, shortened as in notes. */
   readonly key: string;
@@ -55,22 +55,22 @@ export class OperationIndex {
     this.#sinceMs = ms;
   }
 
-  findWrite({ at, key, value }: CarriedWrite, shard: number, sentMs: number): OperationPlace | null {
+  findWrite({ at, key, value }: CarriedWrite, shard: number, sentMs: number): OperationRef | null {
     // Where positions count for each part of the keys, several keys have the same position.
     const positioned = this.#byPosition.get(shard === 0 ? at : `${shard}=${at}`);
     const found = positioned?.find((one) => one.startMs <= sentMs && (key === undefined || one.key === key));
-    if (found !== undefined) return found.place;
+    if (found !== undefined) return found.ref;
     if (key === undefined || this.#byContents.size === 0) return null;
     const alike = this.#byContents.get(JSON.stringify([key, value])) ?? [];
     const last = alike[findBoundary(alike, ({ startMs }) => startMs <= sentMs) - 1];
-    return last !== undefined && last.startMs >= this.#sinceMs ? last.place : null;
+    return last !== undefined && last.startMs >= this.#sinceMs ? last.ref : null;
   }
 
   /**
    * Finds the operation for which a node asks about a key. Calls must come in the order of time. If several operations
    * on the key wait at that node, they get their messages in the order in which they began.
    */
-  findServed(key: string, node: NodeId, sentMs: number, forwardTo: NodeId | null): OperationPlace | null {
+  findServed(key: string, node: NodeId, sentMs: number, forwardTo: NodeId | null): OperationRef | null {
     const ofKey = this.#byKey.get(key);
     if (ofKey === undefined) return null;
     while ((ofKey.all[ofKey.next]?.startMs ?? Infinity) <= sentMs) ofKey.open.push(ofKey.all[ofKey.next++]!);
@@ -84,7 +84,7 @@ export class OperationIndex {
     if (found === undefined) return null;
     if (forwardTo === null) found.isServed = true;
     else found.forwardedTo = [...found.forwardedTo, forwardTo];
-    return found.place;
+    return found.ref;
   }
 }
 
@@ -93,7 +93,7 @@ function indexOperation(operation: Operation, history: number, beganMs: number):
   const text = input === null || typeof input === 'string' ? input : JSON.stringify(input);
   const startMs = beganMs + (operation.startMs ?? 0);
   return {
-    place: { history, operation: id },
+    ref: { history, operation: id },
     operation,
     // A load keeps each element of a set under a key of its own.
     key: shortenForNote(f === 'add' ? `${key}/${text}` : (key ?? '')),

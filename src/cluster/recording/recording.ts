@@ -60,11 +60,11 @@ export interface RecordedMessage {
   /** The contents in a few words, such as `1@n1/5 to 1@n1/7`; may be empty. */
   readonly text: string;
   /** The operations of clients that it carries, acknowledges or answers. */
-  readonly operations: readonly OperationPlace[];
+  readonly operations: readonly OperationRef[];
 }
 
 /** `history` is an index into `Recording.histories`, and `operation` is the id of an operation there. */
-export interface OperationPlace {
+export interface OperationRef {
   readonly history: number;
   readonly operation: number;
 }

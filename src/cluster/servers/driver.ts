@@ -2,7 +2,7 @@ import type { ColumnValue } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { Op, Outcome, Result } from '../../replication/request.ts';
-import type { LogPlace } from '../../replication/log-place.ts';
+import type { LogPoint } from '../../replication/log-place.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../control/attachment.ts';
 
@@ -20,8 +20,8 @@ export interface Driver {
    * error of the server is an outcome; a follower that does not forward writes refuses them with `not-leader`.
    */
   run(op: Op, context: DriverContext): Promise<DriverOutcome>;
-  /** A read that begins after this call shows the log at least up to `place`. It is null while the server has no data. */
-  locate(): Promise<{ readonly leads: boolean; readonly place: LogPlace | null }>;
+  /** A read that begins after this call shows the log at least up to `point`. It is null while the server has no data. */
+  locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint | null }>;
   /** All data of the users, from one moment if the engine can do that. An attached server may limit them to a `scope`. */
   readContents(isAttached?: boolean): Promise<EngineContents>;
   /** The decoded log, the oldest record first; a sentence if the engine cannot show it. */
@@ -48,18 +48,18 @@ export type DriverOutcome =
   | {
       readonly type: 'ok';
       readonly result: Result;
-      /** A log that contains this place contains the write, or all that the read has seen. It may be later than they are. */
-      readonly place: LogPlace;
+      /** A log that contains this point contains the write, or all that the read has seen. It may be later than they are. */
+      readonly point: LogPoint;
       /** The number of servers that are known to have a write, including this one. */
       readonly copies: number;
     }
   | Extract<Outcome, { readonly type: 'refused' }>
   | (Pick<Extract<Outcome, { readonly type: 'unknown' }>, 'type' | 'code' | 'copies' | 'detail'> & {
-      readonly place?: LogPlace;
+      readonly point?: LogPoint;
     });
 
 export interface EngineContents {
-  readonly place: LogPlace | null;
+  readonly point: LogPoint | null;
   /** Values that are not text, such as a list of Redis, come in a form that is equal for equal values. */
   readonly pairs: readonly (readonly [key: string, value: string])[];
   /** The tables besides replab's own. */

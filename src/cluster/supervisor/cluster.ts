@@ -69,7 +69,11 @@ export async function createCluster(
   const nowMs = (): number => performance.now() - upAt;
   const mostClients = clientsFor(record.now.nodes.length);
   const recorder = new ClusterRecorder(dir, record, isRecorded, engine);
-  const opened = await proxy.open(listLinks(record.now.spec, engine), mostClients, recorder.placeOf('proxy'));
+  const opened = await proxy.open(
+    listLinks(record.now.spec, engine),
+    mostClients,
+    recorder.targetOf('proxy'),
+  );
   const events = openEventLog(paths.events(dir), nowMs, recorder.axisMs);
   const reaper = startClusterReaper(dir, record, hosting);
   const hits = new NodeHits();
@@ -155,7 +159,7 @@ function nodeInit(
     options: spec.options,
     durability: spec.durability,
     mostClients,
-    recording: recorder.placeOf('node'),
+    recording: recorder.targetOf('node'),
     // When the whole cluster starts, one damaged store must not stop all the other nodes.
     auditFirst: phase === 'ready',
     conditions: conditionsOf(faults, self),

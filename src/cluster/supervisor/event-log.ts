@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import type { ClusterEvent } from '../../model/event.ts';
-import { roundAxisMs } from '../../node/process/recording/axis.ts';
+import { roundRecordingTime } from '../../node/process/recording/axis.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
@@ -43,7 +43,7 @@ export function openEventLog(path: string, nowMs: () => number, axisMs = nowMs):
       last += 1;
       const event: ClusterEvent = { seq: last, tMs: Math.round(nowMs()), node, name, fields };
       try {
-        writeSync(file, `${JSON.stringify({ ...event, axisMs: roundAxisMs(axisMs()) })}\n`);
+        writeSync(file, `${JSON.stringify({ ...event, axisMs: roundRecordingTime(axisMs()) })}\n`);
       } catch {
         // A full disk must not end the cluster: the event is in memory, and the next line may fit again.
       }

@@ -2,8 +2,8 @@ import type { LinkView, Snapshot } from '../../model/snapshot.ts';
 import { snapshotJournal, type SnapshotLine } from '../control/recording-facts.ts';
 import { makePrivateDir, paths } from '../control/state-dir.ts';
 import { applyDelta, findDelta } from '../../lib/json-delta.ts';
-import { createAxisClock, roundAxisMs } from '../../node/process/recording/axis.ts';
-import { LineJournal, type RecordingPlace } from '../../node/process/recording/journal.ts';
+import { createAxisClock, roundRecordingTime } from '../../node/process/recording/axis.ts';
+import { LineJournal, type RecordingTarget } from '../../node/process/recording/journal.ts';
 import type { RecordFile } from './record-file.ts';
 import { buildWithCounters, takeSnapshot, type StatusDependencies } from './status.ts';
 import { gistOf } from './watch.ts';
@@ -25,7 +25,7 @@ export class ClusterRecorder {
   readonly axisMs: () => number;
   readonly #recordsMessages: boolean;
   readonly #record: RecordFile;
-  readonly #place: RecordingPlace;
+  readonly #target: RecordingTarget;
   readonly #journal: LineJournal;
   #isClosed: boolean;
   #last: Snapshot | null = null;
@@ -45,10 +45,10 @@ export class ClusterRecorder {
     this.axisMs = createAxisClock(zeroMs);
     this.#isClosed = !isOn;
     this.#record = record;
-    this.#place = { dir: paths.recording(dir), zeroMs, mostBytes: mostBytes.snapshots };
-    this.#journal = new LineJournal(this.#place, snapshotJournal);
+    this.#target = { dir: paths.recording(dir), zeroMs, mostBytes: mostBytes.snapshots };
+    this.#journal = new LineJournal(this.#target, snapshotJournal);
     try {
-      makePrivateDir(this.#place.dir);
+      makePrivateDir(this.#target.dir);
     } catch (error) {
       // The cluster runs without a recording.
       console.error(error);
@@ -56,9 +56,9 @@ export class ClusterRecorder {
   }
 
   /** Undefined if messages are not recorded. */
-  placeOf(writer: 'node' | 'proxy'): RecordingPlace | undefined {
+  targetOf(writer: 'node' | 'proxy'): RecordingTarget | undefined {
     const share = writer === 'node' ? mostBytes.nodes / this.#record.now.nodes.length : mostBytes.proxy;
-    return this.#recordsMessages ? { ...this.#place, mostBytes: share } : undefined;
+    return this.#recordsMessages ? { ...this.#target, mostBytes: share } : undefined;
   }
 
   /** Looks for changes after each round and each event. It causes no probes. */
@@ -95,7 +95,7 @@ export class ClusterRecorder {
       untilMs: fault.untilMs === null ? null : fault.untilMs + shiftMs,
     }));
     const links = this.#thinTraffic(snapshot.links, nowMs);
-    this.#write({ ...snapshot, tMs: roundAxisMs(nowMs), faults, links });
+    this.#write({ ...snapshot, tMs: roundRecordingTime(nowMs), faults, links });
   }
 
   close(): void {

@@ -4,7 +4,7 @@ import type { ServerStatus } from '../../replication/single-leader/servers/statu
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import type { ServerView } from '../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../cluster/servers/leader-control.ts';
-import { EtcdGateway, isEtcdDenial, withEtcdGateway, readEtcdPlace, type EtcdStatus } from './gateway.ts';
+import { EtcdGateway, isEtcdDenial, withEtcdGateway, readEtcdPoint, type EtcdStatus } from './gateway.ts';
 import { rangeEtcdKeys, readEtcdPages, type EtcdRange } from './keys.ts';
 import { enrollEtcdMember, findEtcdMember, findPeerUrl } from './members.ts';
 
@@ -37,7 +37,7 @@ export class EtcdControl implements LeaderControl {
     // A server that has just started has not applied its log yet.
     if (header.raft_term === undefined) throw new Error('etcd has not applied an entry yet');
     memberNodes.set(header.member_id, this.#view.id);
-    const { branch, offset } = readEtcdPlace(status);
+    const { branch, offset } = readEtcdPoint(status);
     const leads = leader === header.member_id;
     return {
       leads,

@@ -16,7 +16,7 @@ import {
   EtcdGateway,
   isEtcdDenial,
   withEtcdGateway,
-  readEtcdPlace,
+  readEtcdPoint,
   type EtcdStatus,
 } from './gateway.ts';
 import {
@@ -69,7 +69,7 @@ class EtcdDriver implements Driver {
       const done = await runEtcdOperation(this.#gateway, op, isLocal || options['read-level'] === 'local');
       if (!('header' in done)) return done;
       const copies = isWrite(op) ? majorityOf(members.length) : 1;
-      return { type: 'ok', result: done.result, place: readEtcdPlace(done), copies };
+      return { type: 'ok', result: done.result, point: readEtcdPoint(done), copies };
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
       const detail = `etcd answers "${error.message}"`;
@@ -84,7 +84,7 @@ class EtcdDriver implements Driver {
 
   async locate(): ReturnType<Driver['locate']> {
     const status = await this.#gateway.call<EtcdStatus>('maintenance/status');
-    return { leads: status.leader === status.header.member_id, place: readEtcdPlace(status) };
+    return { leads: status.leader === status.header.member_id, point: readEtcdPoint(status) };
   }
 
   async readContents(): Promise<EngineContents> {
@@ -104,11 +104,11 @@ class EtcdDriver implements Driver {
     const pairs = pages
       .flatMap(({ kvs = [] }) => kvs)
       .map(({ key, value }) => [showDistinctly(key), showDistinctly(value)] as const);
-    return { place: readEtcdPlace(pages[0]!), pairs, tables: [] };
+    return { point: readEtcdPoint(pages[0]!), pairs, tables: [] };
   }
 
   async readLog(range: LogRange): Promise<readonly EngineLogRecord[] | string> {
-    const end = (await this.locate()).place!.offset;
+    const end = (await this.locate()).point!.offset;
     try {
       for (let rest = range; ;) {
         const asked = rest;

@@ -7,7 +7,7 @@ import type { Endpoint } from '../../cluster/servers/server-engine.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
-import type { LogPlace } from '../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../replication/single-leader/servers/status.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
@@ -194,7 +194,7 @@ export interface EtcdStatus extends EtcdReply {
   readonly leader?: string;
 }
 
-export function readEtcdPlace({ header }: EtcdReply): LogPlace {
+export function readEtcdPoint({ header }: EtcdReply): LogPoint {
   const branch = nameTermBranch(header.cluster_id, Number(header.raft_term ?? 0));
   return { branch, offset: Number(header.revision ?? 0) };
 }

@@ -27,12 +27,12 @@ export const readEtcdUrl: UrlReader = (url, { env }) => {
   const secure = readSchemeTls(url, isSecure, { ...files, sslmode });
   return url.hosts.map(({ host, port }) => {
     if (host === '') throw new UrlError('names no host');
-    const place = { host, port: readPort(port, 2379), database: null, ...secure(host) };
+    const location = { host, port: readPort(port, 2379), database: null, ...secure(host) };
     return {
-      endpoint: { ...place, ...readLogin(url, env) },
+      endpoint: { ...location, ...readLogin(url, env) },
       // etcdctl also goes on if the server wants no login.
       fallbacks: [
-        { after: /authentication is not enabled/, endpoint: { ...place, user: null, password: null } },
+        { after: /authentication is not enabled/, endpoint: { ...location, user: null, password: null } },
       ],
       ...(!url.password && {
         hint: 'without a password in the URL, ETCDCTL_USER and ETCDCTL_PASSWORD count',

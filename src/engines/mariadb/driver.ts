@@ -24,7 +24,7 @@ import { runMariaSql } from './run-sql.ts';
 import { liftMariaRowLimit, listMariaTables, readMariaData } from './tables.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 
-type Place = NonNullable<EngineContents['place']>;
+type Point = NonNullable<EngineContents['point']>;
 type Effect = OrRefused<{ readonly result: Result }>;
 
 const errors = { duplicateKey: 1062, deadlock: 1213, readOnly: 1290, duringCommit: 1180 };
@@ -48,7 +48,7 @@ export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
 };
 
 /** A server that has its own domain takes writes before that domain has a transaction. */
-function toPlace(domain: unknown, ...lists: readonly unknown[]): Place | null {
+function toPoint(domain: unknown, ...lists: readonly unknown[]): Point | null {
   const gtid = findLastGtid(Number(domain), ...lists);
   if (gtid !== null) return { branch: String(gtid.server), offset: gtid.sequence };
   return Number(domain) === 0 ? null : { branch: String(domain), offset: 0 };
@@ -89,12 +89,12 @@ class MariaDriver implements Driver {
       'SELECT @@gtid_domain_id, @@gtid_current_pos, @@read_only; SHOW MASTER STATUS',
     );
     const [domain, position, readOnly] = answer!.rows[0]!;
-    return { leads: isOff(readOnly), place: toPlace(domain, position) };
+    return { leads: isOff(readOnly), point: toPoint(domain, position) };
   }
 
   async readContents(): Promise<EngineContents> {
-    const { place } = await this.locate();
-    return { place, ...(await readMariaData(this.#connection)) };
+    const { point } = await this.locate();
+    return { point, ...(await readMariaData(this.#connection)) };
   }
 
   readLog(range: LogRange): ReturnType<Driver['readLog']> {
@@ -114,9 +114,9 @@ class MariaDriver implements Driver {
     const [row] = await this.#connection.readRows(
       `${op.kind === 'query' ? 'ROLLBACK;' : ''} ${selectPositions}`,
     );
-    const place = toPlace(row![0], row![1], row![2]);
+    const point = toPoint(row![0], row![1], row![2]);
     if (!effect.ok) return refuse(effect);
-    return place === null ? noData : { type: 'ok', result: effect.result, place, copies: 1 };
+    return point === null ? noData : { type: 'ok', result: effect.result, point, copies: 1 };
   }
 
   async #answer(op: ReadOp): Promise<Effect> {
@@ -166,10 +166,10 @@ class MariaDriver implements Driver {
         code: 'partly-done',
         detail: effect.detail ?? 'the server stopped taking writes',
       };
-    const place = hasLogged ? toPlace(after.domain, after.own) : after.end;
+    const point = hasLogged ? toPoint(after.domain, after.own) : after.end;
     // The client is not told about a fallback. A follower has the write if the server counted none meanwhile.
     const isCopied = hasLogged && after.semiSync.includes('ON') && after.semiSync === before.semiSync;
-    return place === null ? noData : { type: 'ok', result: effect.result, place, copies: isCopied ? 2 : 1 };
+    return point === null ? noData : { type: 'ok', result: effect.result, point, copies: isCopied ? 2 : 1 };
   }
 
   async #commit(op: WriteOp): Promise<Effect> {
@@ -198,7 +198,7 @@ class MariaDriver implements Driver {
   async #observe(
     first: string,
     isSemiSync: boolean,
-  ): Promise<{ domain: unknown; own: unknown; end: Place | null; isReadOnly: boolean; semiSync: string }> {
+  ): Promise<{ domain: unknown; own: unknown; end: Point | null; isReadOnly: boolean; semiSync: string }> {
     const answers = await this.#connection.ask(
       [first, ...(isSemiSync ? showSemiSync : []), selectPositions].join(';'),
     );
@@ -207,7 +207,7 @@ class MariaDriver implements Driver {
       .slice(0, -1)
       .flatMap(({ rows }) => rows)
       .join();
-    return { domain, own, end: toPlace(domain, logged, applied), isReadOnly: !isOff(readOnly), semiSync };
+    return { domain, own, end: toPoint(domain, logged, applied), isReadOnly: !isOff(readOnly), semiSync };
   }
 }
 

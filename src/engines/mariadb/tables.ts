@@ -141,7 +141,7 @@ async function inSnapshot<T>(connection: MariaConnection, read: () => Promise<T>
   }
 }
 
-export function readMariaData(connection: MariaConnection): Promise<Omit<EngineContents, 'place'>> {
+export function readMariaData(connection: MariaConnection): Promise<Omit<EngineContents, 'point'>> {
   return inSnapshot(connection, async () => {
     const select = await selectExactly(connection);
     const tables = [];

@@ -5,7 +5,7 @@ import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from '
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { readPgValues } from './values.ts';
-import { readPgFacts, selectPgPlace, toPgPlace, type PgPlaceRow } from './wal-place.ts';
+import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-place.ts';
 
 const firstUserOid = 16_384;
 
@@ -18,7 +18,7 @@ async function listOtherDatabases(connection: PgConnection): Promise<readonly st
   return rows.map((row) => row['datname']!);
 }
 
-/** The other databases come first, so that the place is not older than any of the rows. */
+/** The other databases come first, so that the point is not older than any of the rows. */
 export async function readPgContents(connection: PgConnection, isAttached: boolean): Promise<EngineContents> {
   const databases = isAttached ? [] : await listOtherDatabases(connection);
   const others = new Map<string, PgData | Error>();
@@ -30,8 +30,8 @@ export async function readPgContents(connection: PgConnection, isAttached: boole
   return await inPgSnapshot(connection, async () => {
     const about =
       "current_database() as database, current_setting('server_version_num')::int / 10000 as version";
-    const [place] = await connection.query<PgPlaceRow & Record<'database' | 'version', string>>(
-      selectPgPlace(facts).replace('select', `select ${about},`),
+    const [point] = await connection.query<PgPointRow & Record<'database' | 'version', string>>(
+      selectPgPoint(facts).replace('select', `select ${about},`),
     );
     const { pairs, ...home } = splitOffKeys(await readDatabase(connection));
     const all = [home];
@@ -41,7 +41,7 @@ export async function readPgContents(connection: PgConnection, isAttached: boole
       all.push(prefixNames(isSchema ? `database ${database}: ` : `${database}.`, data));
     }
     return {
-      place: toPgPlace(facts, place!),
+      point: toPgPoint(facts, point!),
       pairs,
       tables: all.flatMap(({ tables }) => tables),
       definitions: all.flatMap(({ definitions }) => definitions),
@@ -50,8 +50,8 @@ export async function readPgContents(connection: PgConnection, isAttached: boole
         ...all.flatMap(({ objects }) => objects),
       ],
       unread: all.flatMap(({ unread }) => unread),
-      dialect: `PostgreSQL ${place!.version}`,
-      ...(isAttached && { scope: `the database ${place!.database}` }),
+      dialect: `PostgreSQL ${point!.version}`,
+      ...(isAttached && { scope: `the database ${point!.database}` }),
     };
   });
 }

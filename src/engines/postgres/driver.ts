@@ -9,7 +9,7 @@ import {
   type Result,
   type StateReadOp,
 } from '../../replication/request.ts';
-import type { LogPlace } from '../../replication/log-place.ts';
+import type { LogPoint } from '../../replication/log-place.ts';
 import type { SqlText, SqlWriteOp, StatementResult } from '../../replication/sql/tables.ts';
 import { planWrite } from '../../replication/write-plan.ts';
 import type {
@@ -29,14 +29,14 @@ import { planPgKeys } from './keys.ts';
 import { parsePgTransaction } from './sql-text.ts';
 import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
-import { readPgFacts, selectPgPlace, toPgPlace, type PgFacts, type PgPlaceRow } from './wal-place.ts';
+import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-place.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;
 
 interface Committed extends Pick<PgAnswer, 'results' | 'notices'> {
   readonly type: 'ok';
-  readonly place: LogPlace;
+  readonly point: LogPoint;
   readonly copies: number;
 }
 
@@ -82,9 +82,9 @@ class PostgresDriver implements Driver {
     return plan?.ok === false ? refuse(plan.code) : await this.#runKeys(op, timeoutMs);
   }
 
-  async locate(): Promise<{ readonly leads: boolean; readonly place: LogPlace }> {
-    const [row] = await this.#connection.query<PgPlaceRow>(withoutRoleLimits + selectPgPlace(this.#facts));
-    return { leads: row!.standby === 'f', place: toPgPlace(this.#facts, row!) };
+  async locate(): Promise<{ readonly leads: boolean; readonly point: LogPoint }> {
+    const [row] = await this.#connection.query<PgPointRow>(withoutRoleLimits + selectPgPoint(this.#facts));
+    return { leads: row!.standby === 'f', point: toPgPoint(this.#facts, row!) };
   }
 
   readContents(isAttached = false): Promise<EngineContents> {
@@ -192,14 +192,14 @@ class PostgresDriver implements Driver {
     return succeed({ ...(await this.locate()), copies: 1 }, { kind: 'tables', tables, objects });
   }
 
-  /** Runs the last statements of a transaction, commits it and reads the place, all in one round trip. */
+  /** Runs the last statements of a transaction, commits it and reads the point, all in one round trip. */
   async #commit(
     sql: string,
     timeoutMs: number | null,
     explain: (error: NonNullable<PgAnswer['error']>) => Failure,
     afterwards = '',
   ): Promise<Committed | Failure> {
-    const request = [sql, selectRule, 'commit', afterwards, selectPgPlace(this.#facts, 'reached')].join(';');
+    const request = [sql, selectRule, 'commit', afterwards, selectPgPoint(this.#facts, 'reached')].join(';');
     const { results, error, notices } = await this.#sendWithin(request, timeoutMs);
     const commit = results.findIndex(({ tag }) => tag === 'COMMIT');
     if (commit === -1) {
@@ -208,25 +208,25 @@ class PostgresDriver implements Driver {
     }
     const [rule] = namePgRows(results[commit - 1]) as readonly Record<'level' | 'names', string>[];
     // A late cancellation can hit the statements after the commit.
-    let place =
+    let point =
       error === null
-        ? toPgPlace(this.#facts, namePgRows(results.at(-1))[0] as PgPlaceRow)
-        : (await this.locate()).place;
-    if (rule!.level === 'off' && !this.#facts.isSubscriber) place = await this.#locateUnflushed(place);
+        ? toPgPoint(this.#facts, namePgRows(results.at(-1))[0] as PgPointRow)
+        : (await this.locate()).point;
+    if (rule!.level === 'off' && !this.#facts.isSubscriber) point = await this.#locateUnflushed(point);
     // After a cancelled wait, the server reports success with a warning.
     if (notices.some(({ routine }) => routine === 'SyncRepWaitForLSN'))
-      return { type: 'unknown', code: 'not-replicated', copies: 1, place };
+      return { type: 'unknown', code: 'not-replicated', copies: 1, point };
     return {
       type: 'ok',
       results: results.slice(0, commit - 1),
       notices,
-      place,
+      point,
       copies: 1 + countAwaited(rule!),
     };
   }
 
   /** With `synchronous_commit=off`, a commit returns before the flushed part of the log contains it. */
-  async #locateUnflushed(flushed: LogPlace): Promise<LogPlace> {
+  async #locateUnflushed(flushed: LogPoint): Promise<LogPoint> {
     const [row] = await this.#connection.query(
       `select pg_current_wal_insert_lsn() - '0/0' as offset where not pg_is_in_recovery()`,
     );
@@ -252,8 +252,8 @@ class PostgresDriver implements Driver {
   }
 }
 
-function succeed({ place, copies }: Pick<Committed, 'place' | 'copies'>, result: Result): DriverOutcome {
-  return { type: 'ok', result, place, copies };
+function succeed({ point, copies }: Pick<Committed, 'point' | 'copies'>, result: Result): DriverOutcome {
+  return { type: 'ok', result, point, copies };
 }
 
 function refuse(code: RefusedCode, detail?: string): Failure {

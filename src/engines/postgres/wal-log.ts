@@ -5,8 +5,8 @@ import {
   parseLsn,
   readOldestWal,
   readPgFacts,
-  selectPgPlace,
-  type PgPlaceRow,
+  selectPgPoint,
+  type PgPointRow,
 } from './wal-place.ts';
 
 type WalRow = Record<'lsn' | 'xid' | 'kind' | 'description' | 'relations', string>;
@@ -40,8 +40,8 @@ async function readRange(
   schema: string,
   { after, limit }: LogRange,
 ): Promise<readonly EngineLogRecord[]> {
-  const [place] = await connection.query<PgPlaceRow>(selectPgPlace(await readPgFacts(connection)));
-  const [oldest, end] = [await readOldestWal(connection), parseLsn(place!.lsn)];
+  const [point] = await connection.query<PgPointRow>(selectPgPoint(await readPgFacts(connection)));
+  const [oldest, end] = [await readOldestWal(connection), parseLsn(point!.lsn)];
   for (let bytes = 16_384 + 128 * limit; ; bytes *= 4) {
     const from = Math.max(oldest, after ?? end - bytes);
     const to = after === null ? end : Math.min(end, from + bytes);

@@ -1,4 +1,4 @@
-import type { LogPlace } from '../../replication/log-place.ts';
+import type { LogPoint } from '../../replication/log-place.ts';
 import type { PgConnection } from './connection.ts';
 import { withoutRoleLimits } from './session-settings.ts';
 
@@ -17,8 +17,8 @@ export interface PgFacts {
   readonly isSubscriber: boolean;
 }
 
-/** The columns of `selectPgPlace`. */
-export interface PgPlaceRow {
+/** The columns of `selectPgPoint`. */
+export interface PgPointRow {
   readonly standby: string;
   readonly lsn: string;
   /** In hexadecimal digits. */
@@ -56,11 +56,11 @@ export async function readPgFacts(connection: PgConnection): Promise<PgFacts> {
 }
 
 /**
- * A query for the place up to which reads show the log. The control file names a timeline only after a checkpoint, so
- * it is the last choice. The LSN comes first: an old LSN on a newer timeline is still a true place. A
- * subscriber has two places: later reads show at least `shown`, and earlier ones have seen at most `reached`.
+ * A query for the point up to which reads show the log. The control file names a timeline only after a checkpoint, so
+ * it is the last choice. The LSN comes first: an old LSN on a newer timeline is still a true point. A
+ * subscriber has two points: later reads show at least `shown`, and earlier ones have seen at most `reached`.
  */
-export function selectPgPlace(
+export function selectPgPoint(
   { mayListWal, isSubscriber }: PgFacts,
   bound: 'shown' | 'reached' = 'shown',
 ): string {
@@ -76,7 +76,7 @@ export function selectPgPlace(
       else left(pg_walfile_name(pg_current_wal_flush_lsn()), 8) end as timeline`;
 }
 
-export function toPgPlace({ system }: PgFacts, { lsn, timeline }: PgPlaceRow): LogPlace {
+export function toPgPoint({ system }: PgFacts, { lsn, timeline }: PgPointRow): LogPoint {
   return { branch: namePgBranch(system, Number.parseInt(timeline, 16)), offset: parseLsn(lsn) };
 }
 

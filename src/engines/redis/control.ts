@@ -8,7 +8,7 @@ import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
 import { digestRedisContents } from './contents.ts';
 import { findRedisPort, listLiveRedisSettings, saveSource } from './files.ts';
 import { readRedisMs } from './mode.ts';
-import { isRedisMaster, listRedisAncestors, readRedisPlace } from './place.ts';
+import { isRedisMaster, listRedisAncestors, readRedisPoint } from './place.ts';
 import { ResyncWatcher } from './resyncs.ts';
 import { SentinelControl } from './sentinel.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
@@ -59,7 +59,7 @@ export class RedisControl implements LeaderControl {
   async status(): Promise<ServerStatus> {
     const info = await this.#readInfo();
     const leads = isRedisMaster(info);
-    const place = readRedisPlace(info);
+    const point = readRedisPoint(info);
     const source = leads
       ? null
       : this.#view.findNode(info.get('master_host')!, Number(info.get('master_port')));
@@ -70,11 +70,11 @@ export class RedisControl implements LeaderControl {
     const hearsSource = !leads && this.#hears(info);
     return {
       leads,
-      branch: place?.branch ?? null,
+      branch: point?.branch ?? null,
       ancestors: listRedisAncestors(info),
       epochNumber: null,
-      received: place?.offset ?? 0,
-      applied: place?.offset ?? 0,
+      received: point?.offset ?? 0,
+      applied: point?.offset ?? 0,
       source,
       hearsSource,
       copy: totalBytes > 0 ? { bytes: Number(info.get('master_sync_read_bytes')), totalBytes } : null,

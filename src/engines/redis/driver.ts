@@ -23,9 +23,9 @@ import { readRedisContents } from './contents.ts';
 import { parseRedisInfo, type RedisInfo } from './info.ts';
 import { listRedisKeys, readRedisPairs, showRedisBytes } from './values.ts';
 import { readRedisMs } from './mode.ts';
-import { isRedisMaster, readRedisPlace } from './place.ts';
+import { isRedisMaster, readRedisPoint } from './place.ts';
 
-const askPlace = ['INFO', 'replication'];
+const askPoint = ['INFO', 'replication'];
 
 /** Each argument is empty for an absent key, or `=` and a value. */
 const compareAndSet = `local found = redis.call('GET', KEYS[1])
@@ -49,8 +49,8 @@ export const openRedisDriver: OpenDriver = async (endpoint, signal) => {
   return {
     run: (op, context) => run(connection, op, context).catch(refuse),
     async locate() {
-      const info = parseRedisInfo(await connection.call(askPlace));
-      return { leads: isRedisMaster(info), place: readRedisPlace(info) };
+      const info = parseRedisInfo(await connection.call(askPoint));
+      return { leads: isRedisMaster(info), point: readRedisPoint(info) };
     },
     readContents: () => readContents(connection, endpoint.database ?? '0'),
     readLog: () =>
@@ -98,7 +98,7 @@ async function read(
   command: RedisCommand,
   readResult: (reply: RespValue) => Result,
 ): Promise<DriverOutcome> {
-  const [reply, info] = await connection.transact([command.map(toRedisBytes), askPlace]);
+  const [reply, info] = await connection.transact([command.map(toRedisBytes), askPoint]);
   return answerAt(parseRedisInfo(info!), readResult(requireReply(reply!)));
 }
 
@@ -127,8 +127,8 @@ async function scan(
 }
 
 function answerAt(info: RedisInfo, result: Result): DriverOutcome {
-  const place = readRedisPlace(info);
-  return place === null ? { type: 'refused', code: 'copying' } : { type: 'ok', result, place, copies: 1 };
+  const point = readRedisPoint(info);
+  return point === null ? { type: 'refused', code: 'copying' } : { type: 'ok', result, point, copies: 1 };
 }
 
 type RedisWrite = Exclude<KeyWriteOp, { kind: 'edit' }>;
@@ -141,7 +141,7 @@ async function write(
   const plan = planWrite(op, () => null);
   if (!plan.ok) return { type: 'refused', code: plan.code };
   // Inside a transaction, INFO would show the offset before the write.
-  const [reply, infoReply] = await connection.send(buildWrite(op).map(toRedisBytes), askPlace);
+  const [reply, infoReply] = await connection.send(buildWrite(op).map(toRedisBytes), askPoint);
   const result = readWritten(op, requireReply(reply!));
   if (infoReply!.kind === 'error')
     return { type: 'unknown', code: 'turn-failed', detail: `Redis answers: ${infoReply!.text}` };
@@ -150,16 +150,16 @@ async function write(
     return result.kind === 'cas' && !result.swapped
       ? { type: 'refused', code: 'not-leader' }
       : { type: 'unknown', code: 'stepped-down' };
-  const place = readRedisPlace(info)!;
+  const point = readRedisPoint(info)!;
   const needed = countSyncFollowers(context.options, context.members);
-  if (needed === 0) return { type: 'ok', result, place, copies: 1 };
+  if (needed === 0) return { type: 'ok', result, point, copies: 1 };
   const timeoutMs = Math.ceil(readRedisMs(context.options, 'write-timeout'));
   const [waited] = await connection.send(['WAIT', String(needed), String(timeoutMs)]);
-  if (waited!.kind !== 'integer') return { type: 'unknown', code: 'stepped-down', place };
+  if (waited!.kind !== 'integer') return { type: 'unknown', code: 'stepped-down', point };
   const copies = Number(waited!.value) + 1;
   return copies > needed
-    ? { type: 'ok', result, place, copies }
-    : { type: 'unknown', code: 'not-replicated', place, copies };
+    ? { type: 'ok', result, point, copies }
+    : { type: 'unknown', code: 'not-replicated', point, copies };
 }
 
 function buildWrite(op: RedisWrite): RedisCommand {
@@ -189,8 +189,8 @@ function readCount(reply: RespValue): Result {
   return { kind: 'count', count: Number(readScalar(reply)) };
 }
 
-/** Redis has no snapshots for readers. So the place is from the end, and earlier keys may be older than it. */
+/** Redis has no snapshots for readers. So the point is from the end, and earlier keys may be older than it. */
 async function readContents(connection: RedisConnection, home: string): Promise<EngineContents> {
   const contents = await readRedisContents(connection, home);
-  return { place: readRedisPlace(parseRedisInfo(await connection.call(askPlace))), ...contents, tables: [] };
+  return { point: readRedisPoint(parseRedisInfo(await connection.call(askPoint))), ...contents, tables: [] };
 }

@@ -21,15 +21,15 @@ export const readRedisUrl: UrlReader = (url, { env }) => {
   const isOneWord = url.user !== '' && url.password === null;
   return url.hosts.map(({ host: named, port }) => {
     const host = named || '127.0.0.1';
-    const place = { host, port: readPort(port, 6379), database: readDatabase(url), ...secure(host) };
-    const endpoint = { ...place, ...login };
+    const location = { host, port: readPort(port, 6379), database: readDatabase(url), ...secure(host) };
+    const endpoint = { ...location, ...login };
     // redis-cli also goes on if the server wants no password.
-    const anonymous = { after: needsNoPassword, endpoint: { ...place, user: null, password: null } };
+    const anonymous = { after: needsNoPassword, endpoint: { ...location, user: null, password: null } };
     const hint = variable && !url.password ? { hint: `the password is from ${variable}` } : {};
     if (!isOneWord) return { endpoint, fallbacks: [anonymous], ...hint };
     // For redis-cli the word is a password. For client libraries and for replab 0.1, it is a user.
     return {
-      endpoint: { ...place, user: null, password: url.user },
+      endpoint: { ...location, user: null, password: url.user },
       fallbacks: [{ after: /password/, endpoint }, anonymous],
     };
   });

@@ -11,7 +11,7 @@ import type {
 import type { Outcome } from '../../replication/request.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import type { StoreErrorCode } from '../store/store-error.ts';
-import type { RecordingPlace } from './recording/journal.ts';
+import type { RecordingTarget } from './recording/journal.ts';
 import type { Configuration } from '../../replication/layout.ts';
 
 /** Messages from the supervisor to a node process, over its IPC channel. The node ends when the channel closes. */
@@ -63,7 +63,7 @@ export interface NodeInit {
   /** Audit the stores before the start, which fails if one is damaged. Otherwise the node would end soon after. */
   readonly auditFirst?: boolean;
   /** Without it, the node records no messages. */
-  readonly recording?: RecordingPlace | undefined;
+  readonly recording?: RecordingTarget | undefined;
   /** The faults of this node from its first step on. */
   readonly conditions: NodeConditions;
 }

@@ -210,7 +210,7 @@ function contextOf(seen: KeyVersions | null, old: KeyVersions): VersionVector {
  * time than the version, so that it wins.
  */
 const tieMs = 10;
-/** Less than a write takes. With a larger step, the times of a busy key would run more than `tieMs` ahead of the clock. */
+/** The step between two tied timestamps. It is shorter than any write, so a busy key stays within `tieMs` of the clock. */
 const tieStepMs = 1 / 1024;
 
 function timeAfter({ siblings }: KeyVersions, wall: number): number {

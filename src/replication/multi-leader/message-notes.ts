@@ -17,7 +17,7 @@ import { positionOfDot } from '../version-vector.ts';
 import { changeIn, type Change } from './data/change.ts';
 import { isForLeader } from './message.ts';
 
-/** `index` is the place in the log of a region, and 0 for a change between leaders. */
+/** `index` is the position in the log of a region, and 0 for a change between leaders. */
 type ChangeNote = readonly [
   actor: number,
   counter: number,
@@ -67,8 +67,8 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
   }
   if (messageClass === 'have') {
     const confirms = note as readonly WriteMark[];
-    const places = confirms.map(([actor, counter]) => formatPosition(positionOfDot({ actor, counter })));
-    return { text: `has ${places.join(', ') || 'no changes'}`, confirms };
+    const positions = confirms.map(([actor, counter]) => formatPosition(positionOfDot({ actor, counter })));
+    return { text: `has ${positions.join(', ') || 'no changes'}`, confirms };
   }
   if (messageClass !== 'prepare' && messageClass !== 'prepared')
     return singleLeaderNotes.explain(messageClass, note);

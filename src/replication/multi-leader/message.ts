@@ -29,7 +29,7 @@ export interface StreamWish {
 }
 
 /** The messages of a stream have consecutive numbers, so that the receiver notices a loss. */
-export interface StreamPlace {
+export interface StreamSequence {
   readonly stream: string;
   /** Changes whenever the sender counts from 0 again, for example because it had forgotten the receiver. */
   readonly start: number;
@@ -39,20 +39,20 @@ export interface StreamPlace {
 export interface ChangeBatch {
   readonly class: 'changes';
   /** Null for changes that loop, and for those that a follower has salvaged. */
-  readonly place: StreamPlace | null;
+  readonly place: StreamSequence | null;
   readonly changes: readonly Change[];
 }
 
 /** Names the number of the next message, so that the loss of the last one is noticed too. */
 export interface StreamProbe {
   readonly class: 'probe';
-  readonly place: StreamPlace;
+  readonly place: StreamSequence;
 }
 
 /** M12: a part of all keys of the sender, as they were at `have`. */
 export interface StatePart {
   readonly class: 'state';
-  readonly place: StreamPlace;
+  readonly place: StreamSequence;
   readonly id: string;
   readonly part: number;
   readonly parts: number;

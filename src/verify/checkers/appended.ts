@@ -8,7 +8,7 @@ interface Placed {
   readonly operation: Operation;
   readonly isRead: boolean;
   /** The number of elements in the list when the operation takes effect. */
-  readonly place: number;
+  readonly ordinal: number;
 }
 
 /**
@@ -96,12 +96,12 @@ function placeAll(
   const placed: Placed[] = [];
   // Appends first: a read comes after the append of the last element it shows.
   for (const [element, operation] of appends) {
-    const place = rank.get(element);
-    if (place !== undefined) placed.push({ operation, isRead: false, place: place - 0.5 });
-    else if (operation.outcome === 'ok') placed.push({ operation, isRead: false, place: order.length + 1 });
+    const ordinal = rank.get(element);
+    if (ordinal !== undefined) placed.push({ operation, isRead: false, ordinal: ordinal - 0.5 });
+    else if (operation.outcome === 'ok') placed.push({ operation, isRead: false, ordinal: order.length + 1 });
   }
   for (const { operation, step } of reads) {
-    placed.push({ operation, isRead: true, place: elementsOf(step.value).length });
+    placed.push({ operation, isRead: true, ordinal: elementsOf(step.value).length });
   }
   return placed;
 }
@@ -115,23 +115,24 @@ function orderContradiction(placed: readonly Placed[], key: string): Witness | n
   for (const one of byStart) {
     while (ended < byEnd.length && byEnd[ended]!.operation.end < one.operation.start) {
       const other = byEnd[ended]!;
-      if (greatest === null || other.place > greatest.place) greatest = other;
+      if (greatest === null || other.ordinal > greatest.ordinal) greatest = other;
       ended += 1;
     }
-    if (greatest !== null && greatest.place > one.place) return describeBackwards(greatest, one, placed, key);
+    if (greatest !== null && greatest.ordinal > one.ordinal)
+      return describeBackwards(greatest, one, placed, key);
   }
   return null;
 }
 
 function describeBackwards(later: Placed, earlier: Placed, placed: readonly Placed[], key: string): Witness {
   const when = `although ${describeOperation(later.operation)} had ended before it began`;
-  const seer = placed.find(({ isRead, place }) => isRead && place > earlier.place);
+  const seer = placed.find(({ isRead, ordinal }) => isRead && ordinal > earlier.ordinal);
   const operations = [later.operation, earlier.operation, ...(seer === undefined ? [] : [seer.operation])];
   return {
     anomaly: earlier.isRead ? 'stale read' : null,
     why: [
       earlier.isRead
-        ? `${describeOperation(earlier.operation)} shows the list${ofKey(key)} with ${earlier.place} elements, ${when}, which comes later in it`
+        ? `${describeOperation(earlier.operation)} shows the list${ofKey(key)} with ${earlier.ordinal} elements, ${when}, which comes later in it`
         : `${describeOperation(earlier.operation)} comes earlier in the list${ofKey(key)} than ${describeOperation(later.operation)}, ${when}`,
     ],
     operations,

@@ -1,5 +1,5 @@
 import type { OutOfTime } from './checker.ts';
-import type { Forbidden } from './cycles.ts';
+import type { ForbiddenCycles } from './cycles.ts';
 import { Graph, pass } from './graph.ts';
 import { entry } from './sweep.ts';
 import { realTime, rw, type TransactionGraph } from './txn-graph.ts';
@@ -25,7 +25,7 @@ export interface Guess {
 export function commitsByGuess(
   { graph, transactions }: TransactionGraph,
   keys: readonly KeyRuns[],
-  { mask, apart }: Forbidden,
+  { mask, apart }: ForbiddenCycles,
   before: readonly number[],
   outOfTime: OutOfTime,
 ): Guess {

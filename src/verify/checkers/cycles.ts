@@ -23,12 +23,12 @@ type Rws = 'one' | 'apart' | 'any';
 const triesMax = 200;
 
 /** The cycles that are a contradiction: those with edges of `mask`, and without two rw edges in a row if `apart`. */
-export interface Forbidden {
+export interface ForbiddenCycles {
   readonly mask: number;
   readonly apart: boolean;
 }
 
-export function hasCycle({ graph }: TransactionGraph, forbidden: Forbidden): boolean {
+export function hasCycle({ graph }: TransactionGraph, forbidden: ForbiddenCycles): boolean {
   const { mask } = forbidden;
   const { of } = forbiddenGraph(graph, forbidden);
   return of.components(mask).some((component) => component >= 0);
@@ -37,7 +37,7 @@ export function hasCycle({ graph }: TransactionGraph, forbidden: Forbidden): boo
 /** Finds one cycle in each strongly connected component, as edges. */
 export function findCycles(
   { graph }: TransactionGraph,
-  forbidden: Forbidden,
+  forbidden: ForbiddenCycles,
 ): readonly (readonly number[])[] {
   const { mask } = forbidden;
   const { of, original } = forbiddenGraph(graph, forbidden);
@@ -52,7 +52,11 @@ export function findCycles(
 }
 
 /** Names a cycle that is as short as a few tries can find. There must be one: see `hasCycle`. */
-export function nameCycle(txns: TransactionGraph, { mask, apart }: Forbidden, outOfTime: OutOfTime): Finding {
+export function nameCycle(
+  txns: TransactionGraph,
+  { mask, apart }: ForbiddenCycles,
+  outOfTime: OutOfTime,
+): Finding {
   for (const clock of [0, realTime]) {
     if ((mask & clock) !== clock) continue;
     for (const { name, mask: kinds, rws } of classes) {
@@ -118,7 +122,7 @@ export function operationsOn(
  */
 export function forbiddenGraph(
   graph: Graph,
-  { mask, apart }: Forbidden,
+  { mask, apart }: ForbiddenCycles,
 ): { readonly of: Graph; readonly original: readonly number[] | null } {
   if (!apart) return { of: graph, original: null };
   const of = new Graph(2 * graph.size);

@@ -29,9 +29,9 @@ export class Fates {
           first: read.end < known.first.end ? read : known.first,
           last: read.end > known.last.end ? read : known.last,
         });
-        const places = this.#shownAt.get(text);
-        if (places === undefined) this.#shownAt.set(text, [read.start]);
-        else places.push(read.start);
+        const instants = this.#shownAt.get(text);
+        if (instants === undefined) this.#shownAt.set(text, [read.start]);
+        else instants.push(read.start);
       }
     }
     this.seen = seen;
@@ -61,6 +61,6 @@ export class Fates {
   }
 }
 
-function countAfter(places: readonly number[], moment: number): number {
-  return places.length - countBefore(places.length, (i) => places[i]! > moment);
+function countAfter(instants: readonly number[], moment: number): number {
+  return instants.length - countBefore(instants.length, (i) => instants[i]! > moment);
 }

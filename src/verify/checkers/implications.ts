@@ -1,7 +1,7 @@
 import type { Operation } from '../history/operation.ts';
 import type { OutOfTime } from './checker.ts';
 import type { RunOrder } from './commit-guess.ts';
-import { forbiddenGraph, operationsOn, type Forbidden } from './cycles.ts';
+import { forbiddenGraph, operationsOn, type ForbiddenCycles } from './cycles.ts';
 import { pass, type Graph } from './graph.ts';
 import { entry } from './sweep.ts';
 import type { Assumed, TransactionGraph } from './txn-graph.ts';
@@ -20,7 +20,7 @@ const nearMax = 500;
 export class Implications {
   readonly #txns: TransactionGraph;
   readonly #tried: ReadonlySet<Assumed>;
-  readonly #forbidden: Forbidden;
+  readonly #forbidden: ForbiddenCycles;
   readonly #nodes: ReadonlyMap<Operation, number>;
   /** Has each transaction twice if two rw edges in a row are allowed: see `forbiddenGraph`. */
   readonly #graph: Graph;
@@ -28,7 +28,7 @@ export class Implications {
   readonly #component: Int32Array;
   readonly #reachedBy = new Map<number, ReachedBy>();
 
-  constructor(txns: TransactionGraph, tried: ReadonlySet<Assumed>, forbidden: Forbidden) {
+  constructor(txns: TransactionGraph, tried: ReadonlySet<Assumed>, forbidden: ForbiddenCycles) {
     const { of, original } = forbiddenGraph(txns.graph, forbidden);
     this.#txns = txns;
     this.#tried = tried;

@@ -18,9 +18,9 @@ interface View {
   readonly read: Operation;
   readonly key: string;
   /** The index of its step in the operation. */
-  readonly place: number;
+  readonly index: number;
   /** The index of each element. */
-  readonly places: ReadonlyMap<string, number>;
+  readonly indexes: ReadonlyMap<string, number>;
   /** The elements whose write is known. */
   readonly elements: readonly Element[];
 }
@@ -73,18 +73,18 @@ function checkUnique(
     const laters = new LaterElements(view);
     let some = false;
     for (const demand of demands.get(view.key)!) {
-      const place = view.places.get(demand.earlier.text);
+      const index = view.indexes.get(demand.earlier.text);
       const here = laters.firstPlaced(demand);
-      const before = here === null && (place === undefined || !some) ? shown.lastAfter(demand) : null;
+      const before = here === null && (index === undefined || !some) ? shown.lastAfter(demand) : null;
       if (here === null && before === null) continue;
       some = true;
       const behind =
         subject.kind === 'list' &&
         here !== null &&
-        place !== undefined &&
-        place > view.places.get(here.text)!;
-      if (behind || (place === undefined && here !== null)) return describeGap(view, demand, here, behind);
-      if (place === undefined) return describeMissing(view, demand, before!);
+        index !== undefined &&
+        index > view.indexes.get(here.text)!;
+      if (behind || (index === undefined && here !== null)) return describeGap(view, demand, here, behind);
+      if (index === undefined) return describeMissing(view, demand, before!);
       if (outOfTime()) return unknown(timeIsUp);
     }
     if (some) seen += 1;
@@ -99,7 +99,7 @@ function checkUnique(
         for (const view of views.get(read)!) shown.add(view);
       },
       (read) => {
-        const steps = views.get(read)!.toSorted((a, b) => a.place - b.place);
+        const steps = views.get(read)!.toSorted((a, b) => a.index - b.index);
         const local = steps.length > 1 ? shown.copy() : shown;
         for (const view of steps) {
           const one = check(view, local);
@@ -172,7 +172,7 @@ class LaterElements {
     const first = [...byStart];
     for (let i = first.length - 2; i >= 0; i -= 1) {
       const [here, next] = [first[i]!, first[i + 1]!];
-      if (this.#view.places.get(next.text)! < this.#view.places.get(here.text)!) first[i] = next;
+      if (this.#view.indexes.get(next.text)! < this.#view.indexes.get(here.text)!) first[i] = next;
     }
     return { starts: byStart.map(({ write }) => write.start), first };
   }
@@ -212,14 +212,14 @@ function describeGap(
 
 function keysOf({ operations, steps }: Subject): readonly KeyElements[] {
   const writes = new Map<string, Element[]>();
-  const reads = new Map<string, (Pick<View, 'read' | 'place'> & { readonly texts: readonly string[] })[]>();
+  const reads = new Map<string, (Pick<View, 'read' | 'index'> & { readonly texts: readonly string[] })[]>();
   for (const operation of operations) {
     if (operation.outcome === 'fail') continue;
-    for (const [place, { kind, key, value }] of steps[operation.id]!.entries()) {
+    for (const [index, { kind, key, value }] of steps[operation.id]!.entries()) {
       if (kind === 'read') {
         entry(reads, key, () => []).push({
           read: operation,
-          place,
+          index,
           texts: elementsOf(value).map(formatValue),
         });
         continue;
@@ -233,11 +233,11 @@ function keysOf({ operations, steps }: Subject): readonly KeyElements[] {
     return {
       key,
       elements: known,
-      views: views.map(({ read, place, texts }) => ({
+      views: views.map(({ read, index, texts }) => ({
         read,
         key,
-        place,
-        places: new Map(texts.map((text, i) => [text, i])),
+        index,
+        indexes: new Map(texts.map((text, i) => [text, i])),
         elements: texts.flatMap((text) => byText.get(text) ?? []),
       })),
     };

@@ -1,5 +1,5 @@
 import { timeIsUp, unknown, violated, type Finding, type OutOfTime } from './checker.ts';
-import { hasCycle, nameCycle, type Forbidden } from './cycles.ts';
+import { hasCycle, nameCycle, type ForbiddenCycles } from './cycles.ts';
 import { findUnwrittenRead } from './provenance.ts';
 import { checkRenamed } from './renaming.ts';
 import type { Subject } from './subject.ts';
@@ -14,7 +14,7 @@ import { listed } from './words.ts';
  * The rules of an isolation level. Every level also forbids reads of values that no transaction wrote, and orders
  * that contradict each other.
  */
-interface Level extends Forbidden {
+interface Level extends ForbiddenCycles {
   /** All reads of a transaction show one state, and the transaction overwrites no version that it has not seen. */
   readonly snapshots: boolean;
 }

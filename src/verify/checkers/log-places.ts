@@ -5,7 +5,7 @@ import { parseShards } from '../../replication/token.ts';
 import type { Subject } from './subject.ts';
 
 /** Decides by log positions whether acknowledged writes were kept, even if their keys were written again later. */
-export interface LogPlaces {
+export interface LogPositions {
   survivalOf(write: Operation): Survival;
   /**
    * Whether `read` has to show the write: the log of its node contains the write, and the read began after the write
@@ -21,17 +21,17 @@ export interface LogPlaces {
 /** The log of each node that answered. */
 type ShardLogs = ReadonlyMap<string, LogHistory>;
 
-interface Place {
+interface LoggedAt {
   readonly position: Position;
   readonly logs: ShardLogs;
   readonly survival: Survival;
 }
 
 /** Null: the history lacks the positions of its acknowledged writes, or the final contents of the logs. */
-export function logPlacesOf({ operations, steps, logs, nodes }: Subject): LogPlaces | null {
+export function logPositionsOf({ operations, steps, logs, nodes }: Subject): LogPositions | null {
   if (logs.length === 0) return null;
   const shards = new Map<string, ShardLogs>();
-  const places = new Map<Operation, Place>();
+  const loggedAts = new Map<Operation, LoggedAt>();
   const counts = { kept: 0, lost: 0, undecided: 0 };
   for (const operation of operations) {
     const { id, outcome, at = '' } = operation;
@@ -43,14 +43,14 @@ export function logPlacesOf({ operations, steps, logs, nodes }: Subject): LogPla
     shards.set(shard, seen);
     const survival = survivalOf(position, [...seen.values()], seen.size >= nodes.length);
     counts[survival] += 1;
-    places.set(operation, { position, logs: seen, survival });
+    loggedAts.set(operation, { position, logs: seen, survival });
   }
   return {
     counts,
     silent: nodes.filter((node) => !logs.some((one) => one.node === node && one.log !== null)),
-    survivalOf: (write) => places.get(write)!.survival,
+    survivalOf: (write) => loggedAts.get(write)!.survival,
     mustShow(read, write) {
-      const { logs: seen, position } = places.get(write)!;
+      const { logs: seen, position } = loggedAts.get(write)!;
       const log = read.node === null ? undefined : seen.get(read.node);
       return log !== undefined && read.start > write.end && survivalOf(position, [log], false) === 'kept';
     },

@@ -4,7 +4,7 @@ import { formatValue } from '../history/value.ts';
 import { nameAlike, unknown, violated, type Checker, type Finding } from './checker.ts';
 import { copyName } from './copies.ts';
 import { Fates, type ElementFate, type ElementReads } from './element-fates.ts';
-import { logPlacesOf, type LogPlaces } from './log-places.ts';
+import { logPositionsOf, type LogPositions } from './log-places.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
 import {
   createRegisterTally,
@@ -29,10 +29,10 @@ export const lostWrites: Checker = {
     const stray = findUnwrittenRead(subject);
     if (stray !== null) return stray;
     const collections = isCollection(subject.kind);
-    const places = logPlacesOf(subject);
-    const registerTally = collections ? null : createRegisterTally(subject, places);
+    const logPositions = logPositionsOf(subject);
+    const registerTally = collections ? null : createRegisterTally(subject, logPositions);
     const tallies = [...byKey(subject)].map(([key, taken]) =>
-      registerTally === null ? tallyOf(key, taken, subject, places) : registerTally(key, taken),
+      registerTally === null ? tallyOf(key, taken, subject, logPositions) : registerTally(key, taken),
     );
     const figures = sum(collections ? zero : zeroOfRegister, tallies);
     const first = tallies.find(({ finding }) => finding !== null)?.finding;
@@ -47,7 +47,7 @@ export const lostWrites: Checker = {
       return { ...unknown(reason), figures };
     }
     if (figures.undecided > 0) {
-      return { ...unknown(undecidedText(figures, places!)), figures };
+      return { ...unknown(undecidedText(figures, logPositions!)), figures };
     }
     const unread = subject.dropsWrites && !collections ? countUnread(subject) : 0;
     if (unread > 0) {
@@ -88,7 +88,7 @@ function countUnread(subject: Subject): number {
   }).length;
 }
 
-function undecidedText({ undecided, acknowledged }: TallyCounts, { silent }: LogPlaces): string {
+function undecidedText({ undecided, acknowledged }: TallyCounts, { silent }: LogPositions): string {
   const where =
     silent.length === 0
       ? 'only a node whose log is from an older epoch has them (`replab lost` lists them as stranded)'
@@ -108,7 +108,7 @@ function tallyOf(
   key: string,
   taken: readonly TakenStep[],
   { kind, marksFinal }: Subject,
-  places: LogPlaces | null,
+  logPositions: LogPositions | null,
 ): WriteTally {
   const writes = Map.groupBy(
     taken.filter(({ step }) => step.kind !== 'read'),
@@ -139,7 +139,7 @@ function tallyOf(
   });
   const fates = new Fates(reads);
   for (const [element, attempts] of writes) {
-    const copies = copiesOf(element, attempts, kind, places);
+    const copies = copiesOf(element, attempts, kind, logPositions);
     for (const [i, { copy, write }] of copies.entries()) {
       const shown = fates.seen.get(copy);
       figures.total += 1;
@@ -148,11 +148,11 @@ function tallyOf(
         continue;
       }
       figures.acknowledged += 1;
-      const survival = places?.survivalOf(write) ?? null;
+      const survival = logPositions?.survivalOf(write) ?? null;
       // The log of a node may contain a write that a final read at this node does not show.
       const bound =
         survival === 'kept' && shown === undefined
-          ? reads.find(({ read }) => read.final && places!.mustShow(read, write))?.read
+          ? reads.find(({ read }) => read.final && logPositions!.mustShow(read, write))?.read
           : undefined;
       const fate = fateOf(survival, bound, () =>
         marksFinal ? fates.byFinalReads(write, shown) : fates.byAllReads(write, shown, copy),
@@ -163,7 +163,7 @@ function tallyOf(
       lost.push(write);
       finding ??=
         survival === 'lost'
-          ? describeLostPosition(write, places!)
+          ? describeLostPosition(write, logPositions!)
           : describeLostElement(
               key,
               copy,
@@ -198,9 +198,9 @@ function copiesOf(
   element: string,
   attempts: readonly TakenStep[],
   kind: SubjectKind,
-  places: LogPlaces | null,
+  logPositions: LogPositions | null,
 ): readonly { readonly copy: string; readonly write: Operation | null }[] {
-  const isKept = (write: Operation): number => (places?.survivalOf(write) === 'kept' ? 0 : 1);
+  const isKept = (write: Operation): number => (logPositions?.survivalOf(write) === 'kept' ? 0 : 1);
   const acknowledged = attempts
     .map(({ operation }) => operation)
     .filter(({ outcome }) => outcome === 'ok')

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
 import { nameAlike, violated, type Finding } from './checker.ts';
 import { Deletions } from './deletions.ts';
-import type { LogPlaces } from './log-places.ts';
+import type { LogPositions } from './log-places.ts';
 import { Replacements } from './replacements.ts';
 import type { Subject, TakenStep } from './subject.ts';
 import { ValueVersions, type ValueVersion } from './versions.ts';
@@ -23,7 +23,7 @@ export type TallyCounts = typeof zeroOfRegister & Readonly<Record<string, number
 
 interface Known {
   readonly versions: ValueVersions;
-  readonly places: LogPlaces | null;
+  readonly logPositions: LogPositions | null;
   /** Only multi-value registers have it. */
   readonly replacements: Replacements | null;
   readonly deletions: Deletions;
@@ -32,11 +32,11 @@ interface Known {
 /** Returns a function that counts the writes of a register, and how many of them were lost. */
 export function createRegisterTally(
   subject: Subject,
-  places: LogPlaces | null,
+  logPositions: LogPositions | null,
 ): (key: string, taken: readonly TakenStep[]) => WriteTally {
   const replacements = subject.kind === 'multi-value-register' ? new Replacements(subject) : null;
   const deletions = new Deletions(subject);
-  const known = { versions: new ValueVersions(subject), places, replacements, deletions };
+  const known = { versions: new ValueVersions(subject), logPositions, replacements, deletions };
   return (key, taken) => registerTally(key, taken, subject, known);
 }
 
@@ -46,23 +46,23 @@ function registerTally(
   { marksFinal }: Subject,
   known: Known,
 ): WriteTally {
-  const { places } = known;
+  const { logPositions } = known;
   const writes = taken.filter(({ step }) => step.kind !== 'read').map(({ operation }) => operation);
   const acknowledged = writes.filter(({ outcome }) => outcome === 'ok');
   const reads = taken.filter(({ step }) => step.kind === 'read');
   const lastEnd = acknowledged.reduce((last, { end }) => Math.max(last, end), -1);
   const ends = reads.filter(({ operation }) =>
-    marksFinal || places !== null ? operation.final : operation.start > lastEnd,
+    marksFinal || logPositions !== null ? operation.final : operation.start > lastEnd,
   );
   const older = findMissingWrites(key, ends, acknowledged, known);
-  const survivals = acknowledged.map((write) => places?.survivalOf(write) ?? null);
+  const survivals = acknowledged.map((write) => logPositions?.survivalOf(write) ?? null);
   const gone = acknowledged.filter((_, i) => survivals[i] === 'lost');
   const lost = new Set([...gone, ...(older?.lost ?? [])]);
   const figures = {
     total: writes.length,
     acknowledged: acknowledged.length,
     lost: lost.size,
-    neverRead: older === null && places === null ? acknowledged.length : 0,
+    neverRead: older === null && logPositions === null ? acknowledged.length : 0,
     undecided: acknowledged.filter((write, i) => survivals[i] === 'undecided' && !lost.has(write)).length,
   };
   const [first] = gone;
@@ -70,7 +70,7 @@ function registerTally(
     figures,
     lost: [...lost],
     judged: older?.judged ?? acknowledged.length,
-    finding: first === undefined ? (older?.finding ?? null) : describeLostPosition(first, places!),
+    finding: first === undefined ? (older?.finding ?? null) : describeLostPosition(first, logPositions!),
   };
 }
 
@@ -90,7 +90,7 @@ function findMissingWrites(
   key: string,
   ends: readonly TakenStep[],
   acknowledged: readonly Operation[],
-  { versions, places, replacements, deletions }: Known,
+  { versions, logPositions, replacements, deletions }: Known,
 ): Missing | null {
   if (acknowledged.length === 0) return { lost: [], judged: 0, finding: null };
   const reads = ends
@@ -110,7 +110,10 @@ function findMissingWrites(
     return isOldInAll || (isOld === null || mayBeReplaced ? null : false);
   };
   const judged = acknowledged
-    .filter((write) => write.end < operation.start && (places === null || places.mustShow(operation, write)))
+    .filter(
+      (write) =>
+        write.end < operation.start && (logPositions === null || logPositions.mustShow(operation, write)),
+    )
     .map((write) => ({ write, isMissing: isMissing(write) }));
   const lost = judged.flatMap((one) => (one.isMissing === true ? [one.write] : []));
   // If each value may have been replaced by another one, these reads still have to show one of them.
@@ -137,7 +140,7 @@ function describeMissing(
   return violated('lost write', [why], [...nameAlike(version.writers), write, operation]);
 }
 
-export function describeLostPosition(write: Operation, { silent }: LogPlaces): Finding {
+export function describeLostPosition(write: Operation, { silent }: LogPositions): Finding {
   const where =
     silent.length === 0
       ? 'no log contains that position any more'

@@ -11,14 +11,14 @@ import { listed } from './words.ts';
 interface Source {
   readonly write: Operation | null;
   /** The index of the step in its operation. */
-  readonly place: number;
+  readonly index: number;
   readonly name: Value;
 }
 
 /** A step that shows a value with several sources. */
 interface OpenRead {
   readonly operation: Operation;
-  readonly place: number;
+  readonly index: number;
 }
 
 /** The most steps and elements to check in one search, which takes one to a few seconds. */
@@ -47,8 +47,8 @@ export function checkRenamed(
   if (others !== null && others.verdict !== 'valid') return others;
   if (added > workMax || (open.length > openMax && !inRealTime)) return unknown(tooMany);
   const chosen = new Map<OpenRead, KeyStep>();
-  const choicesOf = ({ operation, place }: OpenRead): Generator<KeyStep> =>
-    renameRead(subject, { operation, place }, steps[operation.id]![place]!, sources, inRealTime);
+  const choicesOf = ({ operation, index }: OpenRead): Generator<KeyStep> =>
+    renameRead(subject, { operation, index }, steps[operation.id]![index]!, sources, inRealTime);
   let work = 0;
   const checkWith = (choice: (read: OpenRead) => KeyStep | undefined): Finding => {
     work += size + added;
@@ -57,9 +57,9 @@ export function checkRenamed(
       const own = all[read.operation.id]!;
       const step = choice(read);
       all[read.operation.id] = own.toSpliced(
-        read.place,
+        read.index,
         1,
-        ...(step === undefined ? withoutRead(own[read.place]!) : [step]),
+        ...(step === undefined ? withoutRead(own[read.index]!) : [step]),
       );
     }
     return check({ ...subject, steps: all });
@@ -143,7 +143,7 @@ function renameWrites(subject: Subject): Renamed | null {
       if (known.size < known.add(text).size) continue;
       entry(repeated, key, () => new Map<string, Source[]>()).set(
         text,
-        initials.has(text) ? [{ write: null, place: 0, name: value }] : [],
+        initials.has(text) ? [{ write: null, index: 0, name: value }] : [],
       );
     }
   }
@@ -154,16 +154,16 @@ function renameWrites(subject: Subject): Renamed | null {
   const open: OpenRead[] = [];
   let [size, added] = [0, 0];
   for (const operation of happened) {
-    steps[operation.id] = steps[operation.id]!.map((step, place) => {
+    steps[operation.id] = steps[operation.id]!.map((step, index) => {
       const seen = operation.outcome === 'ok' ? valuesSeen(step, kind) : [];
       size += Math.max(1, seen.length);
       for (const value of isCollection(kind) ? seen : []) added += sources(step.key, value)?.length ?? 0;
-      if (seen.some((value) => sources(step.key, value) !== undefined)) open.push({ operation, place });
+      if (seen.some((value) => sources(step.key, value) !== undefined)) open.push({ operation, index });
       const others = step.kind === 'read' ? undefined : sources(step.key, step.value);
       if (others === undefined) return step;
       let name = `${printValue(step.value)} (source ${others.length + 1})`;
       while (written.get(step.key)!.has(formatValue(name))) name += "'";
-      others.push({ write: operation, place, name });
+      others.push({ write: operation, index, name });
       return { ...step, value: name };
     });
   }
@@ -173,15 +173,15 @@ function renameWrites(subject: Subject): Renamed | null {
 /** Each way in which a step can show the new names, the most likely one first. */
 function* renameRead(
   { kind }: Subject,
-  { operation: read, place }: OpenRead,
+  { operation: read, index }: OpenRead,
   step: KeyStep,
   sources: Renamed['sources'],
   inRealTime: boolean,
 ): Generator<KeyStep> {
   const namesOf = (value: Value, least: number): readonly Value[] => {
     const all = sources(step.key, value)!;
-    const { begun = [], later = [] } = Object.groupBy(all, ({ write, place: at }) =>
-      (write === read ? at < place : write === null || write.start < read.end) ? 'begun' : 'later',
+    const { begun = [], later = [] } = Object.groupBy(all, ({ write, index: at }) =>
+      (write === read ? at < index : write === null || write.start < read.end) ? 'begun' : 'later',
     );
     const names = [...(isCollection(kind) ? begun : begun.toReversed()), ...later].map(({ name }) => name);
     return inRealTime ? names.slice(0, Math.max(begun.length, least)) : names;

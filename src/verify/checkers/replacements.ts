@@ -69,8 +69,8 @@ class SessionWrites {
    */
   findReplacement(text: string, writer: Operation): number {
     const open = this.#open;
-    const place = countBefore(open.length, (i) => open[i]!.start > this.#asked.get(text)!);
-    const first = open[open[place] === writer ? place + 1 : place];
+    const index = countBefore(open.length, (i) => open[i]!.start > this.#asked.get(text)!);
+    const first = open[open[index] === writer ? index + 1 : index];
     // If the session saw the value before this write began, it saw another write.
     const seen = Math.max(this.seen.get(text)!, writer.start);
     return Math.min(this.#ended.firstStart(seen, writer), first?.start ?? Infinity);
@@ -127,7 +127,7 @@ export class WritesByEnd {
 
   /** `except`: a write does not replace itself. Infinity: there is none. */
   firstStart(after: number, except: Operation | null): number {
-    const place = countBefore(this.#byEnd.length, (i) => this.#byEnd[i]!.end > after);
-    return this.#first[place]?.find((write) => write !== except)?.start ?? Infinity;
+    const index = countBefore(this.#byEnd.length, (i) => this.#byEnd[i]!.end > after);
+    return this.#first[index]?.find((write) => write !== except)?.start ?? Infinity;
   }
 }

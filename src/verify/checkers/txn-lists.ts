@@ -134,9 +134,9 @@ function placeReads(
       const why = `${describeOperation(reader)} had appended ${last}${ofKey(key)}, and then read a list that does not end with it`;
       return { always: true, finding: violated('internal', [why], [reader]) };
     }
-    const place = done > 0 ? mine! - 1 : at[shown]!;
-    const { writer, from, readers } = stretches[place]!;
-    if (done === 0 && mine !== undefined && place >= mine) {
+    const index = done > 0 ? mine! - 1 : at[shown]!;
+    const { writer, from, readers } = stretches[index]!;
+    if (done === 0 && mine !== undefined && index >= mine) {
       const early = formatValue(order[stretches[mine]!.from]!);
       const why = `${describeOperation(reader)} read ${early}${ofKey(key)} before it appended that itself`;
       return { always: true, finding: violated('future read', [why], [reader]) };
@@ -145,11 +145,11 @@ function placeReads(
     if (missing !== undefined) {
       return { always: true, finding: describePartialRead(key, reader, writer!, order[shown - 1]!, missing) };
     }
-    if ((first.get(reader) ?? place) !== place) {
+    if ((first.get(reader) ?? index) !== index) {
       const why = `${describeOperation(reader)} read two versions of the list${ofKey(key)}, and did not change it in between`;
       unrepeatable ??= violated('internal', [why], [reader]);
     }
-    first.set(reader, place);
+    first.set(reader, index);
     readers.add(reader);
   }
   return unrepeatable === null ? null : { always: false, finding: unrepeatable };

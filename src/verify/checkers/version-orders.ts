@@ -1,6 +1,6 @@
 import type { Operation } from '../history/operation.ts';
 import type { OutOfTime } from './checker.ts';
-import { findCycles, operationsOn, type Forbidden } from './cycles.ts';
+import { findCycles, operationsOn, type ForbiddenCycles } from './cycles.ts';
 import { commitsByGuess, type RunOrder } from './commit-guess.ts';
 import { Implications } from './implications.ts';
 import { transactionGraph, type Assumed, type TransactionGraph } from './txn-graph.ts';
@@ -17,7 +17,7 @@ type Answer = 'yes' | 'out of time' | { readonly operations: readonly Operation[
 export function someVersionOrder(
   committed: readonly Operation[],
   keys: readonly KeyRuns[],
-  forbidden: Forbidden,
+  forbidden: ForbiddenCycles,
   outOfTime: OutOfTime,
 ): Answer {
   const open = keys.filter(({ runs }) => runs.length > 2);

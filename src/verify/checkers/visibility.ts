@@ -69,10 +69,10 @@ class Skips {
     this.#next = Array.from({ length: length + 1 }, (_, i) => i);
   }
 
-  from(place: number): number {
-    let root = place;
+  from(index: number): number {
+    let root = index;
     while (this.#next[root] !== root) root = this.#next[root]!;
-    for (let at = place; this.#next[at] !== root && at !== root;) {
+    for (let at = index; this.#next[at] !== root && at !== root;) {
       const next = this.#next[at]!;
       this.#next[at] = root;
       at = next;
@@ -80,7 +80,7 @@ class Skips {
     return root;
   }
 
-  skip(place: number): void {
-    this.#next[place] = place + 1;
+  skip(index: number): void {
+    this.#next[index] = index + 1;
   }
 }

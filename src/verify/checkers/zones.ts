@@ -118,8 +118,8 @@ function zoneOf(cluster: ValueOperations): Zone {
   return { cluster, firstEnd, ended, lastStart, started };
 }
 
-function findLastBefore(forward: readonly Zone[], place: number): Zone | null {
-  return forward[countBefore(forward.length, (i) => forward[i]!.firstEnd >= place) - 1] ?? null;
+function findLastBefore(forward: readonly Zone[], instant: number): Zone | null {
+  return forward[countBefore(forward.length, (i) => forward[i]!.firstEnd >= instant) - 1] ?? null;
 }
 
 function describeFutureRead(is: string, write: Operation, read: Operation): Witness {

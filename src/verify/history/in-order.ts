@@ -21,10 +21,10 @@ export function linesInOrder(operations: readonly Operation[]): readonly History
   }
   return operations
     .flatMap((operation) => {
-      const begun = { place: operation.start, line: { operation, completes: false } };
+      const begun = { moment: operation.start, line: { operation, completes: false } };
       const end = operation.outcome === 'info' ? nextStart.get(operation) : operation.end;
-      return end === undefined ? [begun] : [begun, { place: end, line: { operation, completes: true } }];
+      return end === undefined ? [begun] : [begun, { moment: end, line: { operation, completes: true } }];
     })
-    .toSorted((a, b) => a.place - b.place)
+    .toSorted((a, b) => a.moment - b.moment)
     .map(({ line }) => line);
 }

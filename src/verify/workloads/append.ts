@@ -19,12 +19,12 @@ export const append: Workload = {
     return {
       next(client) {
         const chance = own[client]!;
-        const place = chance.below(keys);
+        const slot = chance.below(keys);
         if (chance.chance(reads)) {
-          const key = lists.at(place);
+          const key = lists.at(slot);
           return { f: 'read', key, value: null, call: { kind: 'get', key } };
         }
-        const key = lists.put(place);
+        const key = lists.put(slot);
         const element = number(client);
         return { f: 'append', key, value: element, call: { kind: 'append', key, element: String(element) } };
       },

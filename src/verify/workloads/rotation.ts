@@ -3,21 +3,21 @@
  * reads and the messages between nodes.
  */
 export interface Rotation {
-  /** The present key at a place. */
-  at(place: number): string;
+  /** The present key at a slot. */
+  at(slot: number): string;
   /** The same, and counts one more element in this key. */
-  put(place: number): string;
+  put(slot: number): string;
   /** All keys so far. */
   all(): readonly string[];
 }
 
-export function createRotation(name: (number: number) => string, places: number, most: number): Rotation {
-  const keys = Array.from({ length: places }, (_, place) => name(place));
+export function createRotation(name: (number: number) => string, slots: number, most: number): Rotation {
+  const keys = Array.from({ length: slots }, (_, slot) => name(slot));
   const live = keys.map((key) => ({ key, count: 0 }));
   return {
-    at: (place) => live[place]!.key,
-    put(place) {
-      const one = live[place]!;
+    at: (slot) => live[slot]!.key,
+    put(slot) {
+      const one = live[slot]!;
       if (one.count === most) {
         one.key = name(keys.length);
         one.count = 0;

@@ -19,12 +19,12 @@ export const set: Workload = {
     return {
       next(client) {
         const chance = own[client]!;
-        const place = chance.below(keys);
+        const slot = chance.below(keys);
         if (chance.chance(reads)) {
-          const key = sets.at(place);
+          const key = sets.at(slot);
           return { f: 'read', key, value: null, call: { kind: 'scan', prefix: `${key}/`, limit: setMax } };
         }
-        const key = sets.put(place);
+        const key = sets.put(slot);
         const element = number(client);
         return { f: 'add', key, value: element, call: { kind: 'put', key: `${key}/${element}`, value: '1' } };
       },

@@ -18,7 +18,7 @@ import {
   type ClusterRecord,
   type NodeRecord,
 } from '../../../src/cluster/control/cluster-record.ts';
-import { labPlaces, stateOfPlace } from '../../../src/cluster/control/lab-cluster.ts';
+import { labRunsDir, stateOfRun } from '../../../src/cluster/control/lab-cluster.ts';
 import { lockDir } from '../../../src/cluster/control/dir-lock.ts';
 import {
   identify,
@@ -174,7 +174,7 @@ describe('which clusters there are', () => {
   test('without a name: the one that is up, else the only one there is', () => {
     const root = tempDir();
     expect(() => onlyCluster(root)).toThrow(/no-cluster/);
-    makeCluster(stateOfPlace(join(labPlaces(root), 'a')), 'lab-a-1');
+    makeCluster(stateOfRun(join(labRunsDir(root), 'a')), 'lab-a-1');
     expect(() => onlyCluster(root)).toThrow(expect.objectContaining({ facts: { lab: 'lab-a-1' } }));
     makeCluster(root, 'kept', { phase: 'kept', supervisor: dead });
     expect(onlyCluster(root)).toBe('kept');

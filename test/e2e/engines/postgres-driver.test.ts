@@ -109,9 +109,9 @@ describe.skipIf(!(await isEngineInstalled('postgres')))(
       ]);
       expect(await sql('vacuum t')).toMatchObject({ kind: 'sql' });
 
-      const { place } = await leader.locate();
+      const { point } = await leader.locate();
       await sql("update t set v = 'b'");
-      const log = await follower.readLog({ after: place!.offset, limit: 100 });
+      const log = await follower.readLog({ after: point!.offset, limit: 100 });
       if (typeof log === 'string') expect(log).toContain('PostgreSQL 15 and newer');
       else expect(log.find(({ kind }) => kind.endsWith('UPDATE'))?.text).toMatch(/^t: tx \d+/);
     });

@@ -9,7 +9,7 @@ import {
   type DiskReport,
 } from '../../../src/replication/single-leader/observer/losses.ts';
 import {
-  enterEvent,
+  recordEvent,
   enterStatus,
   type EntryLedger,
 } from '../../../src/replication/single-leader/observer/entry-ledger.ts';
@@ -50,7 +50,7 @@ const upTo = (index: number) => ({ acknowledged: [{ epoch: one, index }] });
 function countLost(logs: readonly DiskReport[], ...events: readonly Pick<SeenEvent, 'name' | 'fields'>[]) {
   const ledger: EntryLedger = {};
   for (const { replicas } of logs) enterStatus(ledger, replicas[0]!);
-  for (const event of events) enterEvent(ledger, { tMs: 0, node: 'n1', ...event });
+  for (const event of events) recordEvent(ledger, { tMs: 0, node: 'n1', ...event });
   return lostOf(logs, { nodes: three, replaced: [], ledgers: [ledger] });
 }
 

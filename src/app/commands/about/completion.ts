@@ -3,7 +3,7 @@ import { fixed } from '../shared/completes.ts';
 import { bash } from './completion/bash.ts';
 import { fish } from './completion/fish.ts';
 import { zsh } from './completion/zsh.ts';
-import { completing, required, notOneOf } from '../params.ts';
+import { withCompletion, required, notOneOf } from '../params.ts';
 
 const scripts = { bash, zsh, fish } as const;
 type Shell = keyof typeof scripts;
@@ -17,7 +17,7 @@ export const completionCommand = defineCommand({
     'To keep it, save the script where the shell looks for it. bash: ~/.local/share/bash-completion/completions/replab. zsh: a file _replab in a directory of $fpath. fish: ~/.config/fish/completions/replab.fish.',
   ],
   args: {
-    shell: completing(fixed(...Object.keys(scripts)), required('SHELL', 'bash, zsh or fish', parseShell)),
+    shell: withCompletion(fixed(...Object.keys(scripts)), required('SHELL', 'bash, zsh or fish', parseShell)),
   },
   options: {},
   examples: [

@@ -10,7 +10,7 @@ import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
-import { completing, optional } from '../params.ts';
+import { withCompletion, optional } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
 
@@ -21,7 +21,7 @@ export const enginesCommand = defineCommand({
     'replab looks for the programs on the PATH and in the usual folders of servers. If REPLAB_ENGINE_PATH is set, it looks only in the folders that this variable names. `replab help databases` says more.',
   ],
   args: {
-    engine: completing(
+    engine: withCompletion(
       fixed(...engineNames),
       optional('ENGINE', 'show the modes, settings and limits of this engine'),
     ),

@@ -3,7 +3,7 @@ import { describeRow, ReplabError } from '../../../cluster/control/errors/errors
 import { closestWord } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
-import { completing, optional } from '../params.ts';
+import { withCompletion, optional } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
 
@@ -17,7 +17,7 @@ export const errorsCommand = defineCommand({
     '`definite`: what you asked for certainly did not happen. After other errors it may have happened, or may still happen.',
   ],
   args: {
-    code: completing(
+    code: withCompletion(
       fixed(...codes),
       optional('CODE', 'a code such as no-answer, or an exit code such as 8'),
     ),

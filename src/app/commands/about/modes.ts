@@ -6,7 +6,7 @@ import { maxNodes } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { describeSettings, listModeSettings } from './mode-settings.ts';
-import { completing, optional } from '../params.ts';
+import { withCompletion, optional } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
 
@@ -14,7 +14,7 @@ export const modesCommand = defineCommand({
   name: 'modes',
   summary: 'list the replication protocols, their settings, and the writes that each may lose',
   args: {
-    mode: completing(
+    mode: withCompletion(
       fixed(...replicationModes.map(({ name }) => name)),
       optional('MODE', 'show only this mode'),
     ),

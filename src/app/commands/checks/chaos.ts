@@ -11,7 +11,7 @@ import { runChaos } from './chaos/run-chaos.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { withOwnCluster } from './own-cluster.ts';
-import { completing, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
+import { withCompletion, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { advise } from '../../../lib/advice.ts';
@@ -35,7 +35,7 @@ export const chaosCommand = defineCommand({
   options: {
     for: span('how long the faults go on', 20_000),
     profile: oneOf(chaosProfiles.join('|'), 'the kinds of faults', chaosProfiles, 'gentle'),
-    mode: completing(
+    mode: withCompletion(
       fixed(...modeNames),
       text('MODE', 'start a cluster of this mode for the run', parseWordOf(...modeNames)),
     ),

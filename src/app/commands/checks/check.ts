@@ -19,7 +19,7 @@ import { defineCommand, type Context } from '../command.ts';
 import { listOf } from '../shared/completes.ts';
 import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
-import { completing, duration, oneOf, optional, text, UsageError } from '../params.ts';
+import { withCompletion, duration, oneOf, optional, text, UsageError } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
@@ -50,7 +50,7 @@ export const checkCommand = defineCommand({
     'If the time budget ends before the answer is certain, the answer is "unknown".',
   ],
   args: {
-    history: completing(
+    history: withCompletion(
       historyWords,
       optional(
         'HISTORY',
@@ -59,7 +59,7 @@ export const checkCommand = defineCommand({
     ),
   },
   options: {
-    as: completing(
+    as: withCompletion(
       listOf(...checkers.map(({ name }) => name)),
       text('CLAIM,…', 'the claims to check', claimNames),
     ),

@@ -5,7 +5,7 @@ import { commandLimits } from '../../../lib/input-limits.ts';
 import { describePasted, retypePasted } from '../../../lib/pasted.ts';
 import { defineCommand, type Invoked } from '../command.ts';
 import { completesCommandLine } from '../shared/completes.ts';
-import { completing, required, UsageError, verbatim } from '../params.ts';
+import { withCompletion, required, UsageError, verbatim } from '../params.ts';
 import type { Style } from '../style.ts';
 
 export const expectExitCommand = defineCommand({
@@ -17,7 +17,10 @@ export const expectExitCommand = defineCommand({
   ],
   args: {
     codes: required('CODE', 'the expected exit code, or several: 8,9', parseCodes),
-    words: completing(completesCommandLine, verbatim('COMMAND', 'a replab command, without the word replab')),
+    words: withCompletion(
+      completesCommandLine,
+      verbatim('COMMAND', 'a replab command, without the word replab'),
+    ),
   },
   options: {},
   examples: [

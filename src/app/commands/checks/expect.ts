@@ -6,7 +6,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
 import { openInputs } from './expect-inputs.ts';
 import { files } from '../shared/completes.ts';
-import { completing, duration, required, text } from '../params.ts';
+import { withCompletion, duration, required, text } from '../params.ts';
 import type { Style } from '../style.ts';
 
 export const expectCommand = defineCommand({
@@ -21,7 +21,7 @@ export const expectCommand = defineCommand({
   args: { expression: required('EXPRESSION', 'a JSONata expression that is true or false') },
   options: {
     within: duration('the longest time to wait until it becomes true', 0),
-    from: completing(
+    from: withCompletion(
       files,
       text('FILE', 'the output of a command with --json, used as `last`; - for standard input'),
     ),

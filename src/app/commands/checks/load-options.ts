@@ -18,7 +18,7 @@ import type { Option } from '../command.ts';
 import { completesRead } from '../shared/completes.ts';
 import { regionOption } from '../shared/key-value.ts';
 import { parseIdentity, sessionOptions } from '../shared/session-options.ts';
-import { completing, duration, flag, integer, integerOr, lasting, text, UsageError } from '../params.ts';
+import { withCompletion, duration, flag, integer, integerOr, lasting, text, UsageError } from '../params.ts';
 import type { Chance } from '../../../lib/chance.ts';
 import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
 
@@ -53,7 +53,7 @@ export const loadOptions = {
   'max-history': maxHistory,
   keys: integerOr('number of keys in use at the same time', 1, 100_000, 10),
   reads: share('share of reads, such as 50%; the default depends on the workload'),
-  read: completing(
+  read: withCompletion(
     completesRead,
     text('WHERE', `${policyWords.join(', ')}, or a node; without it, where \`get\` reads`),
   ),

@@ -1,5 +1,5 @@
 import { formatDuration } from '../../../lib/duration.ts';
-import { readPlaces } from '../../../cluster/client/mode-rules.ts';
+import { describeReadRoles } from '../../../cluster/client/mode-rules.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
 import { msText } from '../../../cluster/load/live.ts';
 import type { LoadReport, Side } from '../../../cluster/load/report.ts';
@@ -20,7 +20,9 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
     ...(refused > 0 ? [style.caution(`${refused} refused`)] : []),
     ...(unknown > 0 ? [style.caution(`${unknown} unknown`)] : []),
   ];
-  const at = Object.values(readsAt).every((number) => number === 0) ? '' : `; ${readPlaces(mode, readsAt)}`;
+  const at = Object.values(readsAt).every((number) => number === 0)
+    ? ''
+    : `; ${describeReadRoles(mode, readsAt)}`;
   return [
     `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...bad].join(', ')}; ${Math.round(okPerS)}/s`,
     sideLine('reads', report.reads, at),

@@ -9,7 +9,7 @@ import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
 import { loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { completing, flag, notOneOf, optional, required } from '../params.ts';
+import { withCompletion, flag, notOneOf, optional, required } from '../params.ts';
 
 const whats = [...workloadNames, 'stop', 'ls'] as const;
 type What = (typeof whats)[number];
@@ -25,11 +25,14 @@ export const loadCommand = defineCommand({
     'Anomalies are counted by the rules of `check`. Latencies are those of acknowledged operations. In `--json`, `windows` has the figures of each second, so that you can compare before, during and after a fault.',
   ],
   args: {
-    what: completing(
+    what: withCompletion(
       fixed(...whats),
       required('WHAT', `a workload (${workloadNames.join(', ')}), stop or ls`, whatOf),
     ),
-    id: completing(historyWords, optional('ID', 'the load to stop; the default is the only one that runs')),
+    id: withCompletion(
+      historyWords,
+      optional('ID', 'the load to stop; the default is the only one that runs'),
+    ),
   },
   options: {
     ...loadOptions,

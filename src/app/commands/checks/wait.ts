@@ -12,7 +12,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
 import { fixed, nodeWords } from '../shared/completes.ts';
-import { completing, integerOr, notOneOf, required, several } from '../params.ts';
+import { withCompletion, integerOr, notOneOf, required, several } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
@@ -30,11 +30,11 @@ export const waitCommand = defineCommand({
       .join('\n')}`,
   ],
   args: {
-    condition: completing(
+    condition: withCompletion(
       fixed(...Object.keys(conditions)),
       required('CONDITION', Object.keys(conditions).join(', '), parseCondition),
     ),
-    nodes: completing(
+    nodes: withCompletion(
       nodeWords,
       several('NODE', 'the nodes that must meet the condition, or selectors', false),
     ),

@@ -20,7 +20,16 @@ import { count } from '../../../lib/text.ts';
 import { eventLine } from '../shared/event-text.ts';
 import { checkGivenOptions, pickModeOptions, withModeFlags } from '../shared/mode-options.ts';
 import { fixed } from '../shared/completes.ts';
-import { completing, flag, oneOf, parseInteger, parseWordOf, text, notOneOf, UsageError } from '../params.ts';
+import {
+  withCompletion,
+  flag,
+  oneOf,
+  parseInteger,
+  parseWordOf,
+  text,
+  notOneOf,
+  UsageError,
+} from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
 import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from '../shared/status-text.ts';
@@ -34,7 +43,7 @@ import { findEngineByAlias } from '../shared/engine-names.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
 
 /** `--engine`, an option of `up`. */
-const engineOption = completing(
+const engineOption = withCompletion(
   fixed(...engineNames),
   text(
     'ENGINE',
@@ -85,13 +94,13 @@ export const upCommand = defineCommand({
   args: {},
   options: withModeFlags({
     nodes: orAsKept('N', 'the number of nodes', defaultNodes, (given) => parseInteger(given, 1, maxNodes)),
-    mode: completing(
+    mode: withCompletion(
       fixed(...modeNames),
       orAsKept('MODE', 'the replication protocol', modeNames[0]!, parseWordOf(...modeNames)),
     ),
     engine: engineOption,
     preset: presetOption,
-    durability: completing(
+    durability: withCompletion(
       fixed('normal', 'full'),
       orAsKept<Durability>(
         'normal|full',
@@ -107,7 +116,7 @@ export const upCommand = defineCommand({
       (given) => parseInteger(given, 1, maxShards),
     ),
     regions: text('WORDS', 'the regions of the nodes: eu,us,ap in turn, or eu:n1,n2/us:n3'),
-    latency: completing(
+    latency: withCompletion(
       fixed(...presetNames),
       text('WORDS|FILE', 'round trips between regions: a preset, 150ms for all, eu:us=80ms,..., or a file'),
     ),

@@ -6,7 +6,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { nodeWords, regionWords } from '../shared/completes.ts';
-import { completing, flag, optional, text } from '../params.ts';
+import { withCompletion, flag, optional, text } from '../params.ts';
 
 export const urlCommand = defineCommand({
   name: 'url',
@@ -16,9 +16,9 @@ export const urlCommand = defineCommand({
     'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
     'The URL of etcd is for etcdctl and other gRPC clients. To keep web pages out, its JSON interface answers only if the header `Host` has the value `httpHost` of `--json`.',
   ],
-  args: { node: completing(nodeWords, optional('NODE', 'a node, or a selector that matches one')) },
+  args: { node: withCompletion(nodeWords, optional('NODE', 'a node, or a selector that matches one')) },
   options: {
-    from: completing(
+    from: withCompletion(
       regionWords,
       text('REGION', 'the region of the client; without it, there is no distance'),
     ),

@@ -29,7 +29,7 @@ export const casCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const { expected, value } = wordsOf(args.words, options);
-    const { json, place, answered } = await writeKeys(
+    const { json, receipt, answered } = await writeKeys(
       context,
       { kind: 'cas', key: args.key, expected, value },
       { f: 'cas', key: args.key, value: [historyValue(expected), historyValue(value)] },
@@ -44,7 +44,7 @@ export const casCommand = defineCommand({
       exit: swapped ? exitCodes.ok : exitCodes.refused,
       text: (style) =>
         swapped
-          ? writtenText(place, style)
+          ? writtenText(receipt, style)
           : `${style.caution('not changed')}: ${escapeControls(args.key)} ${now === null ? 'does not exist' : `is ${JSON.stringify(now)}`}`,
     };
   },

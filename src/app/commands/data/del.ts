@@ -24,7 +24,7 @@ export const delCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const keys = args.keys.map((key) => checkWord(key, 'key'));
-    const { json, place, answered, hasOthers, isOverruled } = await writeKeys(
+    const { json, receipt, answered, hasOthers, isOverruled } = await writeKeys(
       context,
       { kind: 'del', keys },
       recordedOf(keys),
@@ -39,7 +39,7 @@ export const delCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.del/1', keys, deleted, ...json, ...(hasOthers === null ? {} : { hasOthers }) },
-      text: (style) => `${writtenText(place, style)}; deleted ${deleted}${left}`,
+      text: (style) => `${writtenText(receipt, style)}; deleted ${deleted}${left}`,
       note: () => lostNote(json.lost) || (deleted === 0 ? '' : warnOfHints(json)),
     };
   },

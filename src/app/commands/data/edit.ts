@@ -4,7 +4,7 @@ import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../repli
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { completing, mayBeEmpty, parseWordOf, required, several } from '../params.ts';
+import { withCompletion, mayBeEmpty, parseWordOf, required, several } from '../params.ts';
 import { checkWord } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
@@ -20,7 +20,7 @@ export const editCommand = defineCommand({
   ],
   args: {
     key: required('KEY', 'text', (word) => checkWord(word, 'key')),
-    verb: completing(
+    verb: withCompletion(
       fixed(...Object.keys(editVerbs)),
       required(
         'VERB',
@@ -44,7 +44,7 @@ export const editCommand = defineCommand({
         'edit',
         `The form is: edit KEY ${verb} ${editVerbs[verb].words}. Put words with spaces in quotes.`,
       );
-    const { json, place, answered } = await writeKeys(
+    const { json, receipt, answered } = await writeKeys(
       context,
       { kind: 'edit', key, edit },
       { f: 'edit', key, value: formatEdit(edit) },
@@ -54,7 +54,7 @@ export const editCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.edit/1', key, type: editVerbs[verb].type, value, ...json },
-      text: (style) => `${escapeControls(value ?? '(empty)')}  ${style.dim(`at ${place}`)}`,
+      text: (style) => `${escapeControls(value ?? '(empty)')}  ${style.dim(`at ${receipt}`)}`,
     };
   },
 });

@@ -12,10 +12,10 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';
-import { regionOption, withUser, viewAnswerPlace } from '../shared/key-value.ts';
+import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
 import { checkWord } from './values.ts';
 import { completesRead, nodeWords } from '../shared/completes.ts';
-import { completing, required, text } from '../params.ts';
+import { withCompletion, required, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';
 import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';
@@ -39,14 +39,14 @@ export const getCommand = defineCommand({
   ],
   args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')) },
   options: {
-    read: completing(
+    read: withCompletion(
       completesRead,
       text(
         'WHERE',
         `${policyWords.join(', ')}, or a node; without it, the leader, or the nearest node if there is no leader`,
       ),
     ),
-    at: completing(nodeWords, text('NODE', 'send the read only to this node, which obeys --read-level')),
+    at: withCompletion(nodeWords, text('NODE', 'send the read only to this node, which obeys --read-level')),
     ...replicaOptions,
     region: regionOption,
     ...sessionOptions,
@@ -232,7 +232,7 @@ function jsonOf(key: string, read: SessionRead, { session, cluster }: Reader, sh
     node,
     shard,
     role,
-    at: viewAnswerPlace(cluster, at),
+    at: viewAnswerPosition(cluster, at),
     as: session.as,
     waited,
     moved,

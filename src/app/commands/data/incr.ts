@@ -31,7 +31,7 @@ export const incrCommand = defineCommand({
     { run: 'replab incr -- visits -5', does: 'subtract 5' },
   ],
   async run(context, { args, options }) {
-    const { json, place, answered } = await writeKeys(
+    const { json, receipt, answered } = await writeKeys(
       context,
       { kind: 'incr', key: args.key, by: args.by },
       { f: 'incr', key: args.key, value: historyValue(args.by) },
@@ -41,7 +41,7 @@ export const incrCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.incr/1', key: args.key, value, ...json },
-      text: (style) => `${value}  ${style.dim(`at ${place}`)}`,
+      text: (style) => `${value}  ${style.dim(`at ${receipt}`)}`,
       note: () => lostNote(json.lost),
     };
   },

@@ -12,7 +12,7 @@ import { files } from '../shared/completes.ts';
 import { quoted } from '../shared/quoted.ts';
 import { writeLevel } from '../shared/replica-options.ts';
 import { readInput } from '../shared/input.ts';
-import { completing, mayBeEmpty, optional, required, text } from '../params.ts';
+import { withCompletion, mayBeEmpty, optional, required, text } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 export const putCommand = defineCommand({
@@ -31,7 +31,7 @@ export const putCommand = defineCommand({
     value: mayBeEmpty(optional('VALUE', 'text, or - for standard input')),
   },
   options: {
-    file: completing(files, text('PATH', 'read the value from a file, without changes')),
+    file: withCompletion(files, text('PATH', 'read the value from a file, without changes')),
     w: writeLevel,
     ...writeOptions,
   },
@@ -50,7 +50,7 @@ export const putCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const value = await valueFor(context, args, options.file);
-    const { json, place, answered, isOverruled } = await writeKeys(
+    const { json, receipt, answered, isOverruled } = await writeKeys(
       context,
       { kind: 'put', key: args.key, value },
       { f: 'write', key: args.key, value: historyValue(value) },
@@ -65,7 +65,7 @@ export const putCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },
-      text: (style) => `${writtenText(place, style)}${others}`,
+      text: (style) => `${writtenText(receipt, style)}${others}`,
       note: () => lostNote(json.lost) || warnOfHints(json),
     };
   },

@@ -7,7 +7,7 @@ import { nodeList } from '../../../replication/node-id.ts';
 import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { completing, several } from '../params.ts';
+import { withCompletion, several } from '../params.ts';
 import { table } from '../shared/table.ts';
 import { advise } from '../../../lib/advice.ts';
 
@@ -23,7 +23,7 @@ export const repairCommand = defineCommand({
     'A repair also collects the tombstones that all replicas of their keys have, except with `versions` lww and single. `replab set anti-entropy=2s` does all this in the background.',
   ],
   args: {
-    nodes: completing(
+    nodes: withCompletion(
       nodeWords,
       several('NODE', 'nodes or selectors; the default is all running nodes', false),
     ),

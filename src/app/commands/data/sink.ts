@@ -6,7 +6,7 @@ import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { warnOfRepeatedField } from '../shared/input.ts';
 import { files, fixed, nodeWords } from '../shared/completes.ts';
-import { completing, flag, oneOf, required, several, text } from '../params.ts';
+import { withCompletion, flag, oneOf, required, several, text } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';
 import { copyChanges } from './sink/copy-changes.ts';
@@ -29,15 +29,15 @@ export const sinkCommand = defineCommand({
     '`show` and `edit` use the store as another application would. A VALUE is JSON, or else text.',
   ],
   args: {
-    target: completing(files, required('TARGET', 'the store')),
-    action: completing(
+    target: withCompletion(files, required('TARGET', 'the store')),
+    action: withCompletion(
       fixed('show', 'edit'),
       several('ACTION', '`show [COLLECTION[/ID]]`, or `edit COLLECTION/ID FIELD=VALUE …`', false),
     ),
   },
   options: {
-    rule: completing(files, text('FILE', "the application's code that maps rows and resolves conflicts")),
-    from: completing(nodeWords, text('NODE', 'the node whose log to read; the default is the leader')),
+    rule: withCompletion(files, text('FILE', "the application's code that maps rows and resolves conflicts")),
+    from: withCompletion(nodeWords, text('NODE', 'the node whose log to read; the default is the leader')),
     fencing: oneOf(
       'check|ignore',
       'whether the store checks the fencing token',

@@ -27,9 +27,9 @@ import {
   withUser,
   writtenText,
   type User,
-  viewAnswerPlace,
+  viewAnswerPosition,
 } from '../shared/key-value.ts';
-import { completing, flag, lasting, optional, text } from '../params.ts';
+import { withCompletion, flag, lasting, optional, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
 import { formatResults } from '../shared/sql-text.ts';
@@ -47,15 +47,15 @@ const schema = 'replab.sql/1';
 const args = { statements: optional('STATEMENTS', 'SQL for SQLite or the engine, or - for standard input') };
 
 const options = {
-  file: completing(files, text('PATH', 'read the statements from a file')),
+  file: withCompletion(files, text('PATH', 'read the statements from a file')),
   params: text('JSON', 'the values for each ? in the statements, as a list such as [1,"ann"]'),
   hold: lasting('keep the transaction open for this time before it commits'),
   background: flag('with --hold: return as soon as the transaction is open'),
-  read: completing(
+  read: withCompletion(
     completesRead,
     text('WHERE', `for a query: ${policyWords.join(', ')}, or a node; without it, the leader`),
   ),
-  at: completing(nodeWords, text('NODE', 'send the statements only to this node')),
+  at: withCompletion(nodeWords, text('NODE', 'send the statements only to this node')),
   region: regionOption,
   ...sessionOptions,
 };
@@ -174,7 +174,7 @@ async function query(
   );
   const answer = summarizeSql(resultAs('sql', read));
   const { node, role, lost, waited, moved } = read;
-  const at = viewAnswerPlace(cluster, read.at);
+  const at = viewAnswerPosition(cluster, read.at);
   const ahead = (snapshot && cluster.kind.rules.leader?.ahead(read, snapshot)) ?? [];
   const clauses = [
     `${count(answer.count, 'row')} from ${node}${at === null ? '' : ` at ${at.text}`}`,
@@ -224,11 +224,11 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
   }
   const answer = summarizeSql(resultAs('sql', done));
   const { node, copies, lost } = done;
-  const position = viewAnswerPlace(cluster, done.at);
+  const position = viewAnswerPosition(cluster, done.at);
   const of = keyRulesOf(cluster).replicas;
   const isSchemaOnly = splitStatements(asked.sql).every(changesSchema);
   const changed = isSchemaOnly ? '' : `; ${count(answer.changed, 'row')} changed`;
-  const place = `${nameWrite(cluster, done)}, on ${copies} of ${count(of, 'node')}${changed}`;
+  const receipt = `${nameWrite(cluster, done)}, on ${copies} of ${count(of, 'node')}${changed}`;
   const json = {
     schema,
     cluster: cluster.name,
@@ -247,7 +247,7 @@ async function write(context: Context, user: User, asked: SqlText, given: Option
     text: (style) =>
       [
         ...formatResults(answer.statements, style).map((rows) => `${rows}\n`),
-        writtenText(place, style),
+        writtenText(receipt, style),
         ...formatWarnings(answer.warnings, style),
       ].join('\n'),
     note: () => lostNote(lost),

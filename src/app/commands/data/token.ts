@@ -1,6 +1,6 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import { keyRulesOf, readPlaces } from '../../../cluster/client/mode-rules.ts';
+import { keyRulesOf, describeReadRoles } from '../../../cluster/client/mode-rules.ts';
 import {
   firstState,
   showCounts,
@@ -26,7 +26,7 @@ import { namedVersions } from '../../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, identityWords } from '../shared/completes.ts';
 import { readText } from '../shared/input.ts';
-import { completing, notOneOf, optional, required } from '../params.ts';
+import { withCompletion, notOneOf, optional, required } from '../params.ts';
 import { parseIdentity, tokenIn } from '../shared/session-options.ts';
 
 const actions = ['show', 'clear', 'export', 'import'] as const;
@@ -43,11 +43,11 @@ export const tokenCommand = defineCommand({
     'For each shard, a token has the last position of each epoch. A replica may answer only if its log contains these positions. After a failover, a higher index alone does not prove that.',
   ],
   args: {
-    action: completing(
+    action: withCompletion(
       fixed(...actions),
       required(actions.join('|'), 'what to do with the session', parseAction),
     ),
-    name: completing(identityWords, required('NAME', 'the user', parseIdentity)),
+    name: withCompletion(identityWords, required('NAME', 'the user', parseIdentity)),
     source: optional(
       'FILE|TEXT',
       'for import: a token (a file or its text), a position, as:ALICE for the session of ALICE, or - for standard input',
@@ -140,7 +140,7 @@ function sessionText(
     `wrote   ${of('wrote')}`,
     `read    ${of('read')}`,
     writesText(counts, indeterminate),
-    `reads   ${readPlaces(mode, counts.readsAt)}`,
+    `reads   ${describeReadRoles(mode, counts.readsAt)}`,
     `waited  ${count(waits, 'time')}, ${waitedMs} ms; changed the replica ${count(moves, 'time')}; ${count(losses, 'loss')}`,
   ].join('\n');
 }

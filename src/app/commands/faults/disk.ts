@@ -7,7 +7,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { forOption, injectOnNode } from './node-fault.ts';
 import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
-import { completing, optional, required } from '../params.ts';
+import { withCompletion, optional, required } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
@@ -48,12 +48,12 @@ export const diskCommand = defineCommand({
     'slow, full and lose-unsynced are faults: they stay in force until `heal`, and `faults` counts what they affect.',
   ],
   args: {
-    node: completing(nodeWords, required('NODE', 'a node, or a selector that matches one')),
-    what: completing(
+    node: withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one')),
+    what: withCompletion(
       fixed(...Object.keys(does), 'save', 'restore'),
       required('WHAT', 'slow, full, lose-unsynced, save or restore'),
     ),
-    value: completing(copyWords, optional('VALUE', 'a duration for slow, a name for save and restore')),
+    value: withCompletion(copyWords, optional('VALUE', 'a duration for slow, a name for save and restore')),
   },
   options: forOption,
   look: () => ['events'],

@@ -6,14 +6,14 @@ import { someOf } from '../../../lib/text.ts';
 import { defineCommand } from '../command.ts';
 import { faultWords } from '../shared/completes.ts';
 import { effectText } from '../shared/fault-text.ts';
-import { completing, several } from '../params.ts';
+import { withCompletion, several } from '../params.ts';
 
 export const healCommand = defineCommand({
   name: 'heal',
   summary: 'end one fault or all faults; messages that were held back arrive now',
   notes: ['After `heal`, followers still need time to catch up: `replab wait caught-up` waits for that.'],
   args: {
-    faults: completing(
+    faults: withCompletion(
       faultWords,
       several('FAULT', 'ids of faults, such as f1; the default is all faults', false),
     ),

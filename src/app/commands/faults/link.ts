@@ -1,7 +1,7 @@
 import { lanes, messageClasses } from '../../../replication/message-class.ts';
 import { fixed, listOf } from '../shared/completes.ts';
 import { faultCommand } from './fault-command.ts';
-import { completing, flag, required, text } from '../params.ts';
+import { withCompletion, flag, required, text } from '../params.ts';
 import { measuredNames } from '../../../model/measured-latency.ts';
 
 export const linkCommand = faultCommand({
@@ -11,7 +11,7 @@ export const linkCommand = faultCommand({
     both: flag('affect both directions'),
     delay: text('DURATION', 'delay each message in this direction; the order is kept'),
     jitter: text('DURATION', 'vary the delay by up to this time, up or down; the order is kept'),
-    latency: completing(
+    latency: withCompletion(
       fixed(...measuredNames),
       text(
         measuredNames.join('|'),
@@ -26,11 +26,11 @@ export const linkCommand = faultCommand({
     ),
     duplicate: text('PERCENT', 'deliver this share of the messages twice'),
     reorder: text('PERCENT', 'let later messages overtake this share of the messages'),
-    lane: completing(
+    lane: withCompletion(
       listOf(...lanes),
       text('LANES', `affect only messages in these lanes: ${lanes.join(', ')}`),
     ),
-    class: completing(
+    class: withCompletion(
       listOf(...Object.keys(messageClasses)),
       text('CLASSES', 'affect only messages of these types, such as append or append,ack'),
     ),

@@ -1,10 +1,10 @@
 import { faultCommand, resetOption } from './fault-command.ts';
 import { groupWords } from '../shared/completes.ts';
-import { completing, required } from '../params.ts';
+import { withCompletion, required } from '../params.ts';
 
 export const partitionCommand = faultCommand({
   kind: 'partition',
-  target: completing(
+  target: withCompletion(
     groupWords,
     required('GROUPS', 'groups of nodes or selectors with "/" between them; or `ring`, or `bridge:NODE`'),
   ),

@@ -4,7 +4,7 @@ import { labNames, ownLabs } from '../shared/lab-names.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import {
-  completing,
+  withCompletion,
   span,
   flag,
   integerOr,
@@ -73,15 +73,15 @@ export const labCommand = defineCommand({
     'A lab is a Markdown file. `replab help labs` explains how to write one.',
   ],
   args: {
-    action: completing(fixed(...labActions), required('ACTION', labActions.join(', '), actionOf)),
-    names: completing(
+    action: withCompletion(fixed(...labActions), required('ACTION', labActions.join(', '), actionOf)),
+    names: withCompletion(
       labWords,
       several('NAME', 'names of labs, or files; grade: the files that students handed in', false),
     ),
   },
   options: {
-    dir: completing(files, text('DIR', 'use the labs in this folder')),
-    engine: completing(
+    dir: withCompletion(files, text('DIR', 'use the labs in this folder')),
+    engine: withCompletion(
       listOf(...engineNames),
       text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
     ),
@@ -97,12 +97,12 @@ export const labCommand = defineCommand({
     'as-processes': flag('run: start a process for each command, as a shell does'),
     ci: flag('run: print lines, even in a terminal'),
     tap: flag('run: print the result in the Test Anything Protocol'),
-    junit: completing(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
-    report: completing(files, text('FILE', 'run: also write the run to this file, as an HTML page')),
+    junit: withCompletion(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
+    report: withCompletion(files, text('FILE', 'run: also write the run to this file, as an HTML page')),
     handout: flag('show: print the Markdown file without its solutions, for students'),
     student: text('NAME', 'solve: your name; the default is your login name'),
-    from: completing(files, text('FILE', 'solve: read the lines that you would type from this file')),
-    out: completing(files, text('FILE', 'solve: the file to hand in; the default is LAB.STUDENT.json')),
+    from: withCompletion(files, text('FILE', 'solve: read the lines that you would type from this file')),
+    out: withCompletion(files, text('FILE', 'solve: the file to hand in; the default is LAB.STUDENT.json')),
     csv: flag('grade: print the table as CSV'),
   },
   examples: [

@@ -1,6 +1,6 @@
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { completing, flag, text } from '../params.ts';
+import { withCompletion, flag, text } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
 
@@ -18,7 +18,7 @@ export const failoverCommand = defineCommand({
   ],
   args: {},
   options: {
-    to: completing(
+    to: withCompletion(
       nodeWords,
       text('NODE', 'the new leader; the default is the follower with the longest log'),
     ),

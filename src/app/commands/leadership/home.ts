@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import type { Missing } from '../../../cluster/client/condition.ts';
+import type { UnmetReason } from '../../../cluster/client/condition.ts';
 import {
   hasTrouble,
   readHave,
@@ -19,7 +19,7 @@ import { joinList } from '../../../replication/multi-leader/list-setting.ts';
 import type { MultiLeaderSettings } from '../../../replication/multi-leader/settings.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import { defineCommand, type Context, type DocumentResult, forCleanup } from '../command.ts';
-import { completing, flag, optional } from '../params.ts';
+import { withCompletion, flag, optional } from '../params.ts';
 import { quoted } from '../shared/quoted.ts';
 import { table } from '../shared/table.ts';
 import { changeList } from '../shared/change-list.ts';
@@ -36,7 +36,10 @@ export const homeCommand = defineCommand({
   ],
   args: {
     key: optional('KEY', 'a key or a prefix; without it, the command lists the homes that were set'),
-    region: completing(regionOrNodeWords, optional('REGION', 'the new home: a region, or one of its nodes')),
+    region: withCompletion(
+      regionOrNodeWords,
+      optional('REGION', 'the new home: a region, or one of its nodes'),
+    ),
   },
   options: { drain: flag('let writes wait until the new home has all writes of the old one') },
   look: () => ['home'],
@@ -153,7 +156,7 @@ async function awaitDrain(
 ): Promise<number> {
   const olds = listHomesUnder(settings, key);
   const marks = new Map<string, VersionVector>();
-  const findMissing = (snapshot: Snapshot): Missing => {
+  const findMissing = (snapshot: Snapshot): UnmetReason => {
     const leaders = new Map(
       withRegions(snapshot).regions.map(({ name, leader }) => [
         name,
@@ -174,7 +177,7 @@ async function awaitDrain(
     const lacks = countLacking(readHave(target), [...marks.values()].reduce(joinClocks));
     return lacks === 0 ? null : `${target.id} lacks ${count(lacks, 'change')}`;
   };
-  const report = (snapshot: Snapshot): Missing => {
+  const report = (snapshot: Snapshot): UnmetReason => {
     // The time limit of the command ends the wait.
     context.signal.throwIfAborted();
     const missing = findMissing(snapshot);

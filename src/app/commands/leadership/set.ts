@@ -7,7 +7,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { OptionSpec } from '../../../replication/mode.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { settingsNote, settingWords } from '../shared/mode-options.ts';
-import { completing, several } from '../params.ts';
+import { withCompletion, several } from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
 import { table } from '../shared/table.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
@@ -24,7 +24,7 @@ export const setCommand = defineCommand({
     ...settingsNote((option) => option.live),
   ],
   args: {
-    settings: completing(
+    settings: withCompletion(
       settingWords,
       several('NAME=VALUE', 'the settings to change; without any, the command lists all', false),
     ),

@@ -1,6 +1,6 @@
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { completing, optional } from '../params.ts';
+import { withCompletion, optional } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
 
@@ -13,7 +13,7 @@ export const switchoverCommand = defineCommand({
     '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it.',
   ],
   args: {
-    node: completing(
+    node: withCompletion(
       nodeWords,
       optional('NODE', 'the new leader; the default is the follower with the longest log'),
     ),

@@ -7,7 +7,7 @@ import { isActiveRegion, type RegionView } from '../../../replication/multi-lead
 import { topologyKinds } from '../../../replication/multi-leader/topology.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
-import { completing, optional } from '../params.ts';
+import { withCompletion, optional } from '../params.ts';
 import { table, type TableCell } from '../shared/table.ts';
 import { advise } from '../../../lib/advice.ts';
 
@@ -21,7 +21,7 @@ export const topologyCommand = defineCommand({
     'REACHES names the regions to which a path of running, online leaders leads. Network faults do not count there. SENT counts the changes that a leader has sent since it started, and HOPS is the mean over those that it has received.',
   ],
   args: {
-    topology: completing(
+    topology: withCompletion(
       fixed(...Object.keys(topologyKinds)),
       optional('TOPOLOGY', 'the new topology; without it, the command shows the current one'),
     ),

@@ -11,7 +11,7 @@ import { count } from '../../../lib/text.ts';
 import { defineCommand, type Command, type Context, type Example, type Option } from '../command.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { completing, several } from '../params.ts';
+import { withCompletion, several } from '../params.ts';
 import type { Style } from '../style.ts';
 import type { Advice } from '../../../lib/advice.ts';
 
@@ -57,7 +57,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     summary: spec.summary,
     notes: [...spec.notes, selectorsNote],
     args: {
-      nodes: completing(
+      nodes: withCompletion(
         nodeWords,
         several(
           'NODE',

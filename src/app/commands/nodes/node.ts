@@ -14,7 +14,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { fixed, nodeWords, regionWords, type Completes } from '../shared/completes.ts';
-import { completing, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
+import { withCompletion, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
 import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { tabulateLost } from '../status/lost/lost-text.ts';
 
@@ -46,11 +46,11 @@ export const nodeCommand = defineCommand({
     '`--json` of `add`: `copies` has one item for each shard that needed a snapshot, with its position `at`, `keys`, `bytes` and `copyMs`. `meanwhile` counts the entries that the leader appended during the copy. `backlog` counts all entries that the node applied until it had caught up, in `catchUpMs`. With `--background`, `copies` is null.',
   ],
   args: {
-    action: completing(fixed(...actions), required('ACTION', 'add or rm', parseAction)),
-    node: completing(removableWords, optional('NODE', 'rm: a node, or a selector that matches one')),
+    action: withCompletion(fixed(...actions), required('ACTION', 'add or rm', parseAction)),
+    node: withCompletion(removableWords, optional('NODE', 'rm: a node, or a selector that matches one')),
   },
   options: {
-    region: completing(
+    region: withCompletion(
       regionWords,
       text('REGION', 'add: the region of the node; the default is that of the leader, or of the first node'),
     ),

@@ -3,13 +3,13 @@ import { readHave, readRegionsWith } from '../../../modes/multi-leader/client/vi
 import { count } from '../../../lib/text.ts';
 import { countLacking, joinClocks, type VersionVector } from '../../../replication/version-vector.ts';
 import type { Context, DocumentResult } from '../command.ts';
-import { completing, required } from '../params.ts';
+import { withCompletion, required } from '../params.ts';
 import { changeList } from '../shared/change-list.ts';
 import { nameRegion, regionOrNodeWords, selectRegion } from '../shared/region-words.ts';
 import { advise } from '../../../lib/advice.ts';
 
 export const regionArgs = {
-  region: completing(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),
+  region: withCompletion(regionOrNodeWords, required('NODE|REGION', 'a region, or one of its nodes')),
 };
 
 export function switchRegion(

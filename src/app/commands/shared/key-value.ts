@@ -20,20 +20,20 @@ import { ReplabError, toReplabError } from '../../../cluster/control/errors/erro
 import { regionOf } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { WriteOp } from '../../../replication/request.ts';
-import { formatPlace } from '../../../replication/token.ts';
+import { formatShardPosition } from '../../../replication/token.ts';
 import { count } from '../../../lib/text.ts';
 import type { Context, CommandWords } from '../command.ts';
 import { describeHolders, holderFields, type HolderFields } from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
 import { nodeWords, regionWords } from './completes.ts';
-import { completing, text } from '../params.ts';
+import { withCompletion, text } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import type { Style } from '../style.ts';
 import { openClusterOf } from './with-cluster.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 
 /** `--region`, an option of all commands on keys. */
-export const regionOption = completing(
+export const regionOption = withCompletion(
   regionWords,
   text(
     'NAME',
@@ -43,7 +43,10 @@ export const regionOption = completing(
 
 /** The options of every write. */
 export const writeOptions = {
-  at: completing(nodeWords, text('NODE', 'send the write only to this node, and to no other if it refuses')),
+  at: withCompletion(
+    nodeWords,
+    text('NODE', 'send the write only to this node, and to no other if it refuses'),
+  ),
   region: regionOption,
   ...sessionOptions,
 };
@@ -173,7 +176,7 @@ export interface Written {
    * `1@n1/3, on 2 of 3 nodes`, or `confirmed by 2 of 3 replicas` if there is no leader. If nothing was written, it is
    * `nothing changed`.
    */
-  readonly place: string;
+  readonly receipt: string;
   /** Whether a deletion left values that its user had not read; null in a mode where that cannot happen. */
   readonly hasOthers: boolean | null;
   /** The key keeps a newer value than this write, so the write is already lost. */
@@ -215,9 +218,9 @@ export async function writeKeys(
       type: ended(done),
       value: historyValues(siblingsIn(done)) ?? recorded.value,
       node: done.node,
-      at: formatPlace(done.shard, done.at),
+      at: formatShardPosition(done.shard, done.at),
     }));
-    const position = viewAnswerPlace(cluster, answered.at);
+    const position = viewAnswerPosition(cluster, answered.at);
     const { node, copies, lost } = answered;
     const holders = holderFields(answered, cluster.spec);
     const seq = session.as === null || !face.accepted.parts.includes('seq') ? null : answered.seq;
@@ -240,7 +243,7 @@ export async function writeKeys(
         ...holders,
       },
       // Without a leader, the deletion of a key that no replica knows writes nothing.
-      place:
+      receipt:
         op.kind === 'del' &&
         !rules.hasCommonLog &&
         position !== null &&
@@ -254,7 +257,7 @@ export async function writeKeys(
 }
 
 /** Null where answers have no position. */
-export function viewAnswerPlace({ kind }: ClusterConnection, at: Position): PositionView | null {
+export function viewAnswerPosition({ kind }: ClusterConnection, at: Position): PositionView | null {
   return kind.rules.lacksPositions ? null : positionView(at);
 }
 
@@ -263,7 +266,7 @@ export function nameWrite(
   cluster: ClusterConnection,
   { at, node }: Pick<SessionWrite, 'at' | 'node'>,
 ): string {
-  return viewAnswerPlace(cluster, at)?.text ?? node;
+  return viewAnswerPosition(cluster, at)?.text ?? node;
 }
 
 /** A note about the writes that the session had seen and that the cluster has lost. */
@@ -295,6 +298,6 @@ export function lookAt(key: string): CommandWords {
   return ['get', wordOf(key)];
 }
 
-export function writtenText(place: string, style: Style): string {
-  return `${style.good('ok')} ${place}`;
+export function writtenText(receipt: string, style: Style): string {
+  return `${style.good('ok')} ${receipt}`;
 }

@@ -5,13 +5,13 @@ import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
 import { fixed } from './completes.ts';
-import { completing, parseWordOf, text } from '../params.ts';
+import { withCompletion, parseWordOf, text } from '../params.ts';
 
 const presets = replicationModes.flatMap((mode) => mode.presets);
 const names = presets.map(({ name }) => name);
 
 /** `--preset`, an option of `up` and `set`. */
-export const presetOption = completing(
+export const presetOption = withCompletion(
   fixed(...names),
   text(
     'NAME',

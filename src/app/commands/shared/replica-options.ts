@@ -5,10 +5,10 @@ import { replicationModes } from '../../../replication/modes.ts';
 import type { Accepted } from '../../../replication/accepted.ts';
 import type { Option } from '../command.ts';
 import { nodeWords, ofPlaceholder } from './completes.ts';
-import { completing, flag, text, UsageError } from '../params.ts';
+import { withCompletion, flag, text, UsageError } from '../params.ts';
 
 function levelOption(summary: string): Option<string | null> {
-  return completing(
+  return withCompletion(
     ofPlaceholder(levelForm)!,
     text(levelForm, `${summary} (${modesWith('level')})`, parseLevel),
   );
@@ -33,7 +33,7 @@ export const writeLevel = levelOption('how many replicas must have the write bef
 /** The options that choose the replicas for a read. */
 export const replicaOptions = {
   r: levelOption('how many replicas must answer'),
-  replicas: completing(
+  replicas: withCompletion(
     nodeWords,
     text(
       'NODE,…',

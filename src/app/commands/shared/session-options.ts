@@ -14,19 +14,19 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { files, guaranteesToComplete, identityWords } from './completes.ts';
 import type { Context } from '../command.ts';
 import { readTextFile, warnOfRepeatedField } from './input.ts';
-import { completing, duration, flag, text, UsageError } from '../params.ts';
+import { withCompletion, duration, flag, text, UsageError } from '../params.ts';
 
 /** The options of all commands on keys that set the user and the guarantees. */
 export const sessionOptions = {
-  as: completing(
+  as: withCompletion(
     identityWords,
     text('NAME', 'the user: replab remembers what this user has written and read', parseIdentity),
   ),
-  guarantee: completing(
+  guarantee: withCompletion(
     guaranteesToComplete,
     text('GUARANTEE,…', `the guarantees for this user: ${guaranteeWords.join(', ')}`),
   ),
-  token: completing(
+  token: withCompletion(
     files,
     text('FILE|TEXT', 'a session token from another device: a file, its text, or a position'),
   ),

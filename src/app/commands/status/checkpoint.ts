@@ -8,7 +8,7 @@ import { formatPosition, samePosition } from '../../../replication/position.ts';
 import type { Checkpoint } from '../../../replication/store.ts';
 import { defineCommand } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { completing, several } from '../params.ts';
+import { withCompletion, several } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
@@ -29,7 +29,9 @@ export const checkpointCommand = defineCommand({
     'Under `--log wal`, nodes at one position have the same file, byte for byte. Run `replab wait caught-up` first. With other logs the files need not be equal, so replab does not compare them. With several shards, the command uses the first one, which has the tables.',
     'Exit 1: files at one position differ. Exit 2: a node has made no checkpoint. `identical` in `--json` is null if the answer is not known.',
   ],
-  args: { nodes: completing(nodeWords, several('NODE', 'nodes or selectors; the default is all', false)) },
+  args: {
+    nodes: withCompletion(nodeWords, several('NODE', 'nodes or selectors; the default is all', false)),
+  },
   options: {},
   examples: [
     { run: 'replab checkpoint', does: 'show the database file of every node' },

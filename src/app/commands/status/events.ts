@@ -4,7 +4,7 @@ import type { ClusterEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';
 import { eventLine, eventsLine, repeats } from '../shared/event-text.ts';
 import { nodeWords } from '../shared/completes.ts';
-import { completing, flag, integerOr, text } from '../params.ts';
+import { withCompletion, flag, integerOr, text } from '../params.ts';
 import { pushed } from '../shared/streams.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
 
@@ -18,7 +18,7 @@ export const eventsCommand = defineCommand({
   args: {},
   options: {
     after: integerOr('show only events with a higher number', 0, Number.MAX_SAFE_INTEGER, 0),
-    node: completing(
+    node: withCompletion(
       nodeWords,
       text('NODE', 'show only events of these nodes (names or selectors, such as n1,n2 or @leader)'),
     ),

@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import { onlyCluster, recordOrThrow, summarizeClusters } from '../../../cluster/control/attach.ts';
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
-import { labPlaces, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
-import { listLabPlaces } from '../../../cluster/control/lab-places.ts';
+import { labRunsDir, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
+import { listLabDirs } from '../../../cluster/control/lab-places.ts';
 import { clusterDir, historiesOf } from '../../../cluster/control/state-dir.ts';
 import { hasRecording, readRecording } from '../../../cluster/recording/read-recording.ts';
 import type { Recording } from '../../../cluster/recording/recording.ts';
@@ -39,7 +39,7 @@ export function findRun(context: Pick<Context, 'root' | 'cluster'>, given: strin
     return { dir, load: given };
   }
   const ofCluster = clusterNamePattern.test(given) ? [clusterDir(rootOfCluster(root, given), given)] : [];
-  const dir = [...ofCluster, join(labPlaces(root), given), given].find(
+  const dir = [...ofCluster, join(labRunsDir(root), given), given].find(
     (one) =>
       tryOr(() => statSync(one).isDirectory(), false) &&
       (hasRecording(one) || existsSync(join(one, labPageFile))),
@@ -76,7 +76,7 @@ export function openRun({ dir, load }: FoundRun): OpenRun {
 
 function listRuns(root: string): readonly Candidate[] {
   return [
-    ...listLabPlaces(root)
+    ...listLabDirs(root)
       .filter(({ state }) => state === 'kept')
       .map(({ dir }) => ({ word: basename(dir), means: 'a kept run of a lab' })),
     ...summarizeClusters(root).map(({ name }) => ({ word: name, means: 'a cluster' })),

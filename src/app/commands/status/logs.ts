@@ -7,13 +7,13 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, paths } from '../../../cluster/control/state-dir.ts';
 import { defineCommand, type StreamItem } from '../command.ts';
 import { logWords } from '../shared/completes.ts';
-import { completing, flag, integerOr, required } from '../params.ts';
+import { withCompletion, flag, integerOr, required } from '../params.ts';
 
 export const logsCommand = defineCommand({
   name: 'logs',
   summary: 'print the log file of a node or of the supervisor',
   notes: ['This also works for a cluster that is down, if its data are kept.'],
-  args: { who: completing(logWords, required('NODE', 'a node, or `supervisor`')) },
+  args: { who: withCompletion(logWords, required('NODE', 'a node, or `supervisor`')) },
   options: {
     lines: integerOr('show at most this many lines, the last ones', 1, 1_000_000, 50),
     follow: flag('continue, and print new lines as they are written'),

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { defineCommand } from '../command.ts';
-import { completing, span, lasting, optional, text } from '../params.ts';
+import { withCompletion, span, lasting, optional, text } from '../params.ts';
 import { findRun, runSummary, runWords } from './find-run.ts';
 
 export const reportCommand = defineCommand({
@@ -11,7 +11,7 @@ export const reportCommand = defineCommand({
     'The page needs no network and no server. It contains the keys and values of the run, so think of that before you pass it on. `replab help pages` explains what it shows.',
     '`replab lab run NAME --report FILE` writes the page of a lab, with its text and its numbers.',
   ],
-  args: { run: completing(runWords, optional('RUN', `${runSummary}; the default is the cluster`)) },
+  args: { run: withCompletion(runWords, optional('RUN', `${runSummary}; the default is the cluster`)) },
   options: {
     output: {
       ...text('FILE', 'the file to write, which ends in .html; the default is named after the run'),

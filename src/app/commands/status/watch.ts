@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
-import { completing, span, flag, oneOf, text, UsageError } from '../params.ts';
+import { withCompletion, span, flag, oneOf, text, UsageError } from '../params.ts';
 import { runSummary, runWords } from './find-run.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
@@ -43,7 +43,7 @@ export const watchCommand = defineCommand({
     once: flag('show the current state once, and end'),
     plain: flag('print lines instead of a screen'),
     ascii: flag('use only ASCII characters'),
-    replay: completing(runWords, text('RUN', `play a recorded run: ${runSummary}`)),
+    replay: withCompletion(runWords, text('RUN', `play a recorded run: ${runSummary}`)),
     at: atOption,
   },
   examples: [

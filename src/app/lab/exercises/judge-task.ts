@@ -21,7 +21,7 @@ export interface TaskAttempt {
   /** The pause after each command. */
   readonly pauseMs?: number;
   /** Called while the cluster is still up. */
-  readonly onJudged?: (judged: JudgedTask, place: RunDir) => void;
+  readonly onJudged?: (judged: JudgedTask, runDir: RunDir) => void;
 }
 
 export interface JudgedTask extends JudgedAnswer {
@@ -97,7 +97,7 @@ async function judgeOnNewCluster(
   try {
     const judged = await doubtAfterStall(settings, () => runAttempt(run, attempt, commands, late, settings));
     settings.signal.throwIfAborted();
-    attempt.onJudged?.(judged, run.place);
+    attempt.onJudged?.(judged, run.runDir);
     return judged;
   } finally {
     await run.close(false);
@@ -139,10 +139,10 @@ async function runAttempt(
   if ('verdict' in answered) return answered;
   const missed = await runUntilFailure(run, attempt.task.goal, signal);
   if (missed === null) return { verdict: 'right', why: null, step: null };
-  const judged = judgeMiss(missed, run.place);
+  const judged = judgeMiss(missed, run.runDir);
   const refused = answered.find(isRefusedStep);
   if (refused === undefined || judged.verdict !== 'wrong') return judged;
-  const why = `${judged.why} The command \`${refused.text}\` failed: ${describeCause(refused, run.place)}`;
+  const why = `${judged.why} The command \`${refused.text}\` failed: ${describeCause(refused, run.runDir)}`;
   return { ...judged, why, refused: refused.text };
 }
 
@@ -165,7 +165,7 @@ async function runAnswer(
       signal.throwIfAborted();
       const step = await run.command(command);
       steps.push(step);
-      if (isMachineFailure(step.document)) return cannotTell(describeFailure(step, run.place));
+      if (isMachineFailure(step.document)) return cannotTell(describeFailure(step, run.runDir));
       if (pauseMs > 0) await wait(pauseMs);
       await run.waitAsReader(signal);
       if (late.signal.aborted)

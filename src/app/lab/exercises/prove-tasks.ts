@@ -19,7 +19,7 @@ interface Proof {
  * contain the commands of the examples.
  */
 export async function proveTasks(
-  { lab, place }: LabRun,
+  { lab, runDir }: LabRun,
   settings: CourseSettings,
   add: (step: LabStep) => void,
 ): Promise<void> {
@@ -28,7 +28,7 @@ export async function proveTasks(
     for (const { line, subject, lines, expected } of listProofs(task)) {
       const began = performance.now();
       const onJudged: TaskAttempt['onJudged'] = (one, own) => {
-        if (one.verdict !== expected) own.collect(join(place.dir, 'task'));
+        if (one.verdict !== expected) own.collect(join(runDir.dir, 'task'));
       };
       const judged = await judgeTask({ lab, task, lines, onJudged }, settings);
       const verdict = judgeProof(judged, expected);

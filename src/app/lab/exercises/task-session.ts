@@ -111,7 +111,7 @@ export class TaskSession {
     if (isRefusedStep(step)) this.#refused.add(step.text);
     // A student must be able to type the commands that an error suggests.
     yield talk.output(
-      step.said.replaceAll(` -c ${run.place.cluster}`, '').replaceAll(`${called} `, 'replab '),
+      step.said.replaceAll(` -c ${run.runDir.cluster}`, '').replaceAll(`${called} `, 'replab '),
     );
     return step;
   }
@@ -145,7 +145,7 @@ export class TaskSession {
     }
     if (this.#commands.length > 0) yield this.#showUsed();
     yield talk.text(
-      `To watch from another terminal:\n\n\`\`\`\n${calledElsewhere} watch -c ${run.place.cluster}\n\`\`\``,
+      `To watch from another terminal:\n\n\`\`\`\n${calledElsewhere} watch -c ${run.runDir.cluster}\n\`\`\``,
     );
   }
 

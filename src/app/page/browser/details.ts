@@ -1,5 +1,5 @@
 import { max, min } from 'd3-array';
-import { findFollowed, printSubject, type PageSubject } from '../draw/view.ts';
+import { findHighlightedOperations, printSubject, type PageSubject } from '../draw/view.ts';
 import { tag, type MarkupChild } from '../markup.ts';
 import type { PageMessage, TimeRange, Timeline } from '../page-data.ts';
 import { nameLane, printCount, printElapsed, printInstant, wordFate, wordOutcome } from '../wording.ts';
@@ -54,7 +54,7 @@ export function writeDetails(timeline: Timeline, subject: PageSubject): MarkupCh
   const list = isOperation ? 'messages' : 'operations';
   const related = isOperation
     ? timeline.messages.flatMap(({ operations }, i) => (operations.includes(subject.index) ? [i] : []))
-    : findFollowed(timeline, subject);
+    : findHighlightedOperations(timeline, subject);
   const items = related.slice(0, linesMax).map((index) => {
     const [title, line] = describeSubject(timeline, { list, index });
     const link = tag('a', { href: '#', 'data-subject': printSubject({ list, index }) }, title!);
@@ -79,7 +79,7 @@ export function findSubjectRange(timeline: Timeline, subject: PageSubject): Time
     return { fromMs: sentMs, toMs: arrivedMs ?? sentMs };
   }
   if (list !== 'operations' && list !== 'contradictions') return timeline[list][index]!;
-  const times = findFollowed(timeline, subject).flatMap((i) => {
+  const times = findHighlightedOperations(timeline, subject).flatMap((i) => {
     const { fromMs, toMs } = timeline.operations[i]!;
     return [fromMs, toMs ?? fromMs];
   });

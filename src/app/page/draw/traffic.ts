@@ -138,13 +138,13 @@ function drawCrowd(
     [...counts.values()].map((layers) => sum(layers)),
     0.95,
   )!;
-  for (const [place, layers] of counts) {
-    let y = laneYs[Math.floor(place / bins)]!;
+  for (const [cell, layers] of counts) {
+    let y = laneYs[Math.floor(cell / bins)]!;
     for (const [layer, amount] of layers.entries()) {
       if (amount === 0) continue;
       const height = Math.max(2, Math.round((amount / Math.max(most, sum(layers))) * barHeightMax));
       y -= height;
-      pen.box(`crowd ${styles[layer]}`, [viewport.left + (place % bins) * width, y], width - 1, height);
+      pen.box(`crowd ${styles[layer]}`, [viewport.left + (cell % bins) * width, y], width - 1, height);
     }
   }
 }

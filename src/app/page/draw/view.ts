@@ -69,7 +69,10 @@ export function parseSubject(text: string): PageSubject {
 }
 
 /** The operations that stand out while `subject` is selected. */
-export function findFollowed(timeline: Timeline, subject: PageSubject | null): readonly number[] {
+export function findHighlightedOperations(
+  timeline: Timeline,
+  subject: PageSubject | null,
+): readonly number[] {
   if (subject?.list === 'operations') return [subject.index];
   if (subject?.list === 'messages' || subject?.list === 'contradictions')
     return timeline[subject.list][subject.index]!.operations;

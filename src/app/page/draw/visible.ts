@@ -1,5 +1,5 @@
 import type { PageOperation } from '../page-data.ts';
-import { findFollowed, type FigureView, type Viewport } from './view.ts';
+import { findHighlightedOperations, type FigureView, type Viewport } from './view.ts';
 
 /** The things in view, as indexes. `single` things are drawn one by one, `crowd` things as counts over time. */
 export interface VisibleIndexes {
@@ -28,7 +28,7 @@ export function chooseVisible(
   { timeline, keys, hiddenClasses, selected, singleMax }: FigureView,
   viewport: Viewport,
 ): VisibleItems {
-  const followedOperations = new Set(findFollowed(timeline, selected));
+  const followedOperations = new Set(findHighlightedOperations(timeline, selected));
   const followedMessages = new Set<number>();
   const contradicting = new Map<number, number[]>();
   for (const [i, { operations }] of timeline.contradictions.entries()) {

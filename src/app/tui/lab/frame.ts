@@ -52,8 +52,8 @@ function headLine(model: LabModel): Line {
     if (one === phase) return [...arrow, ['bold', `${glyphs.selected} ${one}`]];
     return [...arrow, isReached ? ['good', `${glyphs.ok} ${one}`] : ['dim', one]];
   });
-  const place = `${at + 1}/${course.chapters.length}`;
-  return [['bold', ` ${course.lab.name}`], ['dim', `  ${place}   `], ...steps];
+  const counter = `${at + 1}/${course.chapters.length}`;
+  return [['bold', ` ${course.lab.name}`], ['dim', `  ${counter}   `], ...steps];
 }
 
 function titleLine({ course }: LabModel): Line {

@@ -1,5 +1,5 @@
 import { count } from '../../../lib/text.ts';
-import { blocksOf, markText, type Block } from '../../lab/lab.ts';
+import { blocksOf, introduceBlock, type Block } from '../../lab/lab.ts';
 import { saidWithBusy } from '../../lab/step-output.ts';
 import { safe, wrapLine, type Line } from '../line.ts';
 import { plannedLines, ranLines, runningLines } from './command-lines.ts';
@@ -41,7 +41,7 @@ function nextLine(model: LabModel): number | null {
 }
 
 function blockLines(model: LabModel, block: Block, next: number | null): readonly Line[] {
-  const told = markText(model.course.lab, block);
+  const told = introduceBlock(model.course.lab, block);
   const begun = block.commands.filter(({ line }) => next === null || line <= next);
   return [
     ...(told === null ? [] : [indented([['dim', told]])]),

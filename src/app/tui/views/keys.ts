@@ -48,8 +48,8 @@ const differencesView: View = (scene, { columns, rows }) => {
     const { lines: shown, scrollMax, note } = scrolled(lines.slice(1), rows - head.length - 1, state.scroll);
     return body([...head, lines[0]!, ...shown].slice(0, rows), note, scrollMax);
   };
-  const places = (placed ?? []).filter(({ key }) => passes(state.filter, key));
-  if (places.length > 0) return table(placedLines(places, scene));
+  const placedKeys = (placed ?? []).filter(({ key }) => passes(state.filter, key));
+  if (placedKeys.length > 0) return table(placedLines(placedKeys, scene));
   if (all.length === 0) {
     const why =
       state.filter === ''

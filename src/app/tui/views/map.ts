@@ -83,7 +83,7 @@ function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size
   const high = Math.floor((rows - 1) / 2);
   const wide = Math.max(0, Math.min(Math.floor((columns - widest) / 2), high * 4));
   const [cx, cy] = [Math.floor(columns / 2), Math.floor(rows / 2)];
-  const places = nodes.map((_, i): readonly [number, number] => {
+  const centres = nodes.map((_, i): readonly [number, number] => {
     if (nodes.length === 1) return [cx, cy];
     const angle = (2 * Math.PI * i) / nodes.length - Math.PI / 2;
     return [Math.round(cx + wide * Math.cos(angle)), Math.round(cy + high * Math.sin(angle))];
@@ -101,15 +101,15 @@ function drawn(scene: Scene, nodes: readonly NodeView[], { columns, rows }: Size
           flows.length > 0 ||
           nodes.length <= mostMeshed ||
           (writers.length === 1 && (a.id === writers[0] || b.id === writers[0]));
-        if (kind === 'passes' && isMain) canvas.line(places[i]!, places[j]!, glyphs.dot, 'dim', 2);
-        if (kind === 'cut') canvas.line(places[i]!, places[j]!, glyphs.cut, 'bad', 4);
-        if (kind === 'down' && flows.length > 0) canvas.line(places[i]!, places[j]!, glyphs.cut, 'dim', 4);
-        if (flows.length === 1) drawArrow(canvas, places[flows[0]![0]!]!, places[flows[0]![1]!]!);
+        if (kind === 'passes' && isMain) canvas.line(centres[i]!, centres[j]!, glyphs.dot, 'dim', 2);
+        if (kind === 'cut') canvas.line(centres[i]!, centres[j]!, glyphs.cut, 'bad', 4);
+        if (kind === 'down' && flows.length > 0) canvas.line(centres[i]!, centres[j]!, glyphs.cut, 'dim', 4);
+        if (flows.length === 1) drawArrow(canvas, centres[flows[0]![0]!]!, centres[flows[0]![1]!]!);
       }
     }
   }
   for (const [i, { text, paint }] of labels.entries()) {
-    const [x, y] = places[i]!;
+    const [x, y] = centres[i]!;
     canvas.text(centred(x, text, columns), y, text, paint);
   }
   return canvas.lines();

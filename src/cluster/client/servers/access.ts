@@ -47,9 +47,9 @@ async function askLedEpoch(
     return done.facts.serverError === undefined
       ? null
       : new ReplabError(done.code, { cluster: cluster.name, node: target.node, ...done.facts });
-  const { places } = cluster.kind.rules;
-  if (places === undefined || !done.answer.leads || done.answer.place === null) return null;
-  return (await places.resolve(cluster, await cluster.recentSnapshot(), done.answer.place)).epoch;
+  const { points } = cluster.kind.rules;
+  if (points === undefined || !done.answer.leads || done.answer.point === null) return null;
+  return (await points.resolve(cluster, await cluster.recentSnapshot(), done.answer.point)).epoch;
 }
 
 function revealUrl(engine: ServerEngine, cluster: ClusterConnection, target: ClientTarget): ClientUrl {

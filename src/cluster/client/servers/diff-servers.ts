@@ -24,7 +24,7 @@ const readShare = 0.9;
 interface ServerRead extends EngineContents {
   readonly view: NodeView;
   readonly leads: boolean;
-  /** The log did not grow during the read, so the contents are exactly those at `place`. */
+  /** The log did not grow during the read, so the contents are exactly those at `point`. */
   readonly isStill: boolean;
 }
 
@@ -65,11 +65,11 @@ function diffOnce(rules: ClientRules, snapshot: Snapshot, read: ReadServer): Pro
     read,
     byNewest: (a, b) =>
       rules.hasCommonLog
-        ? (b.place?.offset ?? 0) - (a.place?.offset ?? 0)
+        ? (b.point?.offset ?? 0) - (a.point?.offset ?? 0)
         : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
     compare: (best, one) => compare(rules, snapshot, best, one),
-    describe({ view, place, pairs, tables, scope }, leads) {
-      const at = rules.places?.locate(snapshot, place) ?? null;
+    describe({ view, point, pairs, tables, scope }, leads) {
+      const at = rules.points?.locate(snapshot, point) ?? null;
       const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);
       return {
         about: `${view.id}${leads ? ', the leader' : ''}${at === null ? '' : `${leads ? ',' : ''} at ${formatPosition(at)}`}`,
@@ -88,10 +88,10 @@ async function readServer(
   patience: Patience,
 ): Promise<ServerRead | string> {
   const use = async (driver: Driver): Promise<ServerRead | string> => {
-    const { place: before, leads } = await driver.locate();
+    const { point: before, leads } = await driver.locate();
     const contents = await driver.readContents(cluster.attached !== undefined);
-    if (contents.place === null && cluster.kind.rules.hasCommonLog) return 'it has no data yet';
-    return { ...contents, view, leads, isStill: before?.offset === contents.place?.offset };
+    if (contents.point === null && cluster.kind.rules.hasCommonLog) return 'it has no data yet';
+    return { ...contents, view, leads, isStill: before?.offset === contents.point?.offset };
   };
   try {
     return await cluster.kind.access.askDriver!(cluster, view, use, patience);
@@ -103,8 +103,8 @@ async function readServer(
 
 /** Without the old values of a log, a node that lacks entries may have diverged too. */
 function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: ServerRead): NodeResult {
-  const { places, hasCommonLog } = rules;
-  const logs = places?.compare(snapshot, best.place, one.place);
+  const { points, hasCommonLog } = rules;
+  const logs = points?.compare(snapshot, best.point, one.point);
   // A leader does not show a commit that waits for followers, although its log has it.
   const isSameLog = logs === 'same' && best.isStill && one.isStill && (best.view.pending ?? 0) === 0;
   const hasDiverged = hasCommonLog
@@ -125,7 +125,7 @@ function compare(rules: ClientRules, snapshot: Snapshot, best: ServerRead, one: 
     return unknown('its checksum differs, in something that `diff` does not show');
   return {
     node: one.view.id,
-    at: places?.locate(snapshot, one.place) ?? null,
+    at: points?.locate(snapshot, one.point) ?? null,
     size: one.pairs.length,
     state: isEqual ? 'equal' : state,
     forked: logs === 'forked',

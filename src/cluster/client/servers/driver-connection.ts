@@ -10,7 +10,7 @@ import type { ClientOp, Exchange, RequestParts, NodeConnection } from '../node-c
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';
-import type { LogPlace } from '../../../replication/log-place.ts';
+import type { LogPoint } from '../../../replication/log-place.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';
@@ -113,13 +113,13 @@ export class DriverConnection implements NodeConnection {
     { after = [], waitMs = 0 }: RequestParts,
     end: number,
   ): Promise<Outcome | null> {
-    const { places } = this.#cluster.kind.rules;
-    if (after.length === 0 || places === undefined) return null;
+    const { points } = this.#cluster.kind.rules;
+    if (after.length === 0 || points === undefined) return null;
     const until = Math.min(performance.now() + waitMs, end - 10 * pauseMs);
     for (;;) {
-      const { place } = await driver.locate();
-      if (place === null) return { type: 'refused', code: 'copying' };
-      const unseen = await places.refuseUnseen(this.#cluster, snapshot, place, after);
+      const { point } = await driver.locate();
+      if (point === null) return { type: 'refused', code: 'copying' };
+      const unseen = await points.refuseUnseen(this.#cluster, snapshot, point, after);
       if (unseen?.code !== 'behind' || performance.now() >= until) return unseen;
       await wait(pauseMs);
     }
@@ -127,18 +127,18 @@ export class DriverConnection implements NodeConnection {
 
   async #translate(outcome: DriverOutcome, snapshot: Snapshot): Promise<Outcome> {
     const { rules } = this.#cluster.kind;
-    const resolve = async (place: LogPlace): Promise<Position> =>
-      (await rules.places?.resolve(this.#cluster, snapshot, place)) ?? zeroPosition;
+    const resolve = async (point: LogPoint): Promise<Position> =>
+      (await rules.points?.resolve(this.#cluster, snapshot, point)) ?? zeroPosition;
     if (outcome.type === 'refused') {
       const leader = snapshot.health.shards[0]!.writers.find((id) => id !== this.#target.node) ?? null;
       return rules.leader?.refusals.includes(outcome.code) === true ? { ...outcome, leader } : outcome;
     }
     if (outcome.type === 'ok') {
-      const { place, ...rest } = outcome;
-      return { ...rest, at: await resolve(place) };
+      const { point, ...rest } = outcome;
+      return { ...rest, at: await resolve(point) };
     }
-    const { place, ...rest } = outcome;
-    return place === undefined ? rest : { ...rest, at: await resolve(place) };
+    const { point, ...rest } = outcome;
+    return point === undefined ? rest : { ...rest, at: await resolve(point) };
   }
 }
 

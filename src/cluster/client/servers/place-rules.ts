@@ -1,26 +1,26 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { LogPlace } from '../../../replication/log-place.ts';
+import type { LogPoint } from '../../../replication/log-place.ts';
 import type { Position } from '../../../replication/position.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 
-/** Turns the places in a real engine's log into positions, and compares them. */
-export interface PlaceRules {
+/** Turns the points in a real engine's log into positions, and compares them. */
+export interface PointRules {
   /** Waits a moment if the supervisor has not seen the branch yet. */
-  resolve(cluster: ClusterConnection, snapshot: Snapshot, place: LogPlace): Promise<Position>;
+  resolve(cluster: ClusterConnection, snapshot: Snapshot, point: LogPoint): Promise<Position>;
   /** Null if the snapshot does not know the branch. */
-  locate(snapshot: Snapshot, place: LogPlace | null): Position | null;
+  locate(snapshot: Snapshot, point: LogPoint | null): Position | null;
   /** The refusal of a server whose log ends at `end` and lacks what a session has seen; else null. */
   refuseUnseen(
     cluster: ClusterConnection,
     snapshot: Snapshot,
-    end: LogPlace,
+    end: LogPoint,
     after: readonly Position[],
   ): Promise<Extract<Outcome, { readonly type: 'refused' }> | null>;
   /** `forked`: the log that ends at `other` has entries that the log that ends at `end` will never get. */
   compare(
     snapshot: Snapshot,
-    end: LogPlace | null,
-    other: LogPlace | null,
+    end: LogPoint | null,
+    other: LogPoint | null,
   ): 'same' | 'forked' | 'unrelated' | 'other';
 }

@@ -24,8 +24,8 @@ export async function openServerLog(
       advice,
     });
   };
-  const { place } = await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate());
-  const end = place?.offset ?? 0;
+  const { point } = await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate());
+  const end = point?.offset ?? 0;
   const from = after === 'end' ? end : after;
   const first = await read(limit === null ? { after: from, limit: pageRecords } : { after: null, limit });
   return (async function* () {

@@ -40,8 +40,8 @@ export function splitUrl(text: string): UrlParts {
   const [, scheme = '', rest = text] = /^([a-z][a-z\d+.-]*):\/\/(.*)$/is.exec(text) ?? [];
   const at = findLoginEnd(rest, /^postgres/i.test(scheme));
   const [user, password] = splitAtFirst(rest.slice(0, Math.max(at, 0)), ':');
-  const [place, query] = splitAtFirst(rest.slice(at + 1), '?');
-  const [hosts, path] = splitAtFirst(place, '/');
+  const [location, query] = splitAtFirst(rest.slice(at + 1), '?');
+  const [hosts, path] = splitAtFirst(location, '/');
   return {
     scheme: scheme.toLowerCase(),
     user: decode(user),

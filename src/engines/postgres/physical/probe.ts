@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../replication/node-id.ts';
-import type { LogPlace, ServerStatus } from '../../../replication/single-leader/servers/status.ts';
+import type { LogPoint, ServerStatus } from '../../../replication/single-leader/servers/status.ts';
 import type { ServerView } from '../../../cluster/servers/server.ts';
 import type { PgConnection, PgLine } from '../connection.ts';
 import { withoutRoleLimits } from '../session-settings.ts';
@@ -9,14 +9,14 @@ import {
   parseLsn,
   readPgFacts,
   readTimeline,
-  selectPgPlace,
-  toPgPlace,
+  selectPgPoint,
+  toPgPoint,
   walPageBytes,
-  type PgPlaceRow,
+  type PgPointRow,
 } from '../wal-place.ts';
 import { readPgAncestors } from './timelines.ts';
 
-interface ProbeRow extends PgPlaceRow {
+interface ProbeRow extends PgPointRow {
   /** The end of the WAL that a primary has in memory, or that a standby has received. */
   readonly newest: string | null;
   readonly receiver: string | null;
@@ -31,7 +31,7 @@ interface ProbeRow extends PgPlaceRow {
 export class PhysicalProbe {
   readonly #view: ServerView;
   readonly #line: PgLine;
-  #history: { readonly branch: string; readonly ancestors: readonly LogPlace[] } | null = null;
+  #history: { readonly branch: string; readonly ancestors: readonly LogPoint[] } | null = null;
 
   constructor(view: ServerView, line: PgLine) {
     this.#view = view;
@@ -48,7 +48,7 @@ export class PhysicalProbe {
     const leads = row.standby === 'f';
     if (!this.#view.isAttached && row.newest === null && row.conninfo !== '')
       throw new Error('the standby still replays its own WAL, so the end of its log is not known');
-    const { branch, offset } = toPgPlace(await readPgFacts(connection), row);
+    const { branch, offset } = toPgPoint(await readPgFacts(connection), row);
     if (this.#history?.branch !== branch)
       this.#history = { branch, ancestors: await readPgAncestors(connection, branch) };
     const source = leads ? null : this.#findSource(row);
@@ -88,7 +88,7 @@ export class PhysicalProbe {
       (select 'host=' || sender_host || ' port=' || sender_port from pg_stat_wal_receiver) as sender,
       ${conninfo} as conninfo,
       (select count(*) from pg_stat_get_activity(null) where wait_event = 'SyncRep') as pending,
-      ${selectPgPlace(facts).replace('select', '')}`);
+      ${selectPgPoint(facts).replace('select', '')}`);
     return row!;
   }
 

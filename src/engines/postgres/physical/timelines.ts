@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
 import type { PgConnection } from '../connection.ts';
 import { locatePgFiles, writePgFile } from '../data-dir.ts';
 import { namePgBranch, parseLsn, readPgFacts, readTimeline } from '../wal-place.ts';
@@ -13,7 +13,7 @@ function nameHistoryFile(timeline: number): string {
 export async function readPgAncestors(
   connection: PgConnection,
   branch: string,
-): Promise<readonly LogPlace[]> {
+): Promise<readonly LogPoint[]> {
   const { system, mayReadFiles } = await readPgFacts(connection);
   const timeline = readTimeline(branch);
   if (timeline === 1 || !mayReadFiles) return [];

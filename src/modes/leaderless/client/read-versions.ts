@@ -14,7 +14,7 @@ const pageKeys = 1000;
 export interface NodeVersions {
   /** Includes deleted keys. */
   readonly keys: ReadonlyMap<string, KeyVersions>;
-  /** As in a page of versions. */
+  /** For each partition in which tombstones were collected, their joined clocks. */
   readonly floors?: VersionPage['floors'];
 }
 

@@ -84,15 +84,15 @@ export async function* streamChanges(
 ): AsyncGenerator<LoggedTransaction> {
   requireRows(cluster);
   const { follow, signal } = source;
-  const place = new Place(cluster, source);
+  const readHead = new ReadHead(cluster, source);
   try {
     for (let end: number | null = null; ;) {
       signal.throwIfAborted();
-      const batch = await place.read();
+      const batch = await readHead.read();
       if (batch !== null) end ??= follow ? Infinity : batch.last.index;
       for (const entry of batch?.entries ?? []) {
         if (entry.at.index > end!) return;
-        place.pass(entry);
+        readHead.pass(entry);
         if (isWriteEntry(entry))
           yield {
             node: batch!.node,
@@ -109,7 +109,7 @@ export async function* streamChanges(
       await pause(pollMs, undefined, { signal }).catch(() => {});
     }
   } finally {
-    place.close();
+    readHead.close();
   }
 }
 
@@ -130,7 +130,7 @@ interface Batch {
 }
 
 /** How far a stream has read, and the node that it reads from. */
-class Place {
+class ReadHead {
   readonly #cluster: ClusterConnection;
   readonly #source: ChangeSource;
   readonly #life: string;

@@ -11,7 +11,7 @@ import {
   inEveryShard,
   type Condition,
   type ConditionRow,
-  type Missing,
+  type UnmetReason,
   unmet,
   type Unmet,
 } from '../../../cluster/client/condition.ts';
@@ -75,7 +75,7 @@ function caughtUp(nodes: readonly NodeId[]): Condition {
   });
 }
 
-function behindMark(node: SingleLeaderNode, mark: PositionView): Missing {
+function behindMark(node: SingleLeaderNode, mark: PositionView): UnmetReason {
   if (node.applied === null) return node.state === 'running' ? 'does not answer' : `is ${node.state}`;
   if (node.lag.forked === null) return "has a log that replab cannot compare with the leader's";
   if (node.stopped !== null) return node.stopped;

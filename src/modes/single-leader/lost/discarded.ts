@@ -95,8 +95,8 @@ export function joinCopies(
     .toSorted((a, b) => comparePositions(a.entry.at, b.entry.at));
 }
 
-function readPositions(places: readonly string[], shard: number): readonly Position[] {
-  return places.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
+function readPositions(positions: readonly string[], shard: number): readonly Position[] {
+  return positions.flatMap((text) => parseShards(text)?.[String(shard)] ?? []);
 }
 
 export async function askDiscarded(

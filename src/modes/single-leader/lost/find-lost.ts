@@ -139,7 +139,7 @@ function describeEntry(
 ): readonly LostChange[] {
   if (acknowledged === false || !isWriteEntry(entry)) return [];
   const unkept = copies.some(({ isInLog }) => isInLog) ? 'stranded' : 'discarded';
-  const place = { shard, at: formatPosition(entry.at) };
+  const position = { shard, at: formatPosition(entry.at) };
   const fate = {
     client: record?.client ?? entry.writes?.[0]?.client ?? null,
     // The first release did not store the time of a discarded entry.
@@ -150,13 +150,13 @@ function describeEntry(
     nodes,
   } as const;
   const keys = readKeyWrites(entry.body);
-  if (keys.length > 0) return keys.map((write) => ({ ...place, ...write, entry: null, ...fate }));
+  if (keys.length > 0) return keys.map((write) => ({ ...position, ...write, entry: null, ...fate }));
   const isPages = entry.body.kind === 'pages';
   // A recorded deletion may have changed nothing. Then its position is that of another write.
   const named = isPages && record?.value !== null ? record : undefined;
   const { key = null, value = null, operation = null } = named ?? {};
   const content = { text: describeBody(entry), body: isPages ? null : entry.body };
-  return [{ ...place, key, value, operation, was: null, wasKnown: false, entry: content, ...fate }];
+  return [{ ...position, key, value, operation, was: null, wasKnown: false, entry: content, ...fate }];
 }
 
 function describeRecord(record: RecordedWrite): LostChange {

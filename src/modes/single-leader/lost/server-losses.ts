@@ -13,10 +13,10 @@ import { listProbeErrors } from '../../../model/snapshot.ts';
 import { parsePosition } from '../../../replication/position.ts';
 import {
   findCommonOffset,
-  findPlace,
+  findPoint,
   type Lineage,
 } from '../../../replication/single-leader/servers/lineage.ts';
-import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
 
@@ -32,7 +32,7 @@ interface Attempted {
 interface Leader {
   readonly id: string;
   readonly lineage: Lineage;
-  readonly end: LogPlace;
+  readonly end: LogPoint;
   readonly keys: ReadonlyMap<string, string>;
 }
 
@@ -52,7 +52,7 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   let cause = '';
   try {
     const end =
-      view && (await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate())).place;
+      view && (await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate())).point;
     if (view && end) {
       const lineage = await awaitBranch(cluster, snapshot, end);
       leader = {
@@ -107,7 +107,7 @@ async function judgeHistory(cluster: ClusterConnection, history: string, leader:
   const acknowledged = attempts.filter(({ end }) => end < Infinity);
   const writes = acknowledged.flatMap((write): LostChange[] => {
     const { key, value, operation, client } = readWrite(history, write.line);
-    let fate = judgeByPlace(write, leader);
+    let fate = judgeByPoint(write, leader);
     if (fate === 'unknown' && key !== null)
       fate = judgeByValue(write, valueOf(key), [...byKey.get(key)!, ...(byKey.get(null) ?? [])]);
     if (fate === 'kept') return [];
@@ -147,19 +147,19 @@ async function readAttempts(file: string, life: string) {
 }
 
 /** A write is lost for certain if its branch had already gone past the fork when the write began. */
-function judgeByPlace({ line, floor }: Attempted, { lineage, end }: Leader): Fate {
-  const [place, before] = [line.at, floor].map((text) => {
+function judgeByPoint({ line, floor }: Attempted, { lineage, end }: Leader): Fate {
+  const [point, before] = [line.at, floor].map((text) => {
     const position = parsePosition(text ?? '');
-    return position && findPlace(lineage, position);
+    return position && findPoint(lineage, position);
   });
-  if (!place || lineage.some((one) => one.branch === place.branch && one.isRewritten)) return 'unknown';
-  // On the leader's own branch, a later place is a write that came after the leader was asked.
-  if (place.branch === end.branch) return 'kept';
-  const common = findCommonOffset(lineage, end, place);
+  if (!point || lineage.some((one) => one.branch === point.branch && one.isRewritten)) return 'unknown';
+  // On the leader's own branch, a later point is a write that came after the leader was asked.
+  if (point.branch === end.branch) return 'kept';
+  const common = findCommonOffset(lineage, end, point);
   if (common === null) return 'unknown';
-  if (common >= place.offset) return 'kept';
-  const beganAfterFork = before?.branch === place.branch && before.offset >= common;
-  return beganAfterFork && line.f !== 'delete' && before.offset < place.offset ? 'lost' : 'unknown';
+  if (common >= point.offset) return 'kept';
+  const beganAfterFork = before?.branch === point.branch && before.offset >= common;
+  return beganAfterFork && line.f !== 'delete' && before.offset < point.offset ? 'lost' : 'unknown';
 }
 
 /** `others`: all writes that may have changed the key. */

@@ -1,6 +1,6 @@
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { singleLeaderClient } from '../client/client-rules.ts';
-import { awaitBranch, compareServerLogs, findUnseen, locateIn, resolvePlace } from './places.ts';
+import { awaitBranch, compareServerLogs, findUnseen, locateIn, resolvePoint } from './places.ts';
 import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
 
 const leader = singleLeaderClient.leader!;
@@ -13,8 +13,8 @@ export const leaderServerClient: ClientRules = {
     find: async (cluster) => (await import('../lost/server-losses.ts')).findServerLosses(cluster),
   },
   ...serverClientRules,
-  places: {
-    resolve: resolvePlace,
+  points: {
+    resolve: resolvePoint,
     locate: locateIn,
     refuseUnseen: async (cluster, snapshot, end, after) =>
       findUnseen(await awaitBranch(cluster, snapshot, end), end, after),

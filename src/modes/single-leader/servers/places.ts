@@ -5,12 +5,12 @@ import { zeroEpoch, zeroPosition, type Position } from '../../../replication/pos
 import type { Outcome } from '../../../replication/request.ts';
 import {
   findCommonOffset,
-  findPlace,
+  findPoint,
   findPosition,
-  judgePlace,
+  logContains,
   type Lineage,
 } from '../../../replication/single-leader/servers/lineage.ts';
-import type { LogPlace } from '../../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 type Refusal = Extract<Outcome, { readonly type: 'refused' }>;
@@ -24,15 +24,15 @@ function lineageIn(snapshot: Snapshot): Lineage {
   return hasSingleLeader(snapshot) ? (snapshot.branches ?? []) : [];
 }
 
-/** The lineage of a snapshot that knows the branch of `place`, if the supervisor learns of it soon. */
+/** The lineage of a snapshot that knows the branch of `point`, if the supervisor learns of it soon. */
 export async function awaitBranch(
   cluster: ClusterConnection,
   snapshot: Snapshot,
-  place: LogPlace,
+  point: LogPoint,
 ): Promise<Lineage> {
   const end = performance.now() + newBranchMs;
   let lineage = lineageIn(snapshot);
-  for (let tries = 0; findPosition(lineage, place) === null && performance.now() < end; tries += 1) {
+  for (let tries = 0; findPosition(lineage, point) === null && performance.now() < end; tries += 1) {
     if (tries > 0) await wait(pauseMs);
     // An acknowledged write must not become an error because the supervisor is gone.
     const fresh = await cluster.freshSnapshot().catch(() => null);
@@ -43,55 +43,55 @@ export async function awaitBranch(
 }
 
 /** A branch that the supervisor never saw has the zero epoch. */
-export async function resolvePlace(
+export async function resolvePoint(
   cluster: ClusterConnection,
   snapshot: Snapshot,
-  place: LogPlace,
+  point: LogPoint,
 ): Promise<Position> {
-  const lineage = await awaitBranch(cluster, snapshot, place);
-  return findPosition(lineage, place) ?? { epoch: zeroEpoch, index: place.offset };
+  const lineage = await awaitBranch(cluster, snapshot, point);
+  return findPosition(lineage, point) ?? { epoch: zeroEpoch, index: point.offset };
 }
 
 /**
  * Null if the log that ends at `end` contains all that a session has seen. A position may be later than the write that
  * it stands for, so a log without the position has only perhaps lost the write.
  */
-export function findUnseen(lineage: Lineage, end: LogPlace, after: readonly Position[]): Refusal | null {
+export function findUnseen(lineage: Lineage, end: LogPoint, after: readonly Position[]): Refusal | null {
   const refusals = after.flatMap((token): Refusal[] => {
     if (token.index === 0) return [];
-    const place = findPlace(lineage, token);
+    const point = findPoint(lineage, token);
     const isFuture = lineage.every(({ epoch }) => epoch.number < token.epoch.number);
-    const verdict = place === null ? (isFuture ? 'not-yet' : 'unrelated') : judgePlace(lineage, end, place);
+    const verdict = point === null ? (isFuture ? 'not-yet' : 'unrelated') : logContains(lineage, end, point);
     if (verdict === 'yes') return [];
     if (verdict === 'not-yet') return [{ type: 'refused', code: 'behind' }];
-    const forkedAt = place === null ? zeroPosition : findLastCommon(lineage, end, place);
+    const forkedAt = point === null ? zeroPosition : findLastCommon(lineage, end, point);
     return [{ type: 'refused', code: 'write-lost', lost: { token, forkedAt, perhaps: true } }];
   });
   return refusals.find(({ code }) => code === 'write-lost') ?? refusals[0] ?? null;
 }
 
 /** The last position that two logs share; the zero position if none is known. */
-function findLastCommon(lineage: Lineage, a: LogPlace, b: LogPlace): Position {
+function findLastCommon(lineage: Lineage, a: LogPoint, b: LogPoint): Position {
   const offset = findCommonOffset(lineage, a, b);
   if (offset === null) return zeroPosition;
   const isShared = ({ branch }: { readonly branch: string }): boolean =>
-    [a, b].every((end) => judgePlace(lineage, end, { branch, offset }) === 'yes');
+    [a, b].every((end) => logContains(lineage, end, { branch, offset }) === 'yes');
   const owner = lineage.find(isShared);
   return owner === undefined ? zeroPosition : findPosition(lineage, { branch: owner.branch, offset })!;
 }
 
 /** Null if the snapshot does not know the branch. */
-export function locateIn(snapshot: Snapshot, place: LogPlace | null): Position | null {
-  return place === null ? null : findPosition(lineageIn(snapshot), place);
+export function locateIn(snapshot: Snapshot, point: LogPoint | null): Position | null {
+  return point === null ? null : findPosition(lineageIn(snapshot), point);
 }
 
 export function compareServerLogs(
   snapshot: Snapshot,
-  end: LogPlace | null,
-  other: LogPlace | null,
+  end: LogPoint | null,
+  other: LogPoint | null,
 ): 'same' | 'forked' | 'unrelated' | 'other' {
   if (end === null || other === null) return 'other';
-  const verdict = judgePlace(lineageIn(snapshot), end, other);
+  const verdict = logContains(lineageIn(snapshot), end, other);
   if (verdict === 'forked' || verdict === 'unrelated') return verdict;
   return verdict === 'yes' && end.offset === other.offset ? 'same' : 'other';
 }

@@ -20,6 +20,6 @@ export function createAxisClock(zeroMs: number): () => number {
 }
 
 /** Rounds to microseconds, so that files have no useless digits. */
-export function roundAxisMs(ms: number): number {
+export function roundRecordingTime(ms: number): number {
   return Math.round(ms * 1000) / 1000;
 }

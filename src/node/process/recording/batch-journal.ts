@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { TokenBucket } from '../../../lib/token-bucket.ts';
 import { createAxisClock } from './axis.ts';
-import { LineJournal, type RecordingPlace } from './journal.ts';
+import { LineJournal, type RecordingTarget } from './journal.ts';
 import { JsonBytes } from './json-bytes.ts';
 
 /** An urgent record waits at most this long for its write. */
@@ -39,10 +39,10 @@ export class BatchJournal<R extends readonly unknown[]> {
   #isClosed = false;
 
   /** `calmWaitMs` lets records that are not urgent wait longer than the others. */
-  constructor(place: RecordingPlace, name: string, calmWaitMs = 0) {
+  constructor(target: RecordingTarget, name: string, calmWaitMs = 0) {
     this.#calmWaitMs = Math.max(waitMs, calmWaitMs);
-    this.#journal = new LineJournal(place, name);
-    this.#axisMs = createAxisClock(place.zeroMs);
+    this.#journal = new LineJournal(target, name);
+    this.#axisMs = createAxisClock(target.zeroMs);
     this.#fromUs = this.nowUs();
     this.#urgentWrites = new TokenBucket(urgentWritesPerS, urgentWritesInRow, this.#fromUs / 1000);
     this.#write('begin');

@@ -2,7 +2,7 @@ import { closeSync, openSync, readdirSync, rmSync, statfsSync, statSync, writevS
 import { join } from 'node:path';
 
 /** Tells a process where and how much it records. */
-export interface RecordingPlace {
+export interface RecordingTarget {
   /** The folder. It exists already: a writer never creates it, because the cluster may have been removed. */
   readonly dir: string;
   /** See `createAxisClock`. */
@@ -43,15 +43,15 @@ export function listJournals(dir: string): ReadonlyMap<string, readonly JournalF
  * disk is nearly full or refuses a line, the line is dropped. A torn line is always the last one of its file.
  */
 export class LineJournal {
-  readonly #place: RecordingPlace;
+  readonly #target: RecordingTarget;
   readonly #name: string;
   #file: number | null = null;
   #bytes = 0;
   #checkAtBytes = 0;
   #retryAt = 0;
 
-  constructor(place: RecordingPlace, name: string) {
-    this.#place = place;
+  constructor(target: RecordingTarget, name: string) {
+    this.#target = target;
     this.#name = name;
   }
 
@@ -59,7 +59,7 @@ export class LineJournal {
   append(createLine: (isFirst: boolean) => string | readonly Buffer[]): boolean {
     if (this.#file === null && performance.now() < this.#retryAt) return false;
     try {
-      if (this.#bytes >= this.#place.mostBytes / parts) this.close();
+      if (this.#bytes >= this.#target.mostBytes / parts) this.close();
       if (this.#bytes >= this.#checkAtBytes) this.#requireRoom();
       this.#file ??= this.#openNext();
       const line = createLine(this.#bytes === 0);
@@ -89,13 +89,13 @@ export class LineJournal {
   }
 
   #requireRoom(): void {
-    const { bavail, bsize } = statfsSync(this.#place.dir);
+    const { bavail, bsize } = statfsSync(this.#target.dir);
     if (bavail * bsize < spareBytes) throw new Error('the disk is nearly full');
     this.#checkAtBytes = this.#bytes + checkEveryBytes;
   }
 
   #openNext(): number {
-    const { dir, mostBytes } = this.#place;
+    const { dir, mostBytes } = this.#target;
     const files = listJournals(dir).get(this.#name) ?? [];
     let bytes = mostBytes / parts;
     for (const { path } of files.toReversed()) {

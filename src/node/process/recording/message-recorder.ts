@@ -3,7 +3,7 @@ import type { MessageNotes } from '../../../replication/message-notes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { Message } from '../../../replication/protocol.ts';
 import { BatchJournal } from './batch-journal.ts';
-import type { RecordingPlace } from './journal.ts';
+import type { RecordingTarget } from './journal.ts';
 import type { NodeJournalRecord } from './records.ts';
 
 const afterDataUs = 100_000;
@@ -18,8 +18,8 @@ export class MessageRecorder {
   #lastSentUs = 0;
   #lastDataUs = -Infinity;
 
-  constructor(place: RecordingPlace, self: NodeId, notes: MessageNotes | undefined, nodes = 1) {
-    this.#journal = new BatchJournal(place, self, nodes * calmWaitMsPerNode);
+  constructor(target: RecordingTarget, self: NodeId, notes: MessageNotes | undefined, nodes = 1) {
+    this.#journal = new BatchJournal(target, self, nodes * calmWaitMsPerNode);
     this.#self = self;
     this.#notes = notes;
   }

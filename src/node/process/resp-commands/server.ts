@@ -100,12 +100,12 @@ function describeCommands(
 /** Name, arity, flags, first key, last key, step. The arity counts the name; a negative one is a minimum. */
 function commandInfo({ name, arity: [least, most], kind, keys }: RespCommand): RespValue {
   const flags = kind === 'write' ? ['write'] : kind === 'read' ? ['readonly'] : ['fast'];
-  const places = keys === 'none' ? [0, 0, 0] : keys === 'first' ? [1, 1, 1] : [1, -1, 1];
+  const indexes = keys === 'none' ? [0, 0, 0] : keys === 'first' ? [1, 1, 1] : [1, -1, 1];
   return array([
     respBulk(name.toLowerCase()),
     respInteger(least === most ? least + 1 : -(least + 1)),
     array(flags.map((text) => ({ kind: 'simple', text }))),
-    ...places.map(respInteger),
+    ...indexes.map(respInteger),
   ]);
 }
 

@@ -66,9 +66,9 @@ export class SqlFunctions {
     return bytes;
   }
 
-  /** `place` is 0 for the time argument. There, the modifier `subsec` also stands for now. */
-  #replaceNow(name: string, value: SQLInputValue, place: number): readonly SQLInputValue[] {
-    const isTime = place === 0 || (place === 1 && name === 'timediff');
+  /** `index` is 0 for the time argument. There, the modifier `subsec` also stands for now. */
+  #replaceNow(name: string, value: SQLInputValue, index: number): readonly SQLInputValue[] {
+    const isTime = index === 0 || (index === 1 && name === 'timediff');
     // SQLite reads a blob as text, and stops at a NUL.
     const text = value instanceof Uint8Array ? Buffer.from(value).toString() : value;
     const word =

@@ -7,7 +7,7 @@ import { SingleLeaderReplica } from '../../single-leader/replica/replica.ts';
 import type { Store } from '../../store.ts';
 import type { Change } from '../data/change.ts';
 import type { ConflictTools } from '../data/tools.ts';
-import type { MultiLeaderMessage, StreamPlace } from '../message.ts';
+import type { MultiLeaderMessage, StreamSequence } from '../message.ts';
 import { multiLeaderSettings, type MultiLeaderSettings } from '../settings.ts';
 import { noTraffic } from '../status.ts';
 import type { TopologyEdge } from '../topology.ts';
@@ -89,7 +89,7 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     return this.#ids;
   }
 
-  sendChanges(to: NodeId, place: StreamPlace | null, changes: readonly Change[]): void {
+  sendChanges(to: NodeId, place: StreamSequence | null, changes: readonly Change[]): void {
     this.traffic.sent += changes.length;
     this.traffic.messages += 1;
     this.send(to, { class: 'changes', place, changes });

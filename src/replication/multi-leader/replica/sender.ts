@@ -12,7 +12,7 @@ import {
 } from '../../version-vector.ts';
 import { changeBytes, changeIn, type Change } from '../data/change.ts';
 import { haveAround, haveAtIndex, readAfter, readTotals, rowNames, scanRows } from '../data/rows.ts';
-import type { StatePart, StreamPlace, StreamWish } from '../message.ts';
+import type { StatePart, StreamSequence, StreamWish } from '../message.ts';
 import type { MultiLeaderCore } from './core.ts';
 import type { PeerLeader } from './peer.ts';
 
@@ -125,7 +125,7 @@ export class ChangeSender {
       bytes += changeBytes(change);
     }
     if (changes.length > 0) {
-      this.#core.sendChanges(this.#peer.node, this.#takePlace(), changes);
+      this.#core.sendChanges(this.#peer.node, this.#takeSequence(), changes);
       this.#inFlight.push({ upTo: this.#sent, bytes });
     }
     return this.#cursor !== before;
@@ -164,7 +164,7 @@ export class ChangeSender {
       const part = { part: state.sent, parts: parts.length, rows: parts[state.sent]! };
       this.#core.send(this.#peer.node, {
         class: 'state',
-        place: this.#takePlace(),
+        place: this.#takeSequence(),
         id,
         have,
         stamp,
@@ -177,7 +177,7 @@ export class ChangeSender {
     return this.#wish?.state?.id === id ? this.#wish.state.parts : 0;
   }
 
-  #takePlace(): StreamPlace {
+  #takeSequence(): StreamSequence {
     this.#seq += 1;
     return { stream: this.#wish!.stream, start: this.#start, seq: this.#seq - 1 };
   }

@@ -32,7 +32,7 @@ export function enterStatus(ledger: EntryLedger, status: SingleLeaderStatus): vo
 }
 
 /** Events show the entries that come and go between two probes. */
-export function enterEvent(ledger: EntryLedger, { name, fields }: SeenEvent): void {
+export function recordEvent(ledger: EntryLedger, { name, fields }: SeenEvent): void {
   const at = typeof fields['at'] === 'string' ? parsePosition(fields['at']) : null;
   if (at === null) return;
   if (name === 'promoted') openEpoch(ledger, at.epoch).first ??= at.index;

@@ -143,9 +143,9 @@ function placeField(name: PlaceName, title?: string): ReplicaField {
 /** `1310`, or `1@n1/1310` if the position belongs to another epoch than the replica. */
 function indexColumn(name: PlaceName): ScreenColumn {
   const cell = ({ epoch: own, ...replica }: LogReplicaReport): Cell => {
-    const place = replica[name];
-    const isOfEpoch = own.number === place.number && own.disk === place.disk;
-    return isOfEpoch || place.index === 0 ? String(place.index) : place.text;
+    const logPosition = replica[name];
+    const isOfEpoch = own.number === logPosition.number && own.disk === logPosition.disk;
+    return isOfEpoch || logPosition.index === 0 ? String(logPosition.index) : logPosition.text;
   };
   return { title: name, right: true, cell: onReplica(cell) };
 }

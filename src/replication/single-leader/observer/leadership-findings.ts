@@ -42,7 +42,7 @@ export function whyNotServing(leader: {
   return leader.lease === false ? 'has no lease and acknowledges no writes: no majority answers it' : null;
 }
 
-/** The nodes that are down, and that start again as leaders that shut other leaders down. */
+/** Stopped nodes that will restart as leaders and shut the current leader down. */
 function findShooters({ silent, nodes }: SeenLeadership): readonly AnsweredNode[] {
   const down = listDown(nodes);
   return silent.filter(

@@ -21,7 +21,7 @@ import { currentLeader, newestLeader } from '../operator/promotion.ts';
 import type { EntryLedger, EpochFacts } from './entry-ledger.ts';
 import type { LostView } from './view.ts';
 import { survivalOf, type LogHistory } from '../../survival.ts';
-import { formatPlace } from '../../token.ts';
+import { formatShardPosition } from '../../token.ts';
 
 /** The last report of a disk. It is old if the node does not answer, or if the disk was replaced. */
 export interface DiskReport {
@@ -82,9 +82,9 @@ export function lostOf(heard: readonly DiskReport[], disks: Disks): LostView {
         unseen.add(diskName(one.disk));
     atRisk.push(...overruled(heard, of).map((one) => ({ ...one, shard })));
     for (const { epoch, acknowledged: index } of Object.values(ledger))
-      if (index > 0) upTo.push(formatPlace(shard, { epoch, index }));
+      if (index > 0) upTo.push(formatShardPosition(shard, { epoch, index }));
     for (const { epoch, atMost: index } of Object.values(ledger))
-      if (index !== undefined) atMost.push(formatPlace(shard, { epoch, index }));
+      if (index !== undefined) atMost.push(formatShardPosition(shard, { epoch, index }));
   }
   const isAllSeen = unseen.size === 0;
   return {

@@ -11,7 +11,7 @@ import type { DiskId, NodeId } from '../../node-id.ts';
 import { containsAt, formatEpoch, type Position } from '../../position.ts';
 import { shardsOf } from '../../shard.ts';
 import { findElectorate } from '../operator/electorate.ts';
-import { enterEvent, enterStatus, type EntryLedger } from './entry-ledger.ts';
+import { recordEvent, enterStatus, type EntryLedger } from './entry-ledger.ts';
 import { FailoverLog } from './failover-log.ts';
 import { addSample, isCaughtUp, type LeaderHistory } from './lag.ts';
 import { lossLines } from './loss-lines.ts';
@@ -109,7 +109,7 @@ export class SingleLeaderObserver implements Observer<SingleLeaderStatus> {
     for (const [shard, watch] of this.#promises.entries())
       if (shard === (event.fields['shard'] ?? shard)) watch.noteEvent(event);
     const ledger = this.#ledgers[Number(event.fields['shard'] ?? 0)];
-    if (ledger !== undefined) enterEvent(ledger, event);
+    if (ledger !== undefined) recordEvent(ledger, event);
   }
 
   isMoving(): boolean {

@@ -237,7 +237,7 @@ function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
   const statuses = answered.map(({ status }) => status);
   const audited = answered.filter((one) => one.isAudited).map(({ status }) => status);
   const diverged = audited.some((a, i) =>
-    audited.slice(i + 1).some((b) => atSamePlace(a, b) && haveOtherContents(a, b)),
+    audited.slice(i + 1).some((b) => atSamePosition(a, b) && haveOtherContents(a, b)),
   );
   if (diverged) return 'diverged';
   const standard = (leader ?? furthestOf(answered))?.status;
@@ -245,7 +245,7 @@ function contentsOf({ answered, leader, nodes }: SeenShard): Agreement {
     standard !== undefined && containsAt(standard.epochs, standard.received, received) === 'forked';
   if (statuses.some(isForked)) return 'forked';
   if (audited.length < nodes.length || audited.length === 0) return 'unknown';
-  return statuses.every((status) => atSamePlace(status, statuses[0]!)) ? 'equal' : 'behind';
+  return statuses.every((status) => atSamePosition(status, statuses[0]!)) ? 'equal' : 'behind';
 }
 
 function haveOtherContents({ digest: a }: SingleLeaderStatus, { digest: b }: SingleLeaderStatus): boolean {
@@ -272,7 +272,7 @@ function differenceIn(answered: readonly AnsweredReplica[]): NodeDifference {
  * Whether the digests of two replicas belong to the same history. The chain belongs to the end of the log, so it is
  * compared only if both digests do, too.
  */
-function atSamePlace(a: SingleLeaderStatus, b: SingleLeaderStatus): boolean {
+function atSamePosition(a: SingleLeaderStatus, b: SingleLeaderStatus): boolean {
   if (!samePosition(a.digest.at, b.digest.at)) return false;
   const bothAtEnd = [a, b].every(({ digest, received }) => samePosition(digest.at, received));
   return !bothAtEnd || a.chain === b.chain;

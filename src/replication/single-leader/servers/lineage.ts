@@ -1,6 +1,6 @@
 import type { EpochView } from '../../position-view.ts';
 import { sameEpoch, type Containment, type Position } from '../../position.ts';
-import type { LogPlace } from './status.ts';
+import type { LogPoint } from './status.ts';
 import { noDisk } from '../../node-id.ts';
 
 /** The epoch that the supervisor has given to a branch of a real engine's log. */
@@ -8,7 +8,7 @@ export interface BranchView {
   readonly branch: string;
   readonly epoch: EpochView;
   /** The branch from which it forked, and the last offset that both have; null if it is the first, or not known. */
-  readonly parent: LogPlace | null;
+  readonly parent: LogPoint | null;
   /** A leader has gone on from another disk since, so a log can contain an offset and still lack its write. */
   readonly isRewritten?: true;
 }
@@ -16,14 +16,14 @@ export interface BranchView {
 /** All branches that the supervisor has seen, the oldest first. Snapshots have them as `branches`. */
 export type Lineage = readonly BranchView[];
 
-/** The position of a place; null if the lineage does not have its branch yet. */
-export function findPosition(lineage: Lineage, { branch, offset }: LogPlace): Position | null {
+/** The position of a point; null if the lineage does not have its branch yet. */
+export function findPosition(lineage: Lineage, { branch, offset }: LogPoint): Position | null {
   const known = lineage.find((one) => one.branch === branch);
   if (known === undefined) return null;
   return { epoch: { number: known.epoch.number, disk: known.epoch.disk }, index: offset };
 }
 
-export function findPlace(lineage: Lineage, { epoch, index }: Position): LogPlace | null {
+export function findPoint(lineage: Lineage, { epoch, index }: Position): LogPoint | null {
   // A position may be from the time before the leader of its epoch was known.
   const known =
     lineage.find((one) => sameEpoch(one.epoch, epoch)) ??
@@ -39,13 +39,13 @@ export function nameTermBranch(log: string, term: number): string {
   return `${log}#${term}`;
 }
 
-function areTermsOfOneLog(a: LogPlace, b: LogPlace): boolean {
+function areTermsOfOneLog(a: LogPoint, b: LogPoint): boolean {
   const log = a.branch.slice(0, a.branch.indexOf('#') + 1);
   return log !== '' && b.branch.startsWith(log);
 }
 
-/** The end of a log, and then the last place that it has of each earlier branch, the newest first. */
-function listEnds(lineage: Lineage, end: LogPlace): readonly LogPlace[] {
+/** The end of a log, and then the last point that it has of each earlier branch, the newest first. */
+function listEnds(lineage: Lineage, end: LogPoint): readonly LogPoint[] {
   const ends = [end];
   for (;;) {
     const last = ends.at(-1)!;
@@ -56,7 +56,7 @@ function listEnds(lineage: Lineage, end: LogPlace): readonly LogPlace[] {
 }
 
 /** The offset up to which two logs are the same; null if they have no known branch in common. */
-export function findCommonOffset(lineage: Lineage, a: LogPlace, b: LogPlace): number | null {
+export function findCommonOffset(lineage: Lineage, a: LogPoint, b: LogPoint): number | null {
   if (areTermsOfOneLog(a, b)) return Math.min(a.offset, b.offset);
   const others = listEnds(lineage, b);
   for (const end of listEnds(lineage, a)) {
@@ -67,18 +67,18 @@ export function findCommonOffset(lineage: Lineage, a: LogPlace, b: LogPlace): nu
 }
 
 /**
- * Whether the log that ends at `end` contains `place`. `unrelated`: the two have no known branch in common, as after
+ * Whether the log that ends at `end` contains `point`. `unrelated`: the two have no known branch in common, as after
  * a restart of a Redis master. The log may or may not have the data then.
  */
-export function judgePlace(
+export function logContains(
   lineage: Lineage,
-  end: LogPlace,
-  place: LogPlace,
+  end: LogPoint,
+  point: LogPoint,
 ): Exclude<Containment, 'trimmed'> | 'unrelated' {
-  const common = findCommonOffset(lineage, end, place);
+  const common = findCommonOffset(lineage, end, point);
   if (common === null) return 'unrelated';
-  if (common >= place.offset) return 'yes';
-  if (areTermsOfOneLog(end, place)) return 'not-yet';
-  const canFollow = listEnds(lineage, place).some(({ branch }) => branch === end.branch);
+  if (common >= point.offset) return 'yes';
+  if (areTermsOfOneLog(end, point)) return 'not-yet';
+  const canFollow = listEnds(lineage, point).some(({ branch }) => branch === end.branch);
   return common === end.offset && canFollow ? 'not-yet' : 'forked';
 }

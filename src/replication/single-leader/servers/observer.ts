@@ -10,10 +10,10 @@ import type {
 import { epochView } from '../../position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
-import { judgePlace, type Lineage } from './lineage.ts';
+import { logContains, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
-import type { LogPlace, ServerStatus } from './status.ts';
+import type { LogPoint, ServerStatus } from './status.ts';
 import { majorityOf } from '../../quorum.ts';
 
 interface Remembered {
@@ -180,19 +180,19 @@ export class ServerObserver implements Observer<ServerStatus> {
     const isFirstLook = this.#lineage.length === 0;
     if (disk !== noDisk) this.#nameEpoch(branch, disk);
     const chain = [...ancestors, { branch, offset: 0 }];
-    for (const [i, place] of chain.entries()) {
+    for (const [i, point] of chain.entries()) {
       const parent = chain[i - 1] ?? null;
-      if (this.#knows(place.branch)) {
+      if (this.#knows(point.branch)) {
         this.#lineage = this.#lineage.map((one) =>
-          one.branch === place.branch && parent !== null ? { ...one, parent } : one,
+          one.branch === point.branch && parent !== null ? { ...one, parent } : one,
         );
         continue;
       }
       const next = Math.max(0, ...this.#lineage.map(({ epoch }) => epoch.number)) + 1;
       const epoch = epochView(
-        place.branch === branch ? { number: epochNumber ?? next, disk } : { number: next, disk: noDisk },
+        point.branch === branch ? { number: epochNumber ?? next, disk } : { number: next, disk: noDisk },
       );
-      this.#lineage = [...this.#lineage, { branch: place.branch, epoch, parent }];
+      this.#lineage = [...this.#lineage, { branch: point.branch, epoch, parent }];
       if (!isFirstLook && !this.#engine.electsSafely) this.#uncertain = [...this.#uncertain, epoch.text];
     }
   }
@@ -210,13 +210,13 @@ export class ServerObserver implements Observer<ServerStatus> {
   }
 
   /** Returns whether the leader's log has grown. */
-  #addSample(end: LogPlace, atMs: number): boolean {
+  #addSample(end: LogPoint, atMs: number): boolean {
     const last = this.#samples.at(-1)?.end;
     if (last?.branch === end.branch && last.offset >= end.offset) return false;
     const kept =
       last?.branch === end.branch
         ? this.#samples.slice(-maxSamples)
-        : this.#samples.filter((one) => judgePlace(this.#lineage, end, one.end) === 'yes');
+        : this.#samples.filter((one) => logContains(this.#lineage, end, one.end) === 'yes');
     this.#samples = [...kept, { atMs, end }];
     return true;
   }

@@ -25,7 +25,7 @@ import {
   sortByLog,
   type AnsweredServer,
 } from './servers.ts';
-import type { LogPlace } from './status.ts';
+import type { LogPoint } from './status.ts';
 import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';
@@ -34,7 +34,7 @@ import { electionFinding } from '../observer/leadership-findings.ts';
 /** An end of the leader's log, and the time at which it was first seen. */
 export interface LogSample {
   readonly atMs: number;
-  readonly end: LogPlace;
+  readonly end: LogPoint;
 }
 
 export interface SeenServers {

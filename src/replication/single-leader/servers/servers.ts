@@ -1,14 +1,14 @@
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { zeroEpoch, type Position } from '../../position.ts';
-import { findPosition, judgePlace, type Lineage } from './lineage.ts';
-import type { LogPlace, ServerStatus } from './status.ts';
+import { findPosition, logContains, type Lineage } from './lineage.ts';
+import type { LogPoint, ServerStatus } from './status.ts';
 
 export interface AnsweredServer {
   readonly id: NodeId;
   readonly status: ServerStatus;
 }
 
-export function endOfServer({ branch, received }: ServerStatus): LogPlace | null {
+export function endOfServer({ branch, received }: ServerStatus): LogPoint | null {
   return branch === null ? null : { branch, offset: received };
 }
 
@@ -44,10 +44,10 @@ export function judgeServer(
   lineage: Lineage,
   holder: ServerStatus,
   other: ServerStatus,
-): ReturnType<typeof judgePlace> {
-  const [end, place] = [endOfServer(holder), endOfServer(other)];
-  if (place === null) return 'yes';
-  return end === null ? 'not-yet' : judgePlace(lineage, end, place);
+): ReturnType<typeof logContains> {
+  const [end, point] = [endOfServer(holder), endOfServer(other)];
+  if (point === null) return 'yes';
+  return end === null ? 'not-yet' : logContains(lineage, end, point);
 }
 
 /** The followers that can become the leader, the best first. */

@@ -1,8 +1,8 @@
-import type { LogPlace } from '../../log-place.ts';
+import type { LogPoint } from '../../log-place.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
-export type { LogPlace };
+export type { LogPoint };
 
 /** The status of one database server, from a direct probe. */
 export interface ServerStatus extends ReplicaStatus {
@@ -14,7 +14,7 @@ export interface ServerStatus extends ReplicaStatus {
    * The earlier branches of its log, the oldest first, each with the last offset that the log has of it. The list may
    * begin late. It is empty for the first branch, and if the server does not know where its data came from.
    */
-  readonly ancestors: readonly LogPlace[];
+  readonly ancestors: readonly LogPoint[];
   /** The engine's own number for the epoch of `branch`, such as a term; null if it has none. */
   readonly epochNumber: number | null;
   readonly received: number;

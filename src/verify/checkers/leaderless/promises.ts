@@ -7,7 +7,7 @@ import {
 import { versionRules } from '../../../replication/leaderless/version-rules.ts';
 import { finalRepair } from '../../history/replica-facts.ts';
 import type { ClaimName } from '../checkers.ts';
-import { runsAfter } from '../node-events.ts';
+import { isRunningAfter } from '../node-events.ts';
 import {
   allowed,
   promised,
@@ -46,7 +46,7 @@ function courseOf({ setup, happened }: RecordedLoad): Course {
     if (node === null) continue;
     if (diskLossBy(event) !== null || (name === 'node-removed' && event.fields['forced'] === true))
       lostDisks.add(node);
-    const runs = runsAfter(name);
+    const runs = isRunningAfter(name);
     if (runs === false) down.add(node);
     if (runs === true || name === 'node-removed') down.delete(node);
   }
@@ -203,7 +203,7 @@ export const leaderlessPromises: ModePromises = {
   permanent: [],
   isEnding: (event) =>
     ['reset', 'set', 'hints-expired', 'node-added', 'node-removed', 'layout'].includes(event.name) ||
-    runsAfter(event.name) !== null ||
+    isRunningAfter(event.name) !== null ||
     diskLossBy(event) !== null,
   of(load) {
     const facts = factsOf(load);

@@ -3,7 +3,7 @@ import { diskLossBy } from '../../../replication/disk-loss.ts';
 import { copiesRequired, type Copies } from '../../../replication/single-leader/ack-rule.ts';
 import type { FailoverSettings } from '../../../replication/single-leader/failover-options.ts';
 import { readSettings } from '../../../replication/single-leader/settings.ts';
-import { runsAfter } from '../node-events.ts';
+import { isRunningAfter } from '../node-events.ts';
 import type { HappenedEvent } from '../promise.ts';
 import type { FailoverCourse } from './failover-course.ts';
 
@@ -35,7 +35,9 @@ const otherEvents = [
 ];
 
 export function canEndPromises(event: HappenedEvent): boolean {
-  return otherEvents.includes(event.name) || runsAfter(event.name) !== null || diskLossBy(event) !== null;
+  return (
+    otherEvents.includes(event.name) || isRunningAfter(event.name) !== null || diskLossBy(event) !== null
+  );
 }
 
 export function endedPromisesOf(
@@ -100,7 +102,7 @@ class Replay {
     if (name === 'set' && typeof sync === 'string') this.#weaken(this.#requiredCopies(sync));
     if (name === 'set' && ack !== undefined) this.#isApplied &&= ack === 'applied';
     if (node === null) return;
-    const runs = runsAfter(name);
+    const runs = isRunningAfter(name);
     if (runs === false) this.#down.add(node);
     if (runs === true) this.#down.delete(node);
     // The removed disk may have held the only copy beside that of the leader.

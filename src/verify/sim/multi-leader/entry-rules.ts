@@ -19,7 +19,7 @@ import { MadeChanges } from './made-changes.ts';
 /** The rules about the entries that leaders append, and about the keys that result from them. */
 export class EntryRules {
   readonly made = new MadeChanges();
-  /** A leader has not followed a stamp, so later stamps may be lower. */
+  /** True once a leader has ignored a timestamp too far ahead. Timestamps may then go backward. */
   hasIgnoredStamp = false;
   readonly #rules: MultiLeaderSettings;
   /** By epoch: the last entry that was checked. */

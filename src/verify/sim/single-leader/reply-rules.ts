@@ -38,7 +38,7 @@ interface Process {
   readonly disk: DiskId;
   readonly boot: number;
   learned: Epoch | null;
-  /** True once it has had another read level than `local`. */
+  /** True if this process has ever run with a read level other than `local`. */
   holdsReads: boolean;
   readonly asked: Map<RequestId, Asked>;
   /** All requests that it has ever stepped. If one is stepped again, this is not another try of the client. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { compareContents } from '../../../../src/cluster/client/servers/compare-contents.ts';
 import type { EngineContents } from '../../../../src/cluster/servers/driver.ts';
 
-const empty: EngineContents = { place: null, pairs: [], tables: [] };
+const empty: EngineContents = { point: null, pairs: [], tables: [] };
 
 test('a value that cannot be read is in doubt, and its absence is a difference', () => {
   const full = { ...empty, pairs: [['v', '(vectorset)']] as const, unread: [{ name: 'v', reason: 'why' }] };

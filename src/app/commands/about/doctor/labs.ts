@@ -1,5 +1,5 @@
-import { labPlaces, stateOfPlace } from '../../../../cluster/control/lab-cluster.ts';
-import { listLabPlaces, removeLabPlace } from '../../../../cluster/control/lab-places.ts';
+import { labRunsDir, stateOfRun } from '../../../../cluster/control/lab-cluster.ts';
+import { listLabDirs, removeLabDir } from '../../../../cluster/control/lab-places.ts';
 import { listClusters } from '../../../../cluster/control/state-dir.ts';
 import { count } from '../../../../lib/text.ts';
 import type { Check, MachineFinding } from './check.ts';
@@ -8,18 +8,18 @@ import type { Check, MachineFinding } from './check.ts';
 export const labsCheck: Check = {
   title: 'Runs of labs',
   look({ root }) {
-    const places = listLabPlaces(root);
-    const kept = places.filter(({ state }) => state === 'kept').length;
-    const running = places.filter(({ state }) => state === 'running').length;
+    const runDirs = listLabDirs(root);
+    const kept = runDirs.filter(({ state }) => state === 'kept').length;
+    const running = runDirs.filter(({ state }) => state === 'running').length;
     const findings: readonly MachineFinding[] = [
-      ...places.filter(({ state }) => state === 'left').map(({ dir }) => leftFinding(dir)),
+      ...runDirs.filter(({ state }) => state === 'left').map(({ dir }) => leftFinding(dir)),
       ...(running === 0 ? [] : [{ level: 'note' as const, what: `${count(running, 'lab')} running now.` }]),
       ...(kept === 0
         ? []
         : [
             {
               level: 'ok' as const,
-              what: `The results of ${count(kept, 'run')} are kept in ${labPlaces(root)}.`,
+              what: `The results of ${count(kept, 'run')} are kept in ${labRunsDir(root)}.`,
             },
           ]),
     ];
@@ -28,12 +28,12 @@ export const labsCheck: Check = {
 };
 
 function leftFinding(dir: string): MachineFinding {
-  const clusters = listClusters(stateOfPlace(dir)).length;
+  const clusters = listClusters(stateOfRun(dir)).length;
   const what = clusters === 0 ? '' : `, with ${count(clusters, 'cluster')} in it`;
   return {
     level: 'left',
     what: `${dir} was left by a run of a lab that was killed${what}.`,
     fix: 'The next `replab lab run` removes it, as `replab doctor --fix` does.',
-    remove: () => removeLabPlace(dir),
+    remove: () => removeLabDir(dir),
   };
 }

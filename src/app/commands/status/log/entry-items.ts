@@ -111,7 +111,7 @@ function unreadableItem(
   const { disk, shard, acknowledged } = run;
   const first = parsePosition(run.first)!;
   const last = formatPosition({ ...first, index: first.index + run.count - 1 });
-  const places = run.count === 1 ? run.first : `${run.first} to ${last}`;
+  const logPositions = run.count === 1 ? run.first : `${run.first} to ${last}`;
   const values = run.count === 1 ? 'the value' : 'the values';
   const hidden =
     owner?.role === null
@@ -129,7 +129,7 @@ function unreadableItem(
       count: run.count,
       acknowledged,
     },
-    text: (style) => `${places}  ${style.bad(`${count(run.count, 'lost write')}, ${told}`)}: ${why}`,
+    text: (style) => `${logPositions}  ${style.bad(`${count(run.count, 'lost write')}, ${told}`)}: ${why}`,
   };
 }
 

@@ -4,7 +4,7 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../../cluster/control/errors/exit-codes.ts';
 import { count, someOf } from '../../../../lib/text.ts';
 import type { LostChange, LostReport } from '../../../../model/lost-report.ts';
-import { formatPlace } from '../../../../replication/token.ts';
+import { formatShardPosition } from '../../../../replication/token.ts';
 import type { CommandResult, Context } from '../../command.ts';
 import { withUser, type User } from '../../shared/key-value.ts';
 import { quoted } from '../../shared/quoted.ts';
@@ -182,7 +182,7 @@ async function swapBack({ session, history }: User, { key, was, value }: NetChan
       type: resultAs('cas', done).swapped ? 'ok' : 'fail',
       value: values,
       node: done.node,
-      at: formatPlace(done.shard, done.at),
+      at: formatShardPosition(done.shard, done.at),
     }),
   );
   return resultAs('cas', answered);
