@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { labClusterName, labRunsDir, stateOfRun } from '../../cluster/control/lab-cluster.ts';
-import { placeRecord } from '../../cluster/control/lab-places.ts';
+import { placeRecord } from '../../cluster/control/lab-dirs.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors/errors.ts';
 import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/control/state-dir.ts';

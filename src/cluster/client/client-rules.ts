@@ -12,7 +12,7 @@ import type { ConditionRow } from './condition.ts';
 import type { DiffNodes } from './diff-cluster.ts';
 import type { Answered } from './key-value.ts';
 import type { Guarantee } from './session/guarantees.ts';
-import type { PointRules } from './servers/place-rules.ts';
+import type { PointRules } from './servers/point-rules.ts';
 import type { EngineAccess } from './engine-access.ts';
 import type { LoadRules } from './load-rules.ts';
 import type { VersionConflicts, HaltConflicts, ConflictSearch } from './listed-conflict.ts';

@@ -1,6 +1,6 @@
 import type { Checker, Finding } from '../../verify/checkers/checker.ts';
 import { judgeHistory } from '../../verify/checkers/judge.ts';
-import { logPositionsOf } from '../../verify/checkers/log-places.ts';
+import { logPositionsOf } from '../../verify/checkers/log-positions.ts';
 import { lostWrites } from '../../verify/checkers/lost-writes.ts';
 import { monotonicReads } from '../../verify/checkers/monotonic-reads.ts';
 import { readYourWrites } from '../../verify/checkers/read-your-writes.ts';

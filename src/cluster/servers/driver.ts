@@ -2,7 +2,7 @@ import type { ColumnValue } from '../../replication/entry.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions } from '../../replication/protocol.ts';
 import type { Op, Outcome, Result } from '../../replication/request.ts';
-import type { LogPoint } from '../../replication/log-place.ts';
+import type { LogPoint } from '../../replication/log-point.ts';
 import type { TableDefinition, TableShape } from '../../replication/sql/tables.ts';
 import type { Endpoint } from '../control/attachment.ts';
 

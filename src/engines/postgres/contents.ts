@@ -5,7 +5,7 @@ import { listPgDefinitions, listPgObjects, listPgTables, pgKeyTableName } from '
 import type { PgConnection } from './connection.ts';
 import { inPgSnapshot, withoutRoleLimits } from './session-settings.ts';
 import { readPgValues } from './values.ts';
-import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-place.ts';
+import { readPgFacts, selectPgPoint, toPgPoint, type PgPointRow } from './wal-point.ts';
 
 const firstUserOid = 16_384;
 

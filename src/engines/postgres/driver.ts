@@ -9,7 +9,7 @@ import {
   type Result,
   type StateReadOp,
 } from '../../replication/request.ts';
-import type { LogPoint } from '../../replication/log-place.ts';
+import type { LogPoint } from '../../replication/log-point.ts';
 import type { SqlText, SqlWriteOp, StatementResult } from '../../replication/sql/tables.ts';
 import { planWrite } from '../../replication/write-plan.ts';
 import type {
@@ -29,7 +29,7 @@ import { planPgKeys } from './keys.ts';
 import { parsePgTransaction } from './sql-text.ts';
 import { readPgValues } from './values.ts';
 import { readPgLog } from './wal-log.ts';
-import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-place.ts';
+import { readPgFacts, selectPgPoint, toPgPoint, type PgFacts, type PgPointRow } from './wal-point.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 
 type Failure = Exclude<DriverOutcome, { readonly type: 'ok' }>;

@@ -7,7 +7,7 @@ import {
   readPgFacts,
   selectPgPoint,
   type PgPointRow,
-} from './wal-place.ts';
+} from './wal-point.ts';
 
 type WalRow = Record<'lsn' | 'xid' | 'kind' | 'description' | 'relations', string>;
 

@@ -8,7 +8,7 @@ import { countDatabaseKeys, parseRedisInfo, type RedisInfo } from './info.ts';
 import { digestRedisContents } from './contents.ts';
 import { findRedisPort, listLiveRedisSettings, saveSource } from './files.ts';
 import { readRedisMs } from './mode.ts';
-import { isRedisMaster, listRedisAncestors, readRedisPoint } from './place.ts';
+import { isRedisMaster, listRedisAncestors, readRedisPoint } from './log-point.ts';
 import { ResyncWatcher } from './resyncs.ts';
 import { SentinelControl } from './sentinel.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';

@@ -23,7 +23,7 @@ import { readRedisContents } from './contents.ts';
 import { parseRedisInfo, type RedisInfo } from './info.ts';
 import { listRedisKeys, readRedisPairs, showRedisBytes } from './values.ts';
 import { readRedisMs } from './mode.ts';
-import { isRedisMaster, readRedisPoint } from './place.ts';
+import { isRedisMaster, readRedisPoint } from './log-point.ts';
 
 const askPoint = ['INFO', 'replication'];
 

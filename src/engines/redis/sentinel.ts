@@ -10,7 +10,7 @@ import { listItems, readScalar, RedisConnection, RedisLine } from './connection.
 import { parseRedisInfo } from './info.ts';
 import { listLiveRedisSettings, writeRedisConfig } from './files.ts';
 import { readRedisMs } from './mode.ts';
-import { isRedisMaster } from './place.ts';
+import { isRedisMaster } from './log-point.ts';
 import { majorityOf } from '../../replication/quorum.ts';
 
 /** The name under which apps ask the Sentinels for the leader. */

@@ -4,7 +4,7 @@ import { formatValue } from '../history/value.ts';
 import { nameAlike, unknown, violated, type Checker, type Finding } from './checker.ts';
 import { copyName } from './copies.ts';
 import { Fates, type ElementFate, type ElementReads } from './element-fates.ts';
-import { logPositionsOf, type LogPositions } from './log-places.ts';
+import { logPositionsOf, type LogPositions } from './log-positions.ts';
 import { isCollection, findUnwrittenRead } from './provenance.ts';
 import {
   createRegisterTally,

@@ -2,7 +2,7 @@ import type { Operation } from '../history/operation.ts';
 import { formatValue, valuesIn } from '../history/value.ts';
 import { nameAlike, violated, type Finding } from './checker.ts';
 import { Deletions } from './deletions.ts';
-import type { LogPositions } from './log-places.ts';
+import type { LogPositions } from './log-positions.ts';
 import { Replacements } from './replacements.ts';
 import type { Subject, TakenStep } from './subject.ts';
 import { ValueVersions, type ValueVersion } from './versions.ts';

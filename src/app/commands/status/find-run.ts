@@ -4,7 +4,7 @@ import { onlyCluster, recordOrThrow, summarizeClusters } from '../../../cluster/
 import { readRecord } from '../../../cluster/control/cluster-record.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { labRunsDir, rootOfCluster } from '../../../cluster/control/lab-cluster.ts';
-import { listLabDirs } from '../../../cluster/control/lab-places.ts';
+import { listLabDirs } from '../../../cluster/control/lab-dirs.ts';
 import { clusterDir, historiesOf } from '../../../cluster/control/state-dir.ts';
 import { hasRecording, readRecording } from '../../../cluster/recording/read-recording.ts';
 import type { Recording } from '../../../cluster/recording/recording.ts';

@@ -10,7 +10,7 @@ import type { ClientOp, Exchange, RequestParts, NodeConnection } from '../node-c
 import { openDriverAt } from './drivers.ts';
 import { quoteServerError } from '../../servers/server-error.ts';
 import { guardAttached } from '../../servers/attached/guard.ts';
-import type { LogPoint } from '../../../replication/log-place.ts';
+import type { LogPoint } from '../../../replication/log-point.ts';
 import { zeroPosition, type Position } from '../../../replication/position.ts';
 import { SerialQueue } from '../../../lib/serial-queue.ts';
 import type { ServerEngine } from '../../servers/server-engine.ts';

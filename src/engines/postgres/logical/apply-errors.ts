@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
-import { parseLsn } from '../wal-place.ts';
+import { parseLsn } from '../wal-point.ts';
 
 /** An error with which an apply worker has ended. */
 export interface ApplyError {

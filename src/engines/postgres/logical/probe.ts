@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { PgLine } from '../connection.ts';
-import { endsInsideRecord, flushWal, parseLsn } from '../wal-place.ts';
+import { endsInsideRecord, flushWal, parseLsn } from '../wal-point.ts';
 import { ApplyErrors, type ApplyError } from './apply-errors.ts';
 
 export const subscriptionPrefix = 'from_';

@@ -1,7 +1,7 @@
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import type { LeaderControl } from '../../../cluster/servers/leader-control.ts';
 import { defineLogicalRecipe, type LogicalPlan } from './server.ts';
-import { logicalSystem, namePgBranch } from '../wal-place.ts';
+import { logicalSystem, namePgBranch } from '../wal-point.ts';
 import { listPhysicalSettings } from '../physical/settings.ts';
 
 /** The roles never change. Drivers read `replab.role`, because a subscriber is a primary too. */

@@ -13,7 +13,7 @@ import { PgLine, quotePgText } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
 import { buildPgCommand, hasPgData, initPgData } from '../data-dir.ts';
 import { sweepPostgres } from '../sweep.ts';
-import { formatLsn } from '../wal-place.ts';
+import { formatLsn } from '../wal-point.ts';
 import { LogicalProbe, subscriptionPrefix, type LogicalState } from './probe.ts';
 import { logicalSchema, publicationName, publishKeyTable } from './schema.ts';
 

@@ -10,7 +10,7 @@ import { awaitPgCondition, buildPgControlEndpoint, reloadPgConfig, writePgConfig
 import { PgLine } from '../connection.ts';
 import { digestPgTables } from '../contents.ts';
 import { pgNodeRole } from '../data-dir.ts';
-import { flushWal, readOldestWal, readPgFacts } from '../wal-place.ts';
+import { flushWal, readOldestWal, readPgFacts } from '../wal-point.ts';
 import { PhysicalProbe } from './probe.ts';
 import { listPhysicalSettings, readStandbyPlan, writeStandbyPlan } from './settings.ts';
 import { askPgSource } from './source.ts';

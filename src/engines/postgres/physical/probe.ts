@@ -13,7 +13,7 @@ import {
   toPgPoint,
   walPageBytes,
   type PgPointRow,
-} from '../wal-place.ts';
+} from '../wal-point.ts';
 import { readPgAncestors } from './timelines.ts';
 
 interface ProbeRow extends PgPointRow {

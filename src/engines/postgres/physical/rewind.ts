@@ -4,7 +4,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import type { ServerNode } from '../../../cluster/servers/server.ts';
 import { buildPgConninfo } from '../config.ts';
 import { changePgData, listPgSyncFlags, locatePgFiles, runPgAlone } from '../data-dir.ts';
-import { flushWal } from '../wal-place.ts';
+import { flushWal } from '../wal-point.ts';
 import { askPgSource } from './source.ts';
 
 /** Takes back the part of the log that `source` lacks. False: that is not possible, and the node needs a new copy. */

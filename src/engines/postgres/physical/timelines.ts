@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
 import type { PgConnection } from '../connection.ts';
 import { locatePgFiles, writePgFile } from '../data-dir.ts';
-import { namePgBranch, parseLsn, readPgFacts, readTimeline } from '../wal-place.ts';
+import { namePgBranch, parseLsn, readPgFacts, readTimeline } from '../wal-point.ts';
 
 function nameHistoryFile(timeline: number): string {
   return `${timeline.toString(16).toUpperCase().padStart(8, '0')}.history`;

@@ -3,7 +3,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { unmetIfOutdated } from '../../../cluster/client/condition.ts';
 import { explainUnread } from '../../../cluster/client/exchange-errors.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
-import { awaitBranch } from '../servers/places.ts';
+import { awaitBranch } from '../servers/log-points.ts';
 import { withLeaders } from '../client/view.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';

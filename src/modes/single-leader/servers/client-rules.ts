@@ -1,6 +1,6 @@
 import type { ClientRules } from '../../../cluster/client/client-rules.ts';
 import { singleLeaderClient } from '../client/client-rules.ts';
-import { awaitBranch, compareServerLogs, findUnseen, locateIn, resolvePoint } from './places.ts';
+import { awaitBranch, compareServerLogs, findUnseen, locateIn, resolvePoint } from './log-points.ts';
 import { serverClientRules } from '../../../cluster/client/servers/server-rules.ts';
 
 const leader = singleLeaderClient.leader!;

@@ -1,5 +1,5 @@
 import { labRunsDir, stateOfRun } from '../../../../cluster/control/lab-cluster.ts';
-import { listLabDirs, removeLabDir } from '../../../../cluster/control/lab-places.ts';
+import { listLabDirs, removeLabDir } from '../../../../cluster/control/lab-dirs.ts';
 import { listClusters } from '../../../../cluster/control/state-dir.ts';
 import { count } from '../../../../lib/text.ts';
 import type { Check, MachineFinding } from './check.ts';

@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../../model/snapshot.ts';
-import type { LogPoint } from '../../../replication/log-place.ts';
+import type { LogPoint } from '../../../replication/log-point.ts';
 import type { Position } from '../../../replication/position.ts';
 import type { Outcome } from '../../../replication/request.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
