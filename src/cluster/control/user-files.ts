@@ -20,7 +20,7 @@ export function decodeUserText(bytes: Uint8Array, source: string, options: Decod
 
 /**
  * Reads a regular file, and throws the system's error if it cannot. A command that also takes pipes and standard input
- * uses `readText` of app/commands/input.ts.
+ * uses `readText` of app/commands/shared/input.ts.
  */
 export function readUserFile(path: string, limit: InputLimit, options: DecodeOptions = {}): string {
   // Without O_NONBLOCK, opening a pipe waits for its writer.
