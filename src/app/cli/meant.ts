@@ -70,10 +70,10 @@ const nodeOptions: readonly string[] = ['--read', '--at', '--on', '--node', '--f
 
 /** Guesses which option was meant. `-f` is most likely the option that begins with f. */
 export function meantOption(typed: string, options: readonly string[]): string | null {
-  const argument = nodeOptions.includes(typed)
+  const nodeOption = nodeOptions.includes(typed)
     ? nodeOptions.find((option) => options.includes(option))
     : undefined;
-  if (argument !== undefined) return argument;
+  if (nodeOption !== undefined) return nodeOption;
   const [, letter] = /^-([a-z])$/.exec(typed) ?? [];
   if (letter === undefined) return closestWord(typed, options);
   return options.find((option) => option.startsWith(`--${letter}`)) ?? null;

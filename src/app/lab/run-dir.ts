@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { labClusterName, labRunsDir, stateOfRun } from '../../cluster/control/lab-cluster.ts';
-import { placeRecord } from '../../cluster/control/lab-dirs.ts';
+import { labRunRecord } from '../../cluster/control/lab-dirs.ts';
 import { identify, type ProcessIdentity } from '../../cluster/control/process-identity.ts';
 import { stateFileError } from '../../cluster/control/errors/errors.ts';
 import { listClusters, makePrivateDir, paths, removeTree } from '../../cluster/control/state-dir.ts';
@@ -38,7 +38,7 @@ export function makeRunDir(root: string, lab: Lab, about: Readonly<Record<string
   const cluster = labClusterName(lab.name, id);
   const dir = join(labRunsDir(root), name);
   const record = (where: string, runner: ProcessIdentity | null): void =>
-    write(where, placeRecord, `${JSON.stringify({ ...about, cluster, runner }, null, 2)}\n`);
+    write(where, labRunRecord, `${JSON.stringify({ ...about, cluster, runner }, null, 2)}\n`);
   // The folder gets its final name only when it has a record of its runner, because other runs remove folders without
   // one.
   const unseen = join(labRunsDir(root), `.${name}`);

@@ -40,7 +40,7 @@ export function createClient(connection: Connection, options: ClientOptions): Cl
     refuseReplicaOptions({ w }, connection);
     const parts = w === undefined ? {} : { level: respellAs(String(w), levelWords) };
     noteUnrecordedWrite(connection);
-    return turns.run(() => session.write(op, { at: respellPlace(at), withinMs, parts }));
+    return turns.run(() => session.write(op, { at: respellIfGiven(at), withinMs, parts }));
   };
   return {
     async get(key, { read: elsewhere, r, replicas } = {}) {
@@ -110,12 +110,12 @@ async function runSql(
   if (!reads) noteUnrecordedWrite(connection);
   const answered = reads
     ? await session.read({ kind: 'query', ...text }, { withinMs, ...policy })
-    : await session.write(op, { at: respellPlace(at), withinMs: withinMs + holdMs });
+    : await session.write(op, { at: respellIfGiven(at), withinMs: withinMs + holdMs });
   const copies = reads ? null : answered.copies;
   return { ...doneOf(answered), ...summarizeSql(resultAs('sql', answered)), copies };
 }
 
-function respellPlace(typed: string | null = null): string | null {
+function respellIfGiven(typed: string | null = null): string | null {
   return typed === null ? null : respellWords(typed);
 }
 
@@ -156,7 +156,7 @@ function openClientSession(connection: Connection, options: ClientOptions): Sess
             connection,
           ),
     ...(read === undefined ? {} : { read: policyFor(read, connection) }),
-    region: respellPlace(region),
+    region: respellIfGiven(region),
     showEpoch,
     chance: createChance(seed),
     ...(waitMs === undefined ? {} : { waitMs: waitable(waitMs) }),

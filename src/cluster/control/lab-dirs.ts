@@ -7,7 +7,7 @@ import { takeDownCluster } from './take-down.ts';
 import { tryOr } from '../../lib/try-or.ts';
 
 /** The file in which a run records its process. */
-export const placeRecord = 'run.json';
+export const labRunRecord = 'run.json';
 
 export interface LabDir {
   readonly dir: string;
@@ -29,7 +29,7 @@ export function listLabDirs(root: string): readonly LabDir[] {
 /** Null for a new run that has not written its record yet. Until then, the name of its folder begins with a dot. */
 function stateOf(dir: string): LabDir['state'] | null {
   try {
-    const { runner } = JSON.parse(readFileSync(join(dir, placeRecord), 'utf8')) as {
+    const { runner } = JSON.parse(readFileSync(join(dir, labRunRecord), 'utf8')) as {
       readonly runner: ProcessIdentity | null;
     };
     if (runner === null) return 'kept';

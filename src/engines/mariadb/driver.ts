@@ -1,4 +1,5 @@
 import { parseDuration } from '../../lib/duration.ts';
+import type { LogPoint } from '../../replication/log-point.ts';
 import {
   isWrite,
   readsState,
@@ -24,7 +25,6 @@ import { runMariaSql } from './run-sql.ts';
 import { liftMariaRowLimit, listMariaTables, readMariaData } from './tables.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
 
-type Point = NonNullable<EngineContents['point']>;
 type Effect = OrRefused<{ readonly result: Result }>;
 
 const errors = { duplicateKey: 1062, deadlock: 1213, readOnly: 1290, duringCommit: 1180 };
@@ -48,7 +48,7 @@ export const openMariaDriver: OpenDriver = async (endpoint, signal) => {
 };
 
 /** A server that has its own domain takes writes before that domain has a transaction. */
-function toPoint(domain: unknown, ...lists: readonly unknown[]): Point | null {
+function toPoint(domain: unknown, ...lists: readonly unknown[]): LogPoint | null {
   const gtid = findLastGtid(Number(domain), ...lists);
   if (gtid !== null) return { branch: String(gtid.server), offset: gtid.sequence };
   return Number(domain) === 0 ? null : { branch: String(domain), offset: 0 };
@@ -198,7 +198,7 @@ class MariaDriver implements Driver {
   async #observe(
     first: string,
     isSemiSync: boolean,
-  ): Promise<{ domain: unknown; own: unknown; end: Point | null; isReadOnly: boolean; semiSync: string }> {
+  ): Promise<{ domain: unknown; own: unknown; end: LogPoint | null; isReadOnly: boolean; semiSync: string }> {
     const answers = await this.#connection.ask(
       [first, ...(isSemiSync ? showSemiSync : []), selectPositions].join(';'),
     );

@@ -86,7 +86,7 @@ const skippedNouns = {
   fault: (lines: number) => `${count(lines, 'line')} about faults`,
   comment: (lines: number) => count(lines, 'comment'),
   text: (lines: number) => `${count(lines, 'other line')} of the log`,
-  repeat: (places: number) => `earlier values of a repeated field in ${count(places, 'place')}`,
+  repeat: (times: number) => `earlier values of a repeated field in ${count(times, 'place')}`,
 };
 
 function listSkipped({ skipped }: CheckReport): readonly string[] {

@@ -53,7 +53,7 @@ export function withModeFlags<T extends object>(common: T): T {
   const flags = modeOptions.map(({ name, placeholder, summary, fallback }) => {
     assert(!Object.hasOwn(common, name), 'no option of a mode has the name of a common one', { name });
     const parse = (given: string | undefined): string | null => given ?? null;
-    return [name, withCompletion({ placeholder, summary, fallback, parse })] as const;
+    return [name, withPlaceholderCompletion({ placeholder, summary, fallback, parse })] as const;
   });
   return { ...common, ...Object.fromEntries(flags) };
 }
@@ -74,7 +74,7 @@ export function resolveOptionPath(word: string, folder = '.'): string {
   return prefix === undefined ? word : prefix + resolve(folder, word.slice(prefix.length));
 }
 
-function withCompletion<T>(option: Option<T>): Option<T> {
+function withPlaceholderCompletion<T>(option: Option<T>): Option<T> {
   const completes = ofPlaceholder(option.placeholder);
   return completes === undefined ? option : { ...option, completes };
 }

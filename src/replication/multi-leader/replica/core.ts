@@ -89,10 +89,10 @@ export class MultiLeaderCore extends Outbox<MultiLeaderMessage> {
     return this.#ids;
   }
 
-  sendChanges(to: NodeId, place: StreamSequence | null, changes: readonly Change[]): void {
+  sendChanges(to: NodeId, sequence: StreamSequence | null, changes: readonly Change[]): void {
     this.traffic.sent += changes.length;
     this.traffic.messages += 1;
-    this.send(to, { class: 'changes', place, changes });
+    this.send(to, { class: 'changes', place: sequence, changes });
   }
 
   /** For events that a load can cause thousands of times. */

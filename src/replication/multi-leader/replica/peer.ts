@@ -56,15 +56,15 @@ export class PeerLeader {
   }
 
   /** True if the message is the next one of the current stream. */
-  admit({ class: kind, place }: ChangeBatch | StreamProbe | StatePart): boolean {
-    if (place?.stream !== this.#stream) return false;
-    this.#start ??= place.start;
+  admit({ class: kind, place: sequence }: ChangeBatch | StreamProbe | StatePart): boolean {
+    if (sequence?.stream !== this.#stream) return false;
+    this.#start ??= sequence.start;
     // After a second start, the numbers no longer tell a new message from a repeated one.
-    if (place.start !== this.#start || place.seq > this.#nextSeq) {
+    if (sequence.start !== this.#start || sequence.seq > this.#nextSeq) {
       this.askAgain();
       return false;
     }
-    if (place.seq < this.#nextSeq) return false;
+    if (sequence.seq < this.#nextSeq) return false;
     if (kind !== 'probe') this.#nextSeq += 1;
     return true;
   }

@@ -59,14 +59,14 @@ export const singleLeaderFields: ModeFields = {
     }),
     field('leader', text, { cell: ({ leader }) => leader ?? '-' }),
     {
-      ...placeField('received', 'RECEIVED'),
+      ...positionField('received', 'RECEIVED'),
       screen: [{ ...indexColumn('received'), means: receivedMeans }],
       lasts: true,
     },
     field('base', position),
-    placeField('durable'),
-    { ...placeField('applied', 'APPLIED'), screen: [{ ...indexColumn('applied'), isExtra: true }] },
-    placeField('committed'),
+    positionField('durable'),
+    { ...positionField('applied', 'APPLIED'), screen: [{ ...indexColumn('applied'), isExtra: true }] },
+    positionField('committed'),
     {
       ...field(
         'lag',
@@ -134,14 +134,14 @@ function onReplica(cell: CellOf): (replica: ShownReplica) => Cell {
   return (replica) => cell(replica as unknown as LogReplicaReport);
 }
 
-type PlaceName = 'received' | 'durable' | 'applied' | 'committed';
+type PositionName = 'received' | 'durable' | 'applied' | 'committed';
 
-function placeField(name: PlaceName, title?: string): ReplicaField {
+function positionField(name: PositionName, title?: string): ReplicaField {
   return field(name, position, { ...(title && { title }), cell: (replica) => replica[name].text });
 }
 
 /** `1310`, or `1@n1/1310` if the position belongs to another epoch than the replica. */
-function indexColumn(name: PlaceName): ScreenColumn {
+function indexColumn(name: PositionName): ScreenColumn {
   const cell = ({ epoch: own, ...replica }: LogReplicaReport): Cell => {
     const logPosition = replica[name];
     const isOfEpoch = own.number === logPosition.number && own.disk === logPosition.disk;

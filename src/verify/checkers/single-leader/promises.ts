@@ -42,7 +42,7 @@ function factsOf(
     apart: course.discarded === null ? null : explainApart(failovers),
     behind: readsLeader
       ? `${moved}, and a client may read at the old leader until it hears of that`
-      : `reads go to ${isNode ? read : (placesOf[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
+      : `reads go to ${isNode ? read : (readPolicyWords[read] ?? read)}, and ${skipsLevel ? 'such reads skip --read-level' : 'a follower may be behind'}`,
     seesOwn: isEverywhere || guarantees.includes('read-your-writes'),
     neverBack: (isNode && replaced === null) || guarantees.includes('monotonic-reads'),
   };
@@ -130,7 +130,7 @@ const rules: Readonly<Record<ClaimName, Rule>> = {
   ),
 };
 
-const placesOf: Readonly<Record<string, string>> = {
+const readPolicyWords: Readonly<Record<string, string>> = {
   any: 'any node',
   follower: 'followers',
   nearest: 'the nearest node',

@@ -160,9 +160,9 @@ export class RegionJudge implements TrialJudge<MultiLeaderStatus> {
   #checkRoute(
     { node, before, after }: Turn<MultiLeaderStatus>,
     receiver: NodeId,
-    { place, changes }: ChangeBatch,
+    { place: sequence, changes }: ChangeBatch,
   ): void {
-    if (place === null) return;
+    if (sequence === null) return;
     const [from, to] = [node.id, receiver].map((id) => this.#operator.settings.regions.regionOf(id));
     const isAllowed = this.#operator.history
       .slice(before?.configuration ?? 1, after!.configuration + 1)

@@ -13,7 +13,7 @@ export function formatLost(report: LostReport, limit: number | null, style: Styl
     ...(shown.length < writes.length ? [`--limit hides ${count(writes.length - shown.length, 'row')}`] : []),
     ...unlisted.map(
       (run) =>
-        `${count(run.count, 'write')} from ${placeOf(run.shard, run.first)} on: no disk has the keys and values any more`,
+        `${count(run.count, 'write')} from ${prefixShard(run.shard, run.first)} on: no disk has the keys and values any more`,
     ),
     formatVerdict(report, style),
     ...unknown.map((why) => style.caution(`the list may be incomplete: ${why}`)),
@@ -74,7 +74,7 @@ function rowOf({
   const fate = since === null || since === 'untouched' ? '' : `, ${since} since`;
   const where = `${state} ${prepositions[state]} ${nodes.join()}${fate}`.trim();
   return [
-    placeOf(shard, at),
+    prefixShard(shard, at),
     showName(key),
     operation === null || operation === 'write' || value === null ? written : `${operation} ${written}`,
     showName(client),
@@ -89,6 +89,6 @@ function showName(name: string | null): string {
   return /^[!-~]{1,60}$/.test(name) ? name : quoted(name);
 }
 
-export function placeOf(shard: number, at: string): string {
+export function prefixShard(shard: number, at: string): string {
   return shard === 0 ? at : `${shard}=${at}`;
 }

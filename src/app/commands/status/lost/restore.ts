@@ -13,7 +13,7 @@ import {
   isRestorable,
   restoringUser,
 } from '../../../../modes/single-leader/lost/later-writes.ts';
-import { placeOf } from './lost-text.ts';
+import { prefixShard } from './lost-text.ts';
 
 /** The effect of consecutive lost writes on one key. */
 type NetChange = LostChange & { readonly key: string };
@@ -131,7 +131,7 @@ function formatRestoration({
     ...[...Map.groupBy(impossible, ({ why }) => why)].flatMap(([why, group]) => [
       `cannot write back ${count(group.length, 'write')}: ${why}`,
       ...group.map(
-        ({ shard, at, key, entry }) => `  ${placeOf(shard, at)}  ${key === null ? entry : quoted(key)}`,
+        ({ shard, at, key, entry }) => `  ${prefixShard(shard, at)}  ${key === null ? entry : quoted(key)}`,
       ),
     ]),
     ...(notKept === 0

@@ -130,13 +130,13 @@ export const multiLeaderBugs: readonly Planted[] = [
   },
   {
     bug: 'a receiver does not ask again after a loss',
-    edits: [edit('replica/peer', 'place.seq > this.#nextSeq', 'false')],
+    edits: [edit('replica/peer', 'sequence.seq > this.#nextSeq', 'false')],
     options: busy({ topology: 'circular' }, 'link', 'reset'),
     caughtBy: [whole],
   },
   {
     bug: 'a receiver does not notice that its stream starts again',
-    edits: [edit('replica/peer', 'place.start !== this.#start || ', '')],
+    edits: [edit('replica/peer', 'sequence.start !== this.#start || ', '')],
     options: {
       ...failovers,
       modeOptions: { 'log-keep': '1KB', 'election-timeout': '300ms' },
