@@ -7,12 +7,12 @@ export interface Guest {
   readonly heardAt: number;
   /** True if the guest waits for an answer. */
   readonly waits: boolean;
-  /** Called when another guest has taken its place. */
+  /** Called when another guest has taken its slot. */
   giveWay(): void;
 }
 
 /**
- * A set with a limited number of places. When all are taken, a newcomer replaces the guest that has been quiet for
+ * A set with a limited number of slots. When all are taken, a newcomer replaces the guest that has been quiet for
  * longest, of those that do not wait for an answer.
  */
 export class Crowd<T extends Guest> implements Iterable<T> {
@@ -32,7 +32,7 @@ export class Crowd<T extends Guest> implements Iterable<T> {
     return this.#guests.size;
   }
 
-  /** False if every guest waits for an answer: then there is no place for the newcomer. */
+  /** False if every guest waits for an answer: then there is no slot for the newcomer. */
   join(newcomer: T): boolean {
     if (this.#guests.size >= this.#maxGuests) {
       const quietest = this.#takeQuietest() ?? this.#listQuiet();

@@ -27,7 +27,7 @@ interface Break {
   readonly at: number;
 }
 
-/** The last place where the line may end, if possible before an option or after a statement; null if there is none. */
+/** The last offset where the line may end, if possible before an option or after a statement; null if there is none. */
 function findBreak(text: string, width: number, open: string, breakable: string | null): Break | null {
   let quote = open;
   let found: Break | null = null;

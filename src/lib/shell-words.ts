@@ -1,6 +1,6 @@
 import { controls, hasControls } from './controls.ts';
 
-/** A word of a command line, and its place in it. */
+/** A word of a command line, and its span in the line. */
 export interface Word {
   readonly text: string;
   readonly from: number;

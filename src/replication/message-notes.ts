@@ -28,7 +28,7 @@ export interface MessageMeaning {
   readonly serves?: { readonly key: string; readonly isForward: boolean };
 }
 
-/** A place in a sequence of writes. */
+/** An index in a sequence of writes. */
 export type WriteMark = readonly [sequence: number, index: number];
 
 export interface CarriedWrite {

@@ -37,7 +37,7 @@ export function formatShards(shards: ShardPositions): string {
 }
 
 /**
- * The place of a write, in a form that `parseShards` reads: `1@n1/12`, or `1=1@n2/4` in another shard than the first.
+ * The position of a write, in a form that `parseShards` reads: `1@n1/12`, or `1=1@n2/4` in another shard than the first.
  */
 export function formatShardPosition(shard: number, position: Position): string {
   const text = formatPosition(position);

@@ -162,7 +162,7 @@ export function shortSocketDirs(env: Env = process.env): readonly string[] {
   ];
 }
 
-/** Creates a directory in a place like /tmp. Another user may have created it before, so this checks its owner. */
+/** Creates a directory in a shared one like /tmp. Another user may have created it before, so this checks its owner. */
 function makePrivateDirInShared(path: string): void {
   try {
     mkdirSync(path, { mode: 0o700 });

@@ -32,7 +32,7 @@ export interface NodeRunner {
  */
 export interface EngineDisk {
   /**
-   * Copies a disk to an empty place, and returns its size in bytes. `as`: the id of the new disk; null: the same id.
+   * Copies a disk to an empty directory, and returns its size in bytes. `as`: the id of the new disk; null: the same id.
    */
   copy(from: string, to: string, as: DiskId | null): Promise<number>;
   /** Fsyncs everything that is on the disk now, even while a process writes. `loseUnsynced` needs the result. */

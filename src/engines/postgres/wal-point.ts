@@ -13,7 +13,7 @@ export interface PgFacts {
   readonly statementLimitMs: number;
   /** It has `client_connection_check_interval` on every platform. */
   readonly checksClients: boolean;
-  /** The server follows by logical replication, so its places are in the WAL of the publisher. */
+  /** The server follows by logical replication, so its log points are in the WAL of the publisher. */
   readonly isSubscriber: boolean;
 }
 

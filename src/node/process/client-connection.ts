@@ -176,7 +176,7 @@ export class ClientConnection implements Requester, Guest, Holder {
 
   /**
    * Closes the connection at once. None of its commands is executed any more, not even those in a queue. It sends a
-   * reset, because a client that ignores a FIN would keep its place at the proxy.
+   * reset, because a client that ignores a FIN would keep its slot at the proxy.
    */
   #reset(reason: DropReason): void {
     this.#options.counters.count(reason);

@@ -1,7 +1,7 @@
 import { encodeReply } from './resp-writer.ts';
 import type { Reply, RespVersion } from './resp-value.ts';
 
-/** The place of one reply in the order of its commands. */
+/** The slot of one reply in the order of its commands. */
 export interface Slot {
   /** The number of its command in the connection, from 1. */
   readonly number: number;

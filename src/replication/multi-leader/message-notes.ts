@@ -17,7 +17,7 @@ import { positionOfDot } from '../version-vector.ts';
 import { changeIn, type Change } from './data/change.ts';
 import { isForLeader } from './message.ts';
 
-/** `index` is the position in the log of a region, and 0 for a change between leaders. */
+/** `index` counts in the log of a region, and is 0 for a change between leaders. */
 type ChangeNote = readonly [
   actor: number,
   counter: number,

@@ -19,7 +19,7 @@ type Run = [epoch: number, disk: number, first: number, last: number, key?: stri
 type PositionNote = readonly [epoch: number, disk: number, index: number];
 
 /**
- * A place in the log, for an append or an acknowledgement that ends in that epoch. Another epoch may have another entry
+ * A position in the log, for an append or an acknowledgement that ends in that epoch. Another epoch may have another entry
  * at the same index, so each epoch is a sequence. They are negative, which leaves the other numbers to other modes.
  */
 export function markInLog(epoch: number, index: number): WriteMark {

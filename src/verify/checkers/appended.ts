@@ -13,8 +13,8 @@ interface Placed {
 
 /**
  * Checks one list whose appended elements are all different. The longest read gives the order of the appends, and
- * each read shows how many appends came before it, so each operation has a place. The list is linearizable if and
- * only if every read is a prefix of the longest one, and no operation ended before another one with an earlier place
+ * each read shows how many appends came before it, so each operation has an ordinal. The list is linearizable if and
+ * only if every read is a prefix of the longest one, and no operation ended before another one with a lower ordinal
  * began. Appends that the longest read does not show come after all others. O(n log n), besides reading the elements.
  *
  * Returns the contradiction, or null if the list is linearizable. The elements must be unique: see
@@ -84,7 +84,7 @@ function longestRead(reads: readonly TakenStep[]): TakenStep | null {
 }
 
 /**
- * Gives each operation its place. An unknown append that no read shows is left out, because it need not have
+ * Gives each operation its ordinal. An unknown append that no read shows is left out, because it need not have
  * happened.
  */
 function placeAll(
@@ -106,7 +106,7 @@ function placeAll(
   return placed;
 }
 
-/** Finds an operation that began after one with a later place had ended. */
+/** Finds an operation that began after one with a higher ordinal had ended. */
 function orderContradiction(placed: readonly Placed[], key: string): Witness | null {
   const byStart = placed.toSorted((a, b) => a.operation.start - b.operation.start);
   const byEnd = placed.toSorted((a, b) => a.operation.end - b.operation.end);

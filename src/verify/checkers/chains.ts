@@ -4,7 +4,7 @@ import { byKey, type Subject, type TakenStep } from './subject.ts';
 import { entry } from './sweep.ts';
 import { withoutUnseen } from './unseen.ts';
 
-/** An operation, with its place in the order of its session. */
+/** An operation, with its index in the order of its session. */
 export interface ChainNode extends TakenStep {
   readonly node: number;
   readonly chain: number;

@@ -259,7 +259,7 @@ class Tree {
     return { count, least };
   }
 
-  /** The place of a number in the tree. The greatest number has place 1. */
+  /** The index of a number in the tree. The greatest number has index 1. */
   #fromEnd(number: number): number {
     return this.#numbers.length - countBefore(this.#numbers.length, (i) => this.#numbers[i]! >= number);
   }

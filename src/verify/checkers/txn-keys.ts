@@ -44,7 +44,7 @@ export interface KeyRuns extends Pick<TransactionKey, 'key' | 'shownBy'> {
 }
 
 /**
- * The runs for read committed, where the version that a transaction read says nothing about the place of its own
+ * The runs for read committed, where the version that a transaction read says nothing about the rank of its own
  * version.
  */
 export function unlinkedRuns({ key, shownBy, known, others }: TransactionKey): KeyRuns {

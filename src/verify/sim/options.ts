@@ -18,7 +18,7 @@ export interface SimOptions {
   /** Virtual ms with faults, before everything is healed. */
   readonly faultsMs: number;
   readonly network: NetworkOptions;
-  /** Where nodes and clients stand; null: all in one place. */
+  /** Where nodes and clients stand; null: no distances between them. */
   readonly regions: Regions | null;
   readonly node: NodeOptions;
   readonly workload: WorkloadOptions;

@@ -3,7 +3,7 @@
  * reads and the messages between nodes.
  */
 export interface Rotation {
-  /** The present key at a slot. */
+  /** The present key in a slot. */
   at(slot: number): string;
   /** The same, and counts one more element in this key. */
   put(slot: number): string;

@@ -21,7 +21,7 @@ export interface PlacedFlag extends LaneFlag {
 
 /** If room is short, the flag with the higher priority gets it. */
 export const flagPriorities = {
-  /** Takes a free place in the rows of other flags, and never adds a row. */
+  /** Takes a gap in the rows of other flags, and never adds a row. */
   filler: 0,
   /** Is placed after all higher ones, so that those stay next to the lane. */
   event: 1,

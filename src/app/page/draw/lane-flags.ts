@@ -16,7 +16,7 @@ export function styleOperation({ loss, outcome, kind }: PageOperation): string {
   return outcome === 'ok' ? kind : outcome;
 }
 
-/** The places where a request reaches its node and the reply leaves it. A history has only the client's times. */
+/** The x at which a request reaches its node and the reply leaves it. A history has only the client's times. */
 export function findTurn({ fromMs, toMs }: PageOperation, viewport: Viewport): readonly [number, number] {
   const start = viewport.toX(fromMs);
   if (toMs === null) return [start + 5, start + 5];
@@ -85,7 +85,7 @@ function listEventFlags(
 ): [number, LaneFlag][] {
   const hasRoomForDetails = visible.events.single.length <= (viewport.right - viewport.left) / 60;
   const isChosen = (index: number): boolean => selected?.list === 'events' && selected.index === index;
-  // Like events at nearly the same place share one label.
+  // Like events at nearly the same x share one label.
   const groups = Map.groupBy(visible.events.single, (index) => {
     const { lane, atMs, name } = timeline.events[index]!;
     return isChosen(index) ? '' : `${lane} ${name} ${Math.floor(viewport.toX(atMs) / 30)}`;

@@ -10,7 +10,7 @@ export class PathText {
     this.text += `m${joinNumbers(points.flatMap((point) => this.#stepTo(roundPoint(point))))}`;
   }
 
-  /** Draws `outline`, a path of relative steps, from a place that is `offset` away from `at`, and closes it. */
+  /** Draws `outline`, a path of relative steps, starting `offset` away from `at`, and closes it. */
   addShape(at: PixelPoint, outline: string, offset: PixelPoint = [0, 0]): void {
     const [x, y] = roundPoint(at);
     this.text += `m${joinNumbers(this.#stepTo([x + offset[0], y + offset[1]]))}${outline}z`;

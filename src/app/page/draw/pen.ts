@@ -9,7 +9,7 @@ export interface PointerTarget {
   readonly subject: PageSubject;
 }
 
-/** Each mark is a closed path, and the place of its start from the centre. */
+/** Each mark is a closed path, and the offset of its start from the centre. */
 const marks = {
   dot: ['a3.5 3.5 0 1 0 .1 0', [0, -3.5]],
   square: ['h7v7h-7', [-3.5, -3.5]],

@@ -56,7 +56,7 @@ export function explainRuler({ axis }: FigureView, { fromMs, toMs }: Viewport): 
   return `Time is not to scale: the marks of the axis are ${step} apart, and crowd where quiet time is compressed.`;
 }
 
-/** Round times get a label first. On a stretched axis, finer ones fill the wide places. */
+/** Round times get a label first. On a stretched axis, finer ones fill the wide gaps. */
 function chooseTimes({ axis, width }: FigureView, viewport: Viewport): { x: number; text: string }[] {
   const chosen: { x: number; text: string }[] = [];
   const offer = (ms: number): void => {

@@ -22,7 +22,7 @@ export interface FigureView {
   readonly singleMax: Readonly<Record<'operations' | 'messages' | 'events', number>>;
 }
 
-/** The visible time, and its place in pixels. The diagram and the plots share it. */
+/** The visible time, and its extent in pixels. The diagram and the plots share it. */
 export interface Viewport extends TimeRange {
   readonly left: number;
   readonly right: number;

@@ -7,7 +7,7 @@ import { utf8Bytes } from '../../../lib/text.ts';
 export interface Node {
   readonly type: string;
   readonly value?: unknown;
-  /** The place in the source where the node's first token ends: after an operator, or after the `(` of a call. */
+  /** The offset in the source where the node's first token ends: after an operator, or after the `(` of a call. */
   readonly position?: number;
   readonly lhs?: Node | readonly (readonly [Node, Node])[];
   readonly rhs?: Node;

@@ -8,7 +8,7 @@ export function fieldsIn(text: string): ReadonlySet<string> {
   return new Set(fieldsOf(parse(text), true));
 }
 
-/** `isInput`: a name in this place is a field of the input, and not of a value inside it. */
+/** `isInput`: a name here is a field of the input, and not of a value inside it. */
 function fieldsOf(node: Node, isInput: boolean): readonly string[] {
   const { steps = [], stages = [], predicate = [], group, ...rest } = node;
   // A filter reads from the value that it filters.

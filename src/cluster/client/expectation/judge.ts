@@ -16,7 +16,7 @@ export interface Operand {
   readonly value: unknown;
 }
 
-/** Part of an expression, with its place in the source and the assignments that apply there. */
+/** Part of an expression, with its span in the source and the assignments that apply there. */
 interface Part {
   readonly node: Node;
   readonly from: number;

@@ -81,7 +81,7 @@ export function refusePolicy(policy: ReadPolicy, { name: cluster, spec, kind }: 
 /** The facts about a reader that the policies use. */
 export interface Reader {
   readonly as: string;
-  /** Its place in the round robin. */
+  /** Its index in the round robin. */
   readonly turn: number;
   /** The time since its last write; null if it has not written. */
   readonly sinceWriteMs: number | null;

@@ -13,7 +13,7 @@ export interface SessionState {
   readonly contexts: Contexts;
   /** The keys of writes whose outcome is unknown. The value of such a key does not show whether the write happened. */
   readonly indeterminate: readonly string[];
-  /** The place in the round robin; null before the first turn. */
+  /** The index in the round robin; null before the first turn. */
   readonly turn: number | null;
   /** The calendar time of the last acknowledged write. */
   readonly wroteAt: number | null;

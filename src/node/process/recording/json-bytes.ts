@@ -33,7 +33,7 @@ export class JsonBytes {
     return items;
   }
 
-  /** Like the other methods that write, it puts a comma after the value and returns the place after that. */
+  /** Like the other methods that write, it puts a comma after the value and returns the offset after that. */
   #writeList(list: readonly unknown[], from: number): number {
     let at = from;
     this.#makeRoom(at, plainBytes)[at++] = opening;

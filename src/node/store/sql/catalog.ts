@@ -63,7 +63,7 @@ export function readCatalog(sql: DatabaseSync, publication: Publication | null):
 interface ColumnInfo {
   readonly name: string;
   readonly type: string;
-  /** The place in the primary key, from 1; 0 for other columns. */
+  /** The index in the primary key, from 1; 0 for other columns. */
   readonly pk: number;
   /** Not 0 for a generated column. */
   readonly hidden: number;

@@ -5,7 +5,7 @@ import { compareDots, type KeyVersion } from './change.ts';
 export interface ConflictRules {
   readonly policy: PolicyName;
   readonly isEager: boolean;
-  /** The place of the actor's region in the order of regions. */
+  /** The rank of the actor's region in the order of regions. */
   rankOf(actor: ActorId): number;
 }
 

@@ -8,7 +8,7 @@ import type { TriedWrites } from './tries.ts';
 /** A version that a node has made. */
 export interface KnownVersion extends Sibling {
   readonly key: string;
-  /** Its place among the versions of its key, in the order in which disks got them. */
+  /** Its rank among the versions of its key, in the order in which disks got them. */
   readonly index: number;
   /** The versions that its client had seen, which it replaces. */
   readonly context: VersionVector;

@@ -5,7 +5,7 @@ import type { Option } from '../../command.ts';
 import { UsageError } from '../../params.ts';
 
 /**
- * A place in a log as text: `12`, `end`, `1@n1/12`, or `2=1@n1/12:3` after change 3 of an entry in shard 2. A cursor
+ * A cursor in a log as text: `12`, `end`, `1@n1/12`, or `2=1@n1/12:3` after change 3 of an entry in shard 2. A cursor
  * that `--cdc` prints ends with the chain hash of its entry, such as `-9f3c0a17b2e4`.
  */
 export interface Cursor {
