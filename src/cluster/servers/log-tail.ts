@@ -43,3 +43,22 @@ function findFatal(lines: readonly string[]): string | null {
   const detail = /\bDETAIL: +(.*)/.exec(lines[at + 1] ?? '')?.[1];
   return detail === undefined ? lines[at]! : `${lines[at]}: ${detail}`;
 }
+
+/** Each call of the result returns the whole lines that are new, but only from the last `maxBytes` of the file. */
+export function followLogFile(path: string, start: number, maxBytes: number): () => readonly string[] {
+  let offset = start;
+  return () => {
+    const file = openSync(path, 'r');
+    try {
+      const { size } = fstatSync(file);
+      const from = Math.max(size < offset ? 0 : offset, size - maxBytes);
+      const bytes = Buffer.alloc(size - from);
+      readSync(file, bytes, { position: from });
+      const whole = bytes.lastIndexOf('\n') + 1;
+      offset = from + whole;
+      return bytes.toString('utf8', 0, whole).split('\n');
+    } finally {
+      closeSync(file);
+    }
+  };
+}

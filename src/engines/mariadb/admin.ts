@@ -61,15 +61,18 @@ export class MariaAdmin {
   /** Sets up a channel that is stopped or new to copy from `source` through the link, and starts it. */
   async startChannel(name: string, source: NodeId): Promise<void> {
     const { peers, options } = this.#node.readSetting();
-    await this.acting()
-      .ask(`CHANGE MASTER '${name}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${peers[source]},
+    await this.ask(`CHANGE MASTER '${name}' TO MASTER_HOST = '127.0.0.1', MASTER_PORT = ${peers[source]},
       MASTER_USER = '${mariaAdmin}', MASTER_PASSWORD = ${quoteMariaText(this.#node.endpoint.password ?? '')},
       MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1, MASTER_HEARTBEAT_PERIOD = ${readSilenceSeconds(options) / 5};
       START SLAVE '${name}'`);
   }
 
+  async ask(sql: string): Promise<void> {
+    await this.acting().ask(sql);
+  }
+
   async closeClients(): Promise<void> {
-    await this.acting().ask('KILL CONNECTION USER replab');
+    await this.ask('KILL CONNECTION USER replab');
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {

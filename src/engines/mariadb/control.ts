@@ -73,23 +73,23 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   /** It logs an empty transaction with that GTID. `sql_slave_skip_counter` would leave a gap, which a later follower cannot pass. */
   async skip(): Promise<void> {
     const { server, sequence } = (await this.#readState()).at(-1)!;
-    await this.#ask(`STOP SLAVE; SET SESSION server_id = ${server}, gtid_seq_no = ${sequence + 1};
+    await this.#admin.ask(`STOP SLAVE; SET SESSION server_id = ${server}, gtid_seq_no = ${sequence + 1};
       /* ${this.#node.id} skips this transaction */ CREATE DATABASE IF NOT EXISTS replab;
       SET SESSION server_id = @@global.server_id;
       SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos; START SLAVE`);
   }
 
   async detach(): Promise<void> {
-    await this.#ask('STOP SLAVE IO_THREAD');
+    await this.#admin.ask('STOP SLAVE IO_THREAD');
   }
 
   async promote(taken: readonly string[]): Promise<void> {
     await this.detach();
     await this.#applyReceived();
-    await this.#ask('STOP SLAVE; RESET SLAVE ALL');
+    await this.#admin.ask('STOP SLAVE; RESET SLAVE ALL');
     await this.#takeUnusedId(taken);
     // This statement changes nothing, but with its GTID the log is on the new branch before any client writes.
-    await this.#ask(`/* ${this.#node.id} becomes the leader */ CREATE DATABASE IF NOT EXISTS replab`);
+    await this.#admin.ask(`/* ${this.#node.id} becomes the leader */ CREATE DATABASE IF NOT EXISTS replab`);
     await this.#takeWrites();
   }
 
@@ -100,7 +100,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     if (this.#leads) {
       // Commits that wait for a follower would be acknowledged when semi-synchronous replication ends.
       await this.#admin.closeClients();
-      await this.#ask('SET GLOBAL read_only = ON');
+      await this.#admin.ask('SET GLOBAL read_only = ON');
       this.#leads = false;
       await this.#setSemiSync(false);
     }
@@ -112,7 +112,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
 
   async holdWrites(isHeld: boolean): Promise<void> {
     if (this.#leads)
-      await this.#ask(
+      await this.#admin.ask(
         `SET STATEMENT lock_wait_timeout = 10 FOR SET GLOBAL read_only = ${isHeld ? 'ON' : 'OFF'}`,
       );
   }
@@ -123,13 +123,13 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     if (last === undefined) return this.promote([]);
     // A follower that was killed just after its copy has no source yet. It waits for the supervisor.
     if (nodeOfDisk(last.server) !== this.#node.id) return isLeader ? this.promote([]) : undefined;
-    await this.#ask(`RESET SLAVE ALL; SET GLOBAL server_id = ${last.server}`);
+    await this.#admin.ask(`RESET SLAVE ALL; SET GLOBAL server_id = ${last.server}`);
     await this.#takeWrites();
   }
 
   async #takeWrites(): Promise<void> {
     await this.#setSemiSync(true);
-    await this.#ask('SET GLOBAL read_only = OFF');
+    await this.#admin.ask('SET GLOBAL read_only = OFF');
     this.#leads = true;
   }
 
@@ -137,7 +137,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     const { options } = this.#node.readSetting();
     const timeoutMs = options['on-sync-lost'] === 'block' ? neverMs : readSettings(options).syncTimeoutMs;
     const isOn = leads && options['sync'] === '1';
-    await this.#ask(
+    await this.#admin.ask(
       `SET GLOBAL rpl_semi_sync_master_timeout = ${timeoutMs}, GLOBAL rpl_semi_sync_master_enabled = ${Number(isOn)}`,
     );
   }
@@ -155,12 +155,12 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
   }
 
   async #startFollowing(source: NodeId): Promise<void> {
-    await this.#ask('STOP SLAVE');
+    await this.#admin.ask('STOP SLAVE');
     await this.#takeUnusedId([]);
     // The own writes of an old leader are only in `gtid_binlog_pos`.
     const [row] = await this.#admin.acting().readRows('SELECT @@gtid_binlog_pos, @@gtid_slave_pos');
     const last = findLastGtid(0, ...row!);
-    await this.#ask(`SET GLOBAL gtid_slave_pos = '${formatGtids(last === null ? [] : [last])}'`);
+    await this.#admin.ask(`SET GLOBAL gtid_slave_pos = '${formatGtids(last === null ? [] : [last])}'`);
     await this.#admin.startChannel('', source);
   }
 
@@ -172,7 +172,7 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
     let life = 1;
     while (used.has(diskOf(this.#node.id, life))) life += 1;
     const id = diskOf(this.#node.id, life);
-    await this.#ask(`SET GLOBAL server_id = ${id}, SESSION server_id = ${id}`);
+    await this.#admin.ask(`SET GLOBAL server_id = ${id}, SESSION server_id = ${id}`);
     // A connection keeps the id that the server had when it began.
     await this.#admin.closeClients();
   }
@@ -198,10 +198,6 @@ class MariaLeaderControl implements LeaderControl, FailoverSteps {
 
   async #readState(): Promise<readonly Gtid[]> {
     return parseGtids(await this.#admin.acting().readRows('SELECT @@gtid_binlog_state'));
-  }
-
-  async #ask(sql: string): Promise<void> {
-    await this.#admin.acting().ask(sql);
   }
 }
 

@@ -20,6 +20,36 @@ const syncOption: OptionSpec = {
   },
 };
 
+const leaderMode: ServerMode = {
+  face: defineLeaderEngineMode({
+    summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
+    options: [
+      syncOption,
+      wordOption(
+        'on-sync-lost',
+        ['degrade', 'block'],
+        'if no follower answers for --sync-timeout: continue without them, as MariaDB does by default, or wait',
+      ),
+      ...pickLeaderOptions('write-timeout', 'sync-timeout'),
+      ...supervisedOptions,
+      binlogOption,
+    ],
+    operations: sqlEngineOperations,
+    unit: 'transaction',
+  }),
+  loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
+};
+
+const meshMode: ServerMode = {
+  face: defineMeshEngineMode({
+    summary: 'each server takes writes and copies the binary logs of others; it resolves no conflicts',
+    options: [binlogOption, electionTimeout],
+    operations: sqlEngineOperations,
+    unit: 'transaction',
+  }),
+  loadRecipe: async () => (await import('./mesh-control.ts')).mariaMeshRecipe,
+};
+
 export const mariadbEngine = defineServerEngine({
   name: 'mariadb',
   aliases: ['mysql', 'maria'],
@@ -35,8 +65,8 @@ export const mariadbEngine = defineServerEngine({
     backslashClients: 'psql or the mariadb client',
   },
   modes: {
-    'single-leader': defineMariaLeader(),
-    'multi-leader': defineMariaMesh(),
+    'single-leader': leaderMode,
+    'multi-leader': meshMode,
   },
   find: findMariadb,
   loadDriver: async () => (await import('./driver.ts')).openMariaDriver,
@@ -53,38 +83,4 @@ async function findMariadb(env: NodeJS.ProcessEnv): Promise<Installation | null>
   }
   const version = await readProgramVersion(server, ['--no-defaults']);
   return version === null ? null : { version, server, programs };
-}
-
-function defineMariaMesh(): ServerMode {
-  return {
-    face: defineMeshEngineMode({
-      summary: 'each server takes writes and copies the binary logs of others; it resolves no conflicts',
-      options: [binlogOption, electionTimeout],
-      operations: sqlEngineOperations,
-      unit: 'transaction',
-    }),
-    loadRecipe: async () => (await import('./mesh-control.ts')).mariaMeshRecipe,
-  };
-}
-
-function defineMariaLeader(): ServerMode {
-  return {
-    face: defineLeaderEngineMode({
-      summary: 'followers copy the binary log of the leader by GTID, asynchronously or semi-synchronously',
-      options: [
-        syncOption,
-        wordOption(
-          'on-sync-lost',
-          ['degrade', 'block'],
-          'if no follower answers for --sync-timeout: continue without them, as MariaDB does by default, or wait',
-        ),
-        ...pickLeaderOptions('write-timeout', 'sync-timeout'),
-        ...supervisedOptions,
-        binlogOption,
-      ],
-      operations: sqlEngineOperations,
-      unit: 'transaction',
-    }),
-    loadRecipe: async () => (await import('./control.ts')).mariaLeaderRecipe,
-  };
 }

@@ -60,7 +60,7 @@ class MariaMeshControl implements MeshControl {
     for (const { name } of await this.#admin.listChannels()) await this.#removeChannel(name);
     await this.#join(node);
     await this.configure();
-    await this.#admin.acting().ask('SET GLOBAL read_only = OFF');
+    await this.#admin.ask('SET GLOBAL read_only = OFF');
   }
 
   async configure(): Promise<void> {
@@ -111,17 +111,15 @@ class MariaMeshControl implements MeshControl {
     const step = Math.max(...members.map((member) => diskOf(member)));
     const [row] = await this.#admin.acting().readRows('SELECT @@global.auto_increment_increment');
     if (Number(row![0]) >= step) return;
-    await this.#admin
-      .acting()
-      .ask(
-        `SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`,
-      );
+    await this.#admin.ask(
+      `SET GLOBAL auto_increment_increment = ${step}, GLOBAL auto_increment_offset = ${diskOf(this.#node.id)}`,
+    );
     // A connection keeps the values that the server had when it began.
     await this.#admin.closeClients();
   }
 
   async #removeChannel(name: string): Promise<void> {
-    await this.#admin.acting().ask(`STOP SLAVE '${name}'; RESET SLAVE '${name}' ALL`);
+    await this.#admin.ask(`STOP SLAVE '${name}'; RESET SLAVE '${name}' ALL`);
   }
 
   /** The log of a new node begins at its copy. It refuses a server that is behind that, until others have caught it up. */
@@ -129,10 +127,7 @@ class MariaMeshControl implements MeshControl {
     if (performance.now() - this.#retriedAt < retryMs) return;
     this.#retriedAt = performance.now();
     for (const { name } of channels.filter(({ isRefused, halt }) => isRefused && halt === null)) {
-      this.#admin
-        .acting()
-        .ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`)
-        .catch(() => {});
+      this.#admin.ask(`STOP SLAVE '${name}'; START SLAVE '${name}'`).catch(() => {});
     }
   }
 }

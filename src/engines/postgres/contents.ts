@@ -106,10 +106,14 @@ function prefixNames(prefix: string, data: PgData | Error): PgData {
   };
 }
 
-/** A hash of the tables of all databases, and the number of keys. It needs a superuser. */
+/**
+ * A hash of the tables of all databases, and the number of keys. It needs a superuser.
+ * `onKeys` is called even if the hash is refused.
+ */
 export async function digestPgTables(
   connection: PgConnection,
-): Promise<{ value: string; keys: number; hasOpenWrites: boolean }> {
+  onKeys: (keys: number) => void,
+): Promise<{ value: string; keys: number }> {
   // Standbys show a commit that waits for them before the primary does, so equal positions would have other data.
   const writing = await connection.query(
     "select from pg_stat_activity where backend_xid is not null and state = 'active'",
@@ -121,7 +125,9 @@ export async function digestPgTables(
     // The file of a dropped table stays until a checkpoint, which each node makes at its own time.
     if (database !== 'template1' || other.sums !== '') hash.update(JSON.stringify(database) + other.sums);
   }
-  return { value: hash.digest('hex').slice(0, 12), keys, hasOpenWrites: writing.length > 0 };
+  onKeys(keys);
+  if (writing.length > 0) throw new Error('the log may contain a commit that reads do not show yet');
+  return { value: hash.digest('hex').slice(0, 12), keys };
 }
 
 /** The server adds up a hash of each row. */

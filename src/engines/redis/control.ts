@@ -64,7 +64,7 @@ export class RedisControl implements LeaderControl {
       ? null
       : this.#view.findNode(info.get('master_host')!, Number(info.get('master_port')));
     if (leads || source !== null) await this.#save(source);
-    await this.#own?.resyncs.read(info.get('process_id')!);
+    this.#own?.resyncs.read(info.get('process_id')!);
     void this.#sentinel?.forgetRemoved();
     const totalBytes = Number(info.get('master_sync_total_bytes'));
     const hearsSource = !leads && this.#hears(info);

@@ -1,6 +1,7 @@
-import { open } from 'node:fs/promises';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ServerNode } from '../../cluster/servers/server.ts';
+import { followLogFile } from '../../cluster/servers/log-tail.ts';
+import { tryOr } from '../../lib/try-or.ts';
 
 /** The lines since the start of a server fit into this, when it is first read. */
 const tailBytes = 64 * 1024;
@@ -8,38 +9,19 @@ const tailBytes = 64 * 1024;
 /** Turns lines of a replica's log into events. INFO does not tell a replica whether its last resync was partial. */
 export class ResyncWatcher {
   readonly #node: ServerNode;
-  #position = 0;
+  readonly #readLines: () => readonly string[];
   #source: NodeId | null = null;
   #bytes: number | null = null;
   #copyFromMs = 0;
-  #isReading = false;
 
   constructor(node: ServerNode) {
     this.#node = node;
+    this.#readLines = followLogFile(node.logFile, 0, tailBytes);
   }
 
   /** `pid` tells the lines of this server from those of its earlier runs. */
-  async read(pid: string): Promise<void> {
-    if (this.#isReading) return;
-    this.#isReading = true;
-    const text = await this.#readNewLines().catch(() => '');
-    this.#isReading = false;
-    for (const line of text.split('\n')) if (line.startsWith(`${pid}:`)) this.#take(line);
-  }
-
-  async #readNewLines(): Promise<string> {
-    const file = await open(this.#node.logFile);
-    try {
-      const { size } = await file.stat();
-      const from = Math.max(size < this.#position ? 0 : this.#position, size - tailBytes);
-      if (from === size) return '';
-      const { buffer, bytesRead } = await file.read(Buffer.alloc(size - from), { position: from });
-      const text = buffer.toString('latin1', 0, bytesRead).replace(/[^\n]*$/, '');
-      this.#position = from + text.length;
-      return text;
-    } finally {
-      await file.close();
-    }
+  read(pid: string): void {
+    for (const line of tryOr(this.#readLines, [])) if (line.startsWith(`${pid}:`)) this.#take(line);
   }
 
   /** Valkey writes PRIMARY where Redis writes MASTER. */

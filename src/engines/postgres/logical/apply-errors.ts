@@ -1,5 +1,6 @@
-import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { parseLsn } from '../wal-point.ts';
+import { followLogFile } from '../../../cluster/servers/log-tail.ts';
 
 /** An error with which an apply worker has ended. */
 export interface ApplyError {
@@ -16,16 +17,14 @@ const maxDetailChars = 200;
 
 /** Finds the last error of each subscription. PostgreSQL has its text and its LSN only in the server's log. */
 export class ApplyErrors {
-  readonly #file: string;
+  readonly #readLines: () => readonly string[];
   readonly #errors = new Map<string, ApplyError>();
-  #offset: number;
   /** The last message, if it is an error. The server writes all lines of a message at once. */
   #open: { readonly pid: string; readonly message: string; detail: string } | null = null;
 
   /** The file also has the lines of earlier starts, which may belong to other data. */
   constructor(file: string) {
-    this.#file = file;
-    this.#offset = statSync(file).size;
+    this.#readLines = followLogFile(file, statSync(file).size, maxReadBytes);
   }
 
   /** The last errors by the OID of the subscription. */
@@ -48,21 +47,6 @@ export class ApplyErrors {
         kind === 'ERROR' && text !== 'deadlock detected' ? { pid, message: text, detail: '' } : null;
     }
     return this.#errors;
-  }
-
-  #readLines(): readonly string[] {
-    const file = openSync(this.#file, 'r');
-    try {
-      const { size } = fstatSync(file);
-      const from = Math.max(size < this.#offset ? 0 : this.#offset, size - maxReadBytes);
-      const bytes = Buffer.alloc(size - from);
-      readSync(file, bytes, { position: from });
-      const whole = bytes.lastIndexOf('\n') + 1;
-      this.#offset = from + whole;
-      return bytes.toString('utf8', 0, whole).split('\n');
-    } finally {
-      closeSync(file);
-    }
   }
 }
 

@@ -94,7 +94,7 @@ export class LogicalServer {
         await this.#lines.steps.query(publishKeyTable);
       },
       configure: () => this.#configure(),
-      digest: () => this.#digest(),
+      digest: async () => digestPgTables(await this.#lines.digest.connect(), (keys) => (this.#keys = keys)),
       close: () => Object.values(this.#lines).forEach((line) => line.close()),
     };
   }
@@ -156,12 +156,5 @@ export class LogicalServer {
     for (const name of stale.keys())
       await line.query(`alter subscription ${name} disable; alter subscription ${name} set (slot_name = none);
         drop subscription ${name}`);
-  }
-
-  async #digest(): ReturnType<ServerControl['digest']> {
-    const { hasOpenWrites, ...digest } = await digestPgTables(await this.#lines.digest.connect());
-    this.#keys = digest.keys;
-    if (hasOpenWrites) throw new Error('the log may contain a commit that reads do not show yet');
-    return digest;
   }
 }

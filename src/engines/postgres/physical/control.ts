@@ -81,10 +81,7 @@ export class PhysicalControl implements LeaderControl {
   }
 
   async digest(): Promise<{ readonly value: string; readonly keys: number }> {
-    const { hasOpenWrites, ...digest } = await digestPgTables(await this.#lines.digest.connect());
-    this.#keys = digest.keys;
-    if (hasOpenWrites) throw new Error('the log may contain a commit that reads do not show yet');
-    return digest;
+    return await digestPgTables(await this.#lines.digest.connect(), (keys) => (this.#keys = keys));
   }
 
   close(): void {
