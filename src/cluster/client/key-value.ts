@@ -158,7 +158,9 @@ export class KeyValueClient {
   }
 
   #writable(snapshot: Snapshot, preferred: readonly NodeId[] = []): ClientTarget[] {
-    const targets = listWritable(snapshot).flatMap((id) => targetIn(snapshot, id, this.#place) ?? []);
+    // The supervisor lists the best node first.
+    const { writers } = snapshot.health.shards[0]!;
+    const targets = writers.flatMap((id) => targetIn(snapshot, id, this.#place) ?? []);
     if (this.#rules.leader !== null) return targets;
     const nearer = byDistance(snapshot, this.#place);
     return targets.toSorted((a, b) => byPreference(preferred)(a.node, b.node) || nearer(a.node, b.node));
@@ -244,11 +246,6 @@ export class KeyValueClient {
     if (database !== undefined) return { cluster: name, database };
     return spec.shards === 1 ? { cluster: name } : { cluster: name, shard };
   }
-}
-
-/** The nodes that take writes, best first, as the supervisor last saw them. */
-function listWritable({ health }: Snapshot): readonly NodeId[] {
-  return health.shards[0]!.writers;
 }
 
 /** The codes of a node that lacks something which it may have later, such as the entries that a session has seen. */

@@ -47,7 +47,7 @@ export function readWholeLines(path: string): readonly string[] | null {
 /** Null if the text is no JSON, or is nested more deeply than replab writes it. */
 export function parseOrNull(text: string): unknown {
   if (isJsonDeeperThan(text, inputLimits.recording.depth)) return null;
-  return tryOr(() => JSON.parse(text), null);
+  return tryOr((): unknown => JSON.parse(text), null);
 }
 
 /** A time on the axis, for the sentences about gaps. */

@@ -1,7 +1,7 @@
 import { regionNames } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { AddressView } from '../../model/snapshot.ts';
-import { markOf, type ClusterRecord } from '../control/cluster-record.ts';
+import { markOf } from '../control/cluster-record.ts';
 import { paths } from '../control/state-dir.ts';
 import { conditionsOf } from '../../faults/faults.ts';
 import type { NodeInit } from '../../node/process/ipc.ts';
@@ -41,7 +41,6 @@ export interface RunningCluster {
   readonly reaper: Reaper;
   /** The port of every link, by the name of the link. */
   readonly ports: Readonly<Record<string, number>>;
-  readonly hubs: Roster['hubs'];
   readonly nodes: readonly ManagedNode[];
   readonly roster: Roster;
   readonly sampler: Sampler;
@@ -91,8 +90,7 @@ export async function createCluster(
     shutDown: (order: ShutDownOrder, by: NodeId): void =>
       nodes.find(({ id }) => id === order.node)?.shutDown(order, by),
     logFile: (node: NodeId) => paths.nodeLog(dir, node),
-    init: (node: NodeId, disk: DiskId): NodeInit =>
-      nodeInit({ ...record.now, dir, roster, mostClients, recorder }, node, disk),
+    init: (node: NodeId, disk: DiskId): NodeInit => nodeInit(cluster, mostClients, node, disk),
   };
   const createNode = (id: NodeId): ManagedNode => new ManagedNode(id, world);
   const roster: Roster = new Roster({ record, proxy, ports: opened, engine, runner, createNode });
@@ -105,7 +103,7 @@ export async function createCluster(
   const faults = new FaultControl({ ...world, engine, regions: regionNames(spec.regions), nodes, nowMs });
   const parts = { spec, kind, nodes, roster, sampler, record, events, faults, observer };
   const operator = kind.createOperator(parts);
-  const loads = new Loads({ cluster: spec.name, dir, events, record, reaper, mark: markOf(record.now) });
+  const loads = new Loads(world);
   const cluster: RunningCluster = {
     ...parts,
     runner,
@@ -113,7 +111,6 @@ export async function createCluster(
     proxy,
     reaper,
     ports,
-    hubs: roster.hubs,
     operator,
     addresses: await openClusterAddresses(proxy, parts),
     loads,
@@ -134,18 +131,13 @@ function observeCluster(face: ModeFace, record: RecordFile, replaced: readonly D
   });
 }
 
-interface InitFacts extends Pick<ClusterRecord, 'spec' | 'token' | 'faults' | 'phase'> {
-  readonly dir: string;
-  readonly roster: Roster;
-  readonly mostClients: number;
-  readonly recorder: ClusterRecorder;
-}
-
 function nodeInit(
-  { spec, token, faults, phase, dir, roster, mostClients, recorder }: InitFacts,
+  { record, dir, roster, recorder }: RunningCluster,
+  mostClients: number,
   self: NodeId,
   disk: DiskId,
 ): NodeInit {
+  const { spec, token, faults, phase } = record.now;
   return {
     type: 'init',
     cluster: spec.name,

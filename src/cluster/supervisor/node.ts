@@ -6,7 +6,6 @@ import type { NodeConditions } from '../../faults/conditions.ts';
 import type { ConditionHits } from '../../faults/machine.ts';
 import { diskName, type DiskId, type NodeId } from '../../replication/node-id.ts';
 import type { ShutDownOrder } from '../../replication/protocol.ts';
-import type { EventLog } from './event-log.ts';
 import { createExpiryTimers, type ExpiryTimers } from './expiry-timers.ts';
 import { freeze, NodeDisk, turnTo } from './node-disk.ts';
 import type { Barrier } from './barrier.ts';
@@ -88,7 +87,7 @@ export class ManagedNode {
       const died = process === null ? aborted : await this.#life.die(process, options.process, lost);
       await removeFormer();
       if (!options.wipe) return died;
-      const event = this.#event('wiped', { disk: diskName(this.disk) });
+      const event = this.#life.note('wiped', { disk: diskName(this.disk) });
       return { ...died, changed: true, event: died.event ?? event };
     });
   }
@@ -101,7 +100,7 @@ export class ManagedNode {
     const { process, disk } = this;
     const carryOut = async (): Promise<void> => {
       if (process === null || this.process !== process || this.disk !== disk) return;
-      this.#event('shut-down', { by, why });
+      this.#life.note('shut-down', { by, why });
       this.#life.endedBy = why;
       await this.#life.die(process, false, null);
     };
@@ -135,7 +134,11 @@ export class ManagedNode {
       if (process.state() === 'paused') return unchanged;
       await process.pause();
       this.#pauseEnds.set(nameOf(process), forMs === null ? null : performance.now() + forMs);
-      return { ...unchanged, changed: true, event: this.#event('paused', forMs === null ? {} : { forMs }) };
+      return {
+        ...unchanged,
+        changed: true,
+        event: this.#life.note('paused', forMs === null ? {} : { forMs }),
+      };
     });
   }
 
@@ -155,7 +158,7 @@ export class ManagedNode {
       this.#turns.refuseIfClosed();
       await copy.keep();
       const saved = { bytes: copy.bytes, frozenMs };
-      return { event: this.#event('disk-saved', { name, ...saved }), ...saved };
+      return { event: this.#life.note('disk-saved', { name, ...saved }), ...saved };
     });
   }
 
@@ -167,7 +170,7 @@ export class ManagedNode {
       const removeFormer = await turnTo([next], this.#world);
       if (process !== null) await this.#life.stop(process);
       await removeFormer();
-      const event = this.#event('disk-restored', { name, disk: diskName(this.disk), bytes });
+      const event = this.#life.note('disk-restored', { name, disk: diskName(this.disk), bytes });
       if (process !== null) await this.#life.start();
       return { event, bytes, frozenMs: 0 };
     });
@@ -248,7 +251,7 @@ export class ManagedNode {
     this.#pauseEnds.set(nameOf(process), null);
     if (process.state() !== 'paused') return unchanged;
     process.resume();
-    return { ...unchanged, changed: true, event: this.#event('resumed') };
+    return { ...unchanged, changed: true, event: this.#life.note('resumed') };
   }
 
   /**
@@ -263,10 +266,6 @@ export class ManagedNode {
   #running(): NodeProcess {
     if (this.process !== null) return this.process;
     throw new ReplabError('node-down', { cluster: this.#world.cluster, node: this.id, state: this.state });
-  }
-
-  #event(name: string, fields: Parameters<EventLog['append']>[2] = {}): number {
-    return this.#world.events.append(this.id, name, fields);
   }
 }
 

@@ -1,11 +1,12 @@
 import type { ProbeReport } from '../servers/node-runner.ts';
 import type { ModeFace } from '../../replication/mode.ts';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { ProbeAnswer, Observer } from '../../replication/observer.ts';
+import type { ProbeAnswer } from '../../replication/observer.ts';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
 import { shardsOf } from '../../replication/shard.ts';
 import type { ManagedNode } from './node.ts';
 import type { NodeHits } from './node-hits.ts';
+import type { RunningCluster } from './cluster.ts';
 
 /** The answers of all nodes to one probe. Probes do not use the links, so no fault affects them. */
 export interface Round {
@@ -25,12 +26,10 @@ const quietEveryMs = 1000;
 /** Rounds are at least this far apart for each node, because a round of many nodes costs more. */
 const perNodeMs = 10;
 
-export interface SamplerOptions {
-  readonly nodes: readonly ManagedNode[];
+export interface SamplerOptions extends Pick<RunningCluster, 'nodes' | 'observer'> {
   readonly hits: NodeHits;
   readonly shards: number;
   readonly mode: ModeFace;
-  readonly observer: Observer;
 }
 
 /** Probes the nodes, on request and regularly, and gives their answers to the observer of the mode. */

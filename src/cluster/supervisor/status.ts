@@ -87,7 +87,7 @@ function reportOf({ id, process }: ManagedNode, { reports }: Round): ProbeReport
 function observe(
   node: ManagedNode,
   round: Round,
-  { spec, sampler, ports, hubs }: StatusDependencies,
+  { spec, sampler, ports, roster }: StatusDependencies,
 ): NodeObservation {
   const { id, process, ready } = node;
   const report = reportOf(node, round);
@@ -105,7 +105,7 @@ function observe(
     ),
     directHost: ready?.host,
     directPort: ready?.clientPort ?? null,
-    sentinelPort: hubs[id]?.['sentinel'],
+    sentinelPort: roster.hubs[id]?.['sentinel'],
     report,
     seenAt,
     silentSince: process === null || report !== null ? null : (process.silentSince() ?? seenAt),
