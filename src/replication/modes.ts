@@ -17,3 +17,5 @@ export const replicationModes: readonly Mode[] = Object.values(modes);
 export function findMode(name: string): Mode | null {
   return replicationModes.find((mode) => mode.name === name) ?? null;
 }
+
+export const modeNames: readonly string[] = replicationModes.map(({ name }) => name);

@@ -1,6 +1,6 @@
 import { exactDuration, formatDuration, parseDuration, waitable, longestForMs } from '../../lib/duration.ts';
 import type { Arg, Option } from './command.ts';
-import { fixed, type Completes } from './shared/completes.ts';
+import { fixed, type Completes, nodeWords } from './shared/completes.ts';
 
 /** The input cannot be used. The message says what was expected, as a phrase after "expected". */
 export class UsageError extends Error {
@@ -61,11 +61,7 @@ export function flag(summary: string): Option<boolean> {
 }
 
 /** The value is null if the option is absent. */
-export function text(
-  placeholder: string,
-  summary: string,
-  parse: Parse<string> = asGiven,
-): Option<string | null> {
+export function parsedOption<T>(placeholder: string, summary: string, parse: Parse<T>): Option<T | null> {
   return {
     placeholder,
     summary,
@@ -74,33 +70,26 @@ export function text(
   };
 }
 
+/** The same option, with a value for its absence. `shown`: this value in the help. */
+export function withFallback<T>(option: Option<T | null>, value: T, shown = String(value)): Option<T> {
+  return { ...option, fallback: shown, parse: (given) => option.parse(given) ?? value };
+}
+
+export function text(placeholder: string, summary: string, parse = asGiven): Option<string | null> {
+  return parsedOption(placeholder, summary, parse);
+}
+
 export function integer(
   placeholder: string,
   summary: string,
   min: number,
   max: number,
 ): Option<number | null> {
-  return {
-    placeholder,
-    summary,
-    fallback: null,
-    parse: (given) => (given === undefined ? null : parseInteger(given, min, max)),
-  };
+  return parsedOption(placeholder, summary, (given) => parseInteger(given, min, max));
 }
 
-export function integerOr(
-  summary: string,
-  min: number,
-  max: number,
-  fallback: number,
-  placeholder = 'N',
-): Option<number> {
-  return {
-    placeholder,
-    summary,
-    fallback: String(fallback),
-    parse: (given) => (given === undefined ? fallback : parseInteger(given, min, max)),
-  };
+export function integerOr(summary: string, min: number, max: number, fallback: number): Option<number> {
+  return withFallback(integer('N', summary, min, max), fallback);
 }
 
 export function parseInteger(given: string, min: number, max: number): number {
@@ -112,12 +101,8 @@ export function parseInteger(given: string, min: number, max: number): number {
 
 /** The longest time to wait for something. */
 export function duration(summary: string, fallbackMs: number): Option<number> {
-  return {
-    placeholder: 'DURATION',
-    summary,
-    fallback: formatDuration(fallbackMs),
-    parse: (given) => (given === undefined ? fallbackMs : waitable(parseDurationOption(given))),
-  };
+  const option = parsedOption('DURATION', summary, (given) => waitable(parseDurationOption(given)));
+  return withFallback(option, fallbackMs, formatDuration(fallbackMs));
 }
 
 /** A time that passes in full. Unlike a deadline, it cannot be cut to what a timer takes. */
@@ -135,17 +120,11 @@ export function span(summary: string, fallbackMs: number): Option<number> {
 
 /** `--for`: the time after which something ends by itself. Null if absent: it does not end by itself. */
 export function lasting(summary: string): Option<number | null> {
-  return {
-    placeholder: 'DURATION',
-    summary,
-    fallback: null,
-    parse(given) {
-      if (given === undefined) return null;
-      const ms = Math.round(parseDurationOption(given));
-      if (ms >= 1 && ms <= longestForMs) return ms;
-      throw new UsageError(`a duration from 1ms to ${exactDuration(longestForMs)}`);
-    },
-  };
+  return parsedOption('DURATION', summary, (given) => {
+    const ms = Math.round(parseDurationOption(given));
+    if (ms >= 1 && ms <= longestForMs) return ms;
+    throw new UsageError(`a duration from 1ms to ${exactDuration(longestForMs)}`);
+  });
 }
 
 function parseDurationOption(given: string): number {
@@ -175,16 +154,25 @@ export function oneOf<const T extends string>(
   values: readonly T[],
   fallback: T,
 ): Option<T> {
-  return {
-    placeholder,
-    summary,
-    fallback,
-    completes: fixed(...values),
-    parse: (given) => {
-      if (given === undefined) return fallback;
-      const value = values.find((one) => one === given);
-      if (value === undefined) throw notOneOf(values);
-      return value;
-    },
-  };
+  return withFallback(choice(placeholder, summary, values), fallback);
 }
+
+/** An option whose value is one of these words, which completion offers. */
+export function choice<T extends string>(
+  placeholder: string,
+  summary: string,
+  words: readonly T[],
+): Option<T | null> {
+  return withCompletion(fixed(...words), parsedOption(placeholder, summary, parseWordOf(...words)));
+}
+
+/** The same for an argument. */
+export function requiredChoice<T extends string>(
+  placeholder: string,
+  summary: string,
+  words: readonly T[],
+): Arg<T> {
+  return withCompletion(fixed(...words), required(placeholder, summary, parseWordOf(...words)));
+}
+
+export const nodeArg = withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one'));

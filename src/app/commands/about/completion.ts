@@ -1,9 +1,8 @@
 import { defineCommand } from '../command.ts';
-import { fixed } from '../shared/completes.ts';
 import { bash } from './completion/bash.ts';
 import { fish } from './completion/fish.ts';
 import { zsh } from './completion/zsh.ts';
-import { withCompletion, required, notOneOf } from '../params.ts';
+import { requiredChoice } from '../params.ts';
 
 const scripts = { bash, zsh, fish } as const;
 type Shell = keyof typeof scripts;
@@ -17,7 +16,7 @@ export const completionCommand = defineCommand({
     'To keep it, save the script where the shell looks for it. bash: ~/.local/share/bash-completion/completions/replab. zsh: a file _replab in a directory of $fpath. fish: ~/.config/fish/completions/replab.fish.',
   ],
   args: {
-    shell: withCompletion(fixed(...Object.keys(scripts)), required('SHELL', 'bash, zsh or fish', parseShell)),
+    shell: requiredChoice('SHELL', 'bash, zsh or fish', Object.keys(scripts) as Shell[]),
   },
   options: {},
   examples: [
@@ -34,8 +33,3 @@ export const completionCommand = defineCommand({
       text: () => scripts[shell].trimEnd(),
     }),
 });
-
-function parseShell(text: string): Shell {
-  if (!Object.hasOwn(scripts, text)) throw notOneOf(Object.keys(scripts));
-  return text as Shell;
-}

@@ -1,5 +1,5 @@
 import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
-import { describeRow, ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { describeRow, usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
@@ -51,12 +51,12 @@ function rowsFor(asked: string | null): readonly ErrorCode[] {
   if (found.length > 0) return found;
   const meant = closestWord(asked, codes);
   const guess = meant === null ? '' : ` Did you mean ${meant}?`;
-  throw new ReplabError('usage', {
-    command: 'errors',
-    message: isNumber(asked)
+  throw usageError(
+    'errors',
+    isNumber(asked)
       ? `No error has the exit code ${asked}.`
       : `There is no error ${JSON.stringify(asked)}.${guess}`,
-  });
+  );
 }
 
 function isNumber(asked: string): boolean {

@@ -1,4 +1,4 @@
-import { replicationModes, findMode } from '../../../replication/modes.ts';
+import { replicationModes, findMode, modeNames } from '../../../replication/modes.ts';
 import type { LossTable, Mode } from '../../../replication/mode.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
@@ -14,10 +14,7 @@ export const modesCommand = defineCommand({
   name: 'modes',
   summary: 'list the replication protocols, their settings, and the writes that each may lose',
   args: {
-    mode: withCompletion(
-      fixed(...replicationModes.map(({ name }) => name)),
-      optional('MODE', 'show only this mode'),
-    ),
+    mode: withCompletion(fixed(...modeNames), optional('MODE', 'show only this mode')),
   },
   options: {},
   examples: [
@@ -37,11 +34,10 @@ export const modesCommand = defineCommand({
 function modeNamed(name: string): Mode {
   const mode = findMode(name);
   if (mode !== null) return mode;
-  const names = replicationModes.map((one) => one.name);
-  const meant = closestWord(name, names);
+  const meant = closestWord(name, modeNames);
   throw usageError(
     'modes',
-    `There is no mode ${JSON.stringify(name)}; the modes are: ${names.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
+    `There is no mode ${JSON.stringify(name)}; the modes are: ${modeNames.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
   );
 }
 

@@ -1,23 +1,21 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import type { ClientKind } from '../../../cluster/client/client-rules.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
 import { chaosProfiles, planChaos, type ChaosRequest } from '../../../faults/chaos-plan.ts';
 import { exactDuration } from '../../../lib/duration.ts';
 import { maxNodes, builtInEngine } from '../../../model/spec.ts';
-import { replicationModes } from '../../../replication/modes.ts';
 import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { fixed } from '../shared/completes.ts';
 import { withOwnCluster } from './own-cluster.ts';
-import { withCompletion, span, flag, integer, oneOf, parseWordOf, text } from '../params.ts';
+import { span, flag, integer, oneOf, text, choice } from '../params.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { advise } from '../../../lib/advice.ts';
-
-const modeNames = replicationModes.map(({ name }) => name);
-const exits = { valid: exitCodes.ok, violated: exitCodes.violated, unknown: exitCodes.inconclusive };
+import { verdictExits } from './check.ts';
+import { nodesUpTo } from '../../../model/regions.ts';
+import { modeNames } from '../../../replication/modes.ts';
 
 type Asked = Pick<ChaosRequest, 'seed' | 'profile' | 'forMs'>;
 
@@ -35,10 +33,7 @@ export const chaosCommand = defineCommand({
   options: {
     for: span('how long the faults go on', 20_000),
     profile: oneOf(chaosProfiles.join('|'), 'the kinds of faults', chaosProfiles, 'gentle'),
-    mode: withCompletion(
-      fixed(...modeNames),
-      text('MODE', 'start a cluster of this mode for the run', parseWordOf(...modeNames)),
-    ),
+    mode: choice('MODE', 'start a cluster of this mode for the run', modeNames),
     nodes: integer('N', 'with --mode: the number of nodes; the default is 3', 2, maxNodes),
     plan: flag('only print the plan'),
   },
@@ -55,15 +50,15 @@ export const chaosCommand = defineCommand({
   ],
   async run(context, { options }) {
     const { mode, profile, for: forMs } = options;
-    if (forMs < 1000 || forMs > 3_600_000) throw usage('--for must be from 1s to 1h.');
+    if (forMs < 1000 || forMs > 3_600_000) throw usageError('chaos', '--for must be from 1s to 1h.');
     if (mode === null && options.nodes !== null)
-      throw usage('--nodes needs --mode, which starts a new cluster.');
+      throw usageError('chaos', '--nodes needs --mode, which starts a new cluster.');
     const asked = { seed: context.chance.seed, profile, forMs };
     if (mode === null)
       return options.plan
         ? withCluster(context, async ({ spec, kind }) => showPlan(asked, kind, spec.nodes))
         : runOn(context, asked);
-    const nodes = Array.from({ length: options.nodes ?? 3 }, (_, i) => `n${i + 1}`);
+    const nodes = nodesUpTo(options.nodes ?? 3);
     if (options.plan) return showPlan(asked, await loadClientKind({ engine: builtInEngine, mode }), nodes);
     return withOwnCluster(context, {
       prefix: 'chaos',
@@ -75,7 +70,8 @@ export const chaosCommand = defineCommand({
 });
 
 function makePlan(asked: Asked, { engine, face, rules }: ClientKind, nodes: readonly NodeId[]) {
-  if (nodes.length < 2) throw usage('Faults of the network need a cluster of two nodes or more.');
+  if (nodes.length < 2)
+    throw usageError('chaos', 'Faults of the network need a cluster of two nodes or more.');
   const steps = planChaos({
     ...asked,
     nodes,
@@ -105,15 +101,11 @@ function runOn(context: Context, asked: Asked): Promise<DocumentResult> {
       kind: 'document',
       json,
       text: (style) => [title, ...describeChaos(run, style)].join('\n'),
-      exit: exits[judged.verdict],
+      exit: verdictExits[judged.verdict],
       next:
         judged.verdict === 'valid'
           ? []
           : [advise('check', name, [doubtful.id]), advise('events', name), advise('down', name)],
     };
   });
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'chaos', message });
 }

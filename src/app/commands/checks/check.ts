@@ -26,7 +26,7 @@ import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { logLine } from '../../../verify/history/logs.ts';
 import { HistoryMistake } from '../../../verify/history/mistake.ts';
 
-const exits = {
+export const verdictExits = {
   valid: exitCodes.ok,
   violated: exitCodes.violated,
   unknown: exitCodes.inconclusive,
@@ -109,7 +109,7 @@ export const checkCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.check/1', ...report, exported: options.export },
-      exit: exits[report.verdict],
+      exit: verdictExits[report.verdict],
       text: (style) =>
         hint === null ? checkText(report, style) : `${checkText(report, style).trimEnd()}\n\n${hint}`,
       ...(hint === null

@@ -18,31 +18,35 @@ import type { Option } from '../command.ts';
 import { completesRead } from '../shared/completes.ts';
 import { regionOption } from '../shared/key-value.ts';
 import { parseIdentity, sessionOptions } from '../shared/session-options.ts';
-import { withCompletion, duration, flag, integer, integerOr, lasting, text, UsageError } from '../params.ts';
+import {
+  withCompletion,
+  duration,
+  flag,
+  integer,
+  integerOr,
+  lasting,
+  text,
+  UsageError,
+  parsedOption,
+  withFallback,
+} from '../params.ts';
 import type { Chance } from '../../../lib/chance.ts';
 import { refuseReplicaOptions, replicaOptions, writeLevel } from '../shared/replica-options.ts';
 
-const asPrefix: Option<string> = {
-  placeholder: 'NAME',
-  summary: 'prefix for the names of the users: u gives u1, u2, …',
-  fallback: 'u',
-  parse: (given = 'u') => parseIdentity(given),
-};
+const asPrefix = text('NAME', 'prefix for the names of the users: u gives u1, u2, …', parseIdentity);
 
 const largestHistory = exactSize(loadLimits.historyBytes);
 
-const maxHistory: Option<number | null> = {
-  placeholder: 'SIZE',
-  summary: `end the load when its history has this size; ${exactSize(loadLimits.endlessHistoryBytes)} for a load without an end, else ${largestHistory}`,
-  fallback: null,
-  parse(given) {
-    if (given === undefined) return null;
+const maxHistory: Option<number | null> = parsedOption(
+  'SIZE',
+  `end the load when its history has this size; ${exactSize(loadLimits.endlessHistoryBytes)} for a load without an end, else ${largestHistory}`,
+  (given) => {
     const bytes = parseSize(given) ?? 0;
     if (bytes < 10_000 || bytes > loadLimits.historyBytes)
       throw new UsageError(`a size from 10KB to ${largestHistory}`);
     return bytes;
   },
-};
+);
 
 /** The options that describe a load. */
 export const loadOptions = {
@@ -63,7 +67,7 @@ export const loadOptions = {
   region: regionOption,
   guarantee: sessionOptions.guarantee,
   wait: sessionOptions.wait,
-  'as-prefix': asPrefix,
+  'as-prefix': withFallback(asPrefix, 'u'),
   pipeline: integerOr('how many operations one client may have open', 1, 1000, 1),
   within: duration('the longest time for one operation', 2000),
   settle: duration('the longest time that nodes may need to catch up before the final reads', 2000),
@@ -182,15 +186,9 @@ function rate(summary: string): Option<number | null> {
 
 /** Reads a percentage, and returns a number from 0 to 1. */
 function share(summary: string): Option<number | null> {
-  return {
-    placeholder: 'SHARE',
-    summary,
-    fallback: null,
-    parse(given) {
-      if (given === undefined) return null;
-      const [, number] = /^(\d{1,3}(?:\.\d+)?)%$/.exec(given) ?? [];
-      if (number === undefined || Number(number) > 100) throw new UsageError('a share such as 50%');
-      return Number(number) / 100;
-    },
-  };
+  return parsedOption('SHARE', summary, (given) => {
+    const [, number] = /^(\d{1,3}(?:\.\d+)?)%$/.exec(given) ?? [];
+    if (number === undefined || Number(number) > 100) throw new UsageError('a share such as 50%');
+    return Number(number) / 100;
+  });
 }

@@ -9,7 +9,7 @@ import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
 import { loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';
 import { afterLoad, loadText } from './load-text.ts';
-import { withCompletion, flag, notOneOf, optional, required } from '../params.ts';
+import { withCompletion, flag, optional, requiredChoice } from '../params.ts';
 
 const whats = [...workloadNames, 'stop', 'ls'] as const;
 type What = (typeof whats)[number];
@@ -25,10 +25,7 @@ export const loadCommand = defineCommand({
     'Anomalies are counted by the rules of `check`. Latencies are those of acknowledged operations. In `--json`, `windows` has the figures of each second, so that you can compare before, during and after a fault.',
   ],
   args: {
-    what: withCompletion(
-      fixed(...whats),
-      required('WHAT', `a workload (${workloadNames.join(', ')}), stop or ls`, whatOf),
-    ),
+    what: requiredChoice('WHAT', `a workload (${workloadNames.join(', ')}), stop or ls`, whats),
     id: withCompletion(
       historyWords,
       optional('ID', 'the load to stop; the default is the only one that runs'),
@@ -100,10 +97,4 @@ async function loadHere(context: Context, asked: AskedLoad): Promise<DocumentRes
       next: afterLoad(cluster, document),
     };
   });
-}
-
-function whatOf(word: string): What {
-  const what = whats.find((one) => one === word);
-  if (what === undefined) throw notOneOf(whats);
-  return what;
 }

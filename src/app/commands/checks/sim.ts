@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../../cluster/control/errors/exit-codes.ts';
-import { replicationModes } from '../../../replication/modes.ts';
 import { simulatedLogKinds, type SimulatedLogKind } from '../../../verify/sim/memory-data.ts';
 import { describeOptions, type SimOptions } from '../../../verify/sim/options.ts';
 import { runSeeds } from '../../../verify/sim/pool.ts';
@@ -15,6 +14,7 @@ import { defineCommand, type StreamItem } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { integer, integerOr, oneOf, parseWordOf, UsageError } from '../params.ts';
 import type { Style } from '../style.ts';
+import { modeNames } from '../../../replication/modes.ts';
 
 export const simCommand = defineCommand({
   name: 'sim',
@@ -26,12 +26,7 @@ export const simCommand = defineCommand({
   ],
   args: {},
   options: {
-    mode: oneOf(
-      'MODE',
-      'the replication protocol',
-      replicationModes.map(({ name }) => name),
-      replicationModes[0]!.name,
-    ),
+    mode: oneOf('MODE', 'the replication protocol', modeNames, modeNames[0]!),
     seed: integerOr('the first seed', 0, Number.MAX_SAFE_INTEGER, 1),
     seeds: integerOr('the number of seeds to run, counting up', 1, 1_000_000, 1),
     jobs: integer('N', 'how many seeds to run at the same time; the default is the number of cores', 1, 256),

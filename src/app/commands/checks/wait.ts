@@ -11,13 +11,15 @@ import { ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
-import { fixed, nodeWords } from '../shared/completes.ts';
-import { withCompletion, integerOr, notOneOf, required, several } from '../params.ts';
+import { nodeWords } from '../shared/completes.ts';
+import { withCompletion, integerOr, several, requiredChoice } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
 import { advise, decodeAdvice } from '../../../lib/advice.ts';
 import { describeLimit, type ErrorFacts } from '../../../cluster/control/errors/facts.ts';
+
+const names = Object.keys(conditions) as readonly ConditionName[];
 
 export const waitCommand = defineCommand({
   name: 'wait',
@@ -30,10 +32,7 @@ export const waitCommand = defineCommand({
       .join('\n')}`,
   ],
   args: {
-    condition: withCompletion(
-      fixed(...Object.keys(conditions)),
-      required('CONDITION', Object.keys(conditions).join(', '), parseCondition),
-    ),
+    condition: requiredChoice('CONDITION', names.join(', '), names),
     nodes: withCompletion(
       nodeWords,
       several('NODE', 'the nodes that must meet the condition, or selectors', false),
@@ -54,9 +53,7 @@ export const waitCommand = defineCommand({
         throw refuseConverged(cluster.name);
       if (args.condition === 'suspects') requireSuspects(cluster);
       const nodes =
-        args.nodes.length === 0
-          ? []
-          : selectNodes(args.nodes, await cluster.freshSnapshot(), { chance: context.chance });
+        args.nodes.length === 0 ? [] : selectNodes(args.nodes, await cluster.freshSnapshot(), context);
       const condition = conditionIn(cluster.kind, args.condition).create(nodes, cluster.kind);
       const seen = (snapshot: Snapshot): Snapshot =>
         options.shard === null ? snapshot : ofShard(snapshot, checkedShard(options.shard, snapshot));
@@ -170,9 +167,4 @@ function wayOut(
       : (snapshot.health.shards[0]!.findings.find((one) => one.next !== null) ?? {});
   if (typeof next === 'string') return { remedy: decodeAdvice(next, asked.cluster) };
   return awaited === null ? {} : { awaited };
-}
-
-function parseCondition(text: string): ConditionName {
-  if (!Object.hasOwn(conditions, text)) throw notOneOf(Object.keys(conditions));
-  return text as ConditionName;
 }

@@ -1,4 +1,4 @@
-import { withCluster } from '../shared/with-cluster.ts';
+import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import type { Methods } from '../../../cluster/control/message.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { defineCommand } from '../command.ts';
@@ -17,11 +17,7 @@ export const resetCommand = defineCommand({
   examples: [{ run: 'replab reset', does: 'return to the state after `replab up`' }],
   run: (context) =>
     withCluster(context, async (cluster) => {
-      const answer = await cluster.request(
-        'reset',
-        {},
-        { onItem: ({ progress }) => context.progress(progress) },
-      );
+      const answer = await cluster.request('reset', {}, relayProgress(context));
       return {
         kind: 'document',
         json: { schema: 'replab.reset/1', cluster: cluster.name, ...answer, leaders: answer.led },

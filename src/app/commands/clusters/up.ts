@@ -11,25 +11,16 @@ import type { ClusterEvent } from '../../../model/event.ts';
 import { maxNodes, type ClusterSpec, type Durability, builtInEngine } from '../../../model/spec.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { ClusterKind, EngineAndMode } from '../../../cluster/servers/kind.ts';
-import { replicationModes } from '../../../replication/modes.ts';
+import { replicationModes, modeNames } from '../../../replication/modes.ts';
 import { maxShards } from '../../../replication/shard.ts';
 import { launchCluster, type Launched } from '../../../cluster/supervisor/launch.ts';
 import { renewKeptOptions } from '../../../replication/check-options.ts';
 import { defineCommand, type Context, type Option, type CommandResult, type StreamItem } from '../command.ts';
 import { count } from '../../../lib/text.ts';
-import { eventLine } from '../shared/event-text.ts';
+import { eventItem } from '../shared/event-text.ts';
 import { checkGivenOptions, pickModeOptions, withModeFlags } from '../shared/mode-options.ts';
 import { fixed } from '../shared/completes.ts';
-import {
-  withCompletion,
-  flag,
-  oneOf,
-  parseInteger,
-  parseWordOf,
-  text,
-  notOneOf,
-  UsageError,
-} from '../params.ts';
+import { withCompletion, flag, oneOf, text, notOneOf, UsageError, choice, integer } from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
 import { dealtBy, presetNames, presetsNote, regionsFor } from './regions.ts';
 import { statusText } from '../shared/status-text.ts';
@@ -64,21 +55,9 @@ const defaultShards = 1;
 const defaultDurability: Durability = 'normal';
 
 /** The value is null if the option is absent, because kept data may then determine it. */
-function orAsKept<T>(
-  placeholder: string,
-  summary: string,
-  fallback: T,
-  parse: (text: string) => T,
-): Option<T | null> {
-  return {
-    placeholder,
-    summary,
-    fallback: String(fallback),
-    parse: (given) => (given === undefined ? null : parse(given)),
-  };
+function orAsKept<T>(option: Option<T | null>, fallback: T): Option<T | null> {
+  return { ...option, fallback: String(fallback) };
 }
-
-const modeNames = replicationModes.map(({ name }) => name);
 
 export const upCommand = defineCommand({
   name: 'up',
@@ -93,27 +72,21 @@ export const upCommand = defineCommand({
   ],
   args: {},
   options: withModeFlags({
-    nodes: orAsKept('N', 'the number of nodes', defaultNodes, (given) => parseInteger(given, 1, maxNodes)),
-    mode: withCompletion(
-      fixed(...modeNames),
-      orAsKept('MODE', 'the replication protocol', modeNames[0]!, parseWordOf(...modeNames)),
-    ),
+    nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), defaultNodes),
+    mode: orAsKept(choice('MODE', 'the replication protocol', modeNames), modeNames[0]!),
     engine: engineOption,
     preset: presetOption,
-    durability: withCompletion(
-      fixed('normal', 'full'),
-      orAsKept<Durability>(
+    durability: orAsKept(
+      choice<Durability>(
         'normal|full',
         'normal: data survive a kill of the process; full: also a power failure, with an fsync for each commit',
-        defaultDurability,
-        parseWordOf('normal', 'full'),
+        ['normal', 'full'],
       ),
+      defaultDurability,
     ),
     shards: orAsKept(
-      'N',
-      `the number of shards, each with its own log; at most ${maxShards}`,
+      integer('N', `the number of shards, each with its own log; at most ${maxShards}`, 1, maxShards),
       defaultShards,
-      (given) => parseInteger(given, 1, maxShards),
     ),
     regions: text('WORDS', 'the regions of the nodes: eu,us,ap in turn, or eu:n1,n2/us:n3'),
     latency: withCompletion(
@@ -300,10 +273,7 @@ async function* foreground(context: Context, launched: Up, snapshot: Snapshot): 
           signal: context.signal,
           onItem(event) {
             failures.push(...failuresIn(event, spec.name));
-            push({
-              json: { schema: 'replab.event/1', ...event },
-              text: (style, columns) => eventLine(event, style, columns),
-            });
+            push(eventItem(event));
           },
         },
       ),

@@ -39,7 +39,7 @@ export const urlCommand = defineCommand({
     return await withCluster(context, async (cluster) => {
       const place = placeIn(cluster, from);
       const snapshot = await cluster.freshSnapshot();
-      const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       if (sentinel)
         return listSentinels(
           cluster,

@@ -5,15 +5,15 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand } from '../command.ts';
 import { count } from '../../../lib/text.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
-import { checkWord } from './values.ts';
-import { flag, mayBeEmpty, required, several } from '../params.ts';
+import { checkWord, keyArg } from './values.ts';
+import { flag, mayBeEmpty, several } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 export const casCommand = defineCommand({
   name: 'cas',
   summary: 'set a key only if it has the expected value (compare and set); exit 8 if it has another',
   args: {
-    key: required('KEY', 'text', (word) => checkWord(word, 'key')),
+    key: keyArg,
     words: mayBeEmpty(several('EXPECTED NEW', 'the value that the key must have, and its new value', false)),
   },
   options: {

@@ -2,11 +2,12 @@ import { valueIn } from '../../../cluster/client/node-connection.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { editVerbs, formatEdit, parseEdit, type ValueEdit } from '../../../replication/edit.ts';
 import { defineCommand } from '../command.ts';
-import { fixed } from '../shared/completes.ts';
 import { lookAt, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { withCompletion, mayBeEmpty, parseWordOf, required, several } from '../params.ts';
-import { checkWord } from './values.ts';
+import { mayBeEmpty, several, requiredChoice } from '../params.ts';
+import { checkWord, keyArg } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+
+const verbs = Object.keys(editVerbs) as readonly ValueEdit['verb'][];
 
 export const editCommand = defineCommand({
   name: 'edit',
@@ -19,15 +20,8 @@ export const editCommand = defineCommand({
     'There are two more conflict-free types: `incr` makes a counter, and `put` a register. `put` and `del` replace all edits that their leader has, and no concurrent ones; but a concurrent edit of a text keeps the whole text. `check` lists edited keys as not checked.',
   ],
   args: {
-    key: required('KEY', 'text', (word) => checkWord(word, 'key')),
-    verb: withCompletion(
-      fixed(...Object.keys(editVerbs)),
-      required(
-        'VERB',
-        Object.keys(editVerbs).join(', '),
-        parseWordOf(...(Object.keys(editVerbs) as ValueEdit['verb'][])),
-      ),
-    ),
+    key: keyArg,
+    verb: requiredChoice('VERB', verbs.join(', '), verbs),
     words: mayBeEmpty(several('WORD', 'the element, the field or the position, and then its value', true)),
   },
   options: writeOptions,

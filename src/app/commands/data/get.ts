@@ -13,9 +13,9 @@ import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
-import { checkWord } from './values.ts';
+import { keyArg } from './values.ts';
 import { completesRead, nodeWords } from '../shared/completes.ts';
-import { withCompletion, required, text } from '../params.ts';
+import { withCompletion, text } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';
 import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';
@@ -37,7 +37,7 @@ export const getCommand = defineCommand({
     ...guaranteeNotes,
     'If a replica does not yet have the entries that a guarantee needs, the command waits there (`--wait`), then asks another replica, and at last the leader. If the entries are lost, the answer says so, and the session goes on without them.',
   ],
-  args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')) },
+  args: { key: keyArg },
   options: {
     read: withCompletion(
       completesRead,

@@ -2,7 +2,7 @@ import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand, type Arg } from '../command.ts';
 import { lookAt, lostNote, writeKeys, writeOptions } from '../shared/key-value.ts';
-import { checkWord } from './values.ts';
+import { keyArg } from './values.ts';
 import { required, UsageError } from '../params.ts';
 
 const by: Arg<string> = {
@@ -23,7 +23,7 @@ export const incrCommand = defineCommand({
     'The command is not idempotent: after exit 9 (outcome unknown), read the key before you repeat the command.',
     'With several leaders, the key becomes a counter in which the increments of all leaders count.',
   ],
-  args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')), by },
+  args: { key: keyArg, by },
   options: writeOptions,
   look: ({ args }) => lookAt(args.key),
   examples: [

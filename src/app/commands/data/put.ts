@@ -6,13 +6,13 @@ import { defineCommand, type Context } from '../command.ts';
 import { historyValue } from '../../../cluster/client/manual-history.ts';
 import { warnOfHints } from '../shared/holders.ts';
 import { lookAt, lostNote, writeKeys, writeOptions, writtenText } from '../shared/key-value.ts';
-import { checkWord, countedMore, valueOfBytes } from './values.ts';
+import { checkWord, countedMore, valueOfBytes, keyArg } from './values.ts';
 import { siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { files } from '../shared/completes.ts';
 import { quoted } from '../shared/quoted.ts';
 import { writeLevel } from '../shared/replica-options.ts';
 import { readInput } from '../shared/input.ts';
-import { withCompletion, mayBeEmpty, optional, required, text } from '../params.ts';
+import { withCompletion, mayBeEmpty, optional, text } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 export const putCommand = defineCommand({
@@ -27,7 +27,7 @@ export const putCommand = defineCommand({
     'Write `--` before a key or a value that begins with a dash. If VALUE is `-`, the value is read from standard input, without changes.',
   ],
   args: {
-    key: required('KEY', 'text', (word) => checkWord(word, 'key')),
+    key: keyArg,
     value: mayBeEmpty(optional('VALUE', 'text, or - for standard input')),
   },
   options: {

@@ -1,4 +1,4 @@
-import { withCluster } from '../shared/with-cluster.ts';
+import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
@@ -41,11 +41,7 @@ export const repairCommand = defineCommand({
       const named =
         args.nodes.length === 0 ? [] : selectNodes(args.nodes, await cluster.freshSnapshot(), context);
       const beganMs = performance.now();
-      const answer = await cluster.request(
-        'repair',
-        { nodes: named },
-        { onItem: ({ progress }) => context.progress(progress) },
-      );
+      const answer = await cluster.request('repair', { nodes: named }, relayProgress(context));
       const tookMs = Math.round(performance.now() - beganMs);
       const { nodes, skipped, event } = answer;
       const total = nodes.reduce(addRepairCounts, noRepairCounts);

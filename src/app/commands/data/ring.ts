@@ -1,7 +1,6 @@
 import { withCluster } from '../shared/with-cluster.ts';
 import { defineCommand } from '../command.ts';
-import { checkWord } from './values.ts';
-import { required } from '../params.ts';
+import { keyArg } from './values.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 
 export const ringCommand = defineCommand({
@@ -11,7 +10,7 @@ export const ringCommand = defineCommand({
     'Without a leader, each key belongs to one of 256 partitions, and each partition to N nodes (`up --n N`). The nodes draw a number for each partition, and those with the highest numbers keep it.',
     'If a node does not keep the key, it passes writes of the key on to a node that does. Clients can use any node. With `sloppy=on`, these other nodes stand in for replicas, in the order shown.',
   ],
-  args: { key: required('KEY', 'text', (word) => checkWord(word, 'key')) },
+  args: { key: keyArg },
   options: {},
   examples: [{ run: 'replab ring x', does: 'show the nodes that keep x' }],
   run: (context, { args: { key } }) =>

@@ -24,9 +24,9 @@ import { hasControls } from '../../../lib/controls.ts';
 import { count } from '../../../lib/text.ts';
 import { namedVersions } from '../../../replication/context.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { fixed, identityWords } from '../shared/completes.ts';
+import { identityWords } from '../shared/completes.ts';
 import { readText } from '../shared/input.ts';
-import { withCompletion, notOneOf, optional, required } from '../params.ts';
+import { withCompletion, optional, required, requiredChoice } from '../params.ts';
 import { parseIdentity, tokenIn } from '../shared/session-options.ts';
 
 const actions = ['show', 'clear', 'export', 'import'] as const;
@@ -43,10 +43,7 @@ export const tokenCommand = defineCommand({
     'For each shard, a token has the last position of each epoch. A replica may answer only if its log contains these positions. After a failover, a higher index alone does not prove that.',
   ],
   args: {
-    action: withCompletion(
-      fixed(...actions),
-      required(actions.join('|'), 'what to do with the session', parseAction),
-    ),
+    action: requiredChoice(actions.join('|'), 'what to do with the session', actions),
     name: withCompletion(identityWords, required('NAME', 'the user', parseIdentity)),
     source: optional(
       'FILE|TEXT',
@@ -74,12 +71,6 @@ export const tokenCommand = defineCommand({
       }
     }),
 });
-
-function parseAction(word: string): Action {
-  const action = actions.find((one) => one === word);
-  if (action === undefined) throw notOneOf(actions);
-  return action;
-}
 
 function misplaced(action: Action): ReplabError {
   const message =

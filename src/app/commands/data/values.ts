@@ -3,6 +3,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeUserText } from '../../../cluster/control/user-files.ts';
 import { describeSize, inputLimits } from '../../../lib/input-limits.ts';
 import { exceedsJsonBytes } from '../../../lib/text.ts';
+import { required } from '../params.ts';
 
 /** Keys and values are text. Node.js shows invalid bytes of arguments as U+FFFD, so that is refused there. */
 export function checkWord(word: string, what: 'key' | 'value'): string {
@@ -38,3 +39,5 @@ function checkSize(word: string, what: 'key' | 'value'): string {
     throw new ReplabError('too-large', { detail: `${describeSize(limit)} (${countedMore})` });
   return word;
 }
+
+export const keyArg = required('KEY', 'text', (word) => checkWord(word, 'key'));

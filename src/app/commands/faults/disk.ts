@@ -5,9 +5,10 @@ import { clusterDir, copyNamePattern, savedDisksOf } from '../../../cluster/cont
 import { formatDuration } from '../../../lib/duration.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { forOption, injectOnNode } from './node-fault.ts';
-import { fixed, nodeWords, type Completes } from '../shared/completes.ts';
-import { withCompletion, optional, required } from '../params.ts';
+import { injectOnNode } from './node-fault.ts';
+import { forOption } from './fault-command.ts';
+import { fixed, type Completes, wordFrom } from '../shared/completes.ts';
+import { withCompletion, optional, required, nodeArg } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
 import { tryOr } from '../../../lib/try-or.ts';
 
@@ -18,19 +19,15 @@ const does: Readonly<Record<string, string>> = {
 };
 
 /** The copies for `restore`: those of the named node, or those of all nodes if the user gave a selector. */
-const copyWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words(known, before) {
-    const record = known.cluster();
-    if (record === null || !before.includes('restore')) return [];
-    const { name, nodes } = record.spec;
-    const named = nodes.filter((node) => before.includes(node));
-    return (named.length > 0 ? named : nodes).flatMap((node) =>
-      copiesOf(clusterDir(known.root, name), node).map((word) => ({ word, means: `a copy of ${node}` })),
-    );
-  },
-};
+const copyWords: Completes = wordFrom((known, before) => {
+  const record = known.cluster();
+  if (record === null || !before.includes('restore')) return [];
+  const { name, nodes } = record.spec;
+  const named = nodes.filter((node) => before.includes(node));
+  return (named.length > 0 ? named : nodes).flatMap((node) =>
+    copiesOf(clusterDir(known.root, name), node).map((word) => ({ word, means: `a copy of ${node}` })),
+  );
+});
 
 function copiesOf(dir: string, node: NodeId): readonly string[] {
   // The directory cannot be read. Completion then offers nothing.
@@ -48,7 +45,7 @@ export const diskCommand = defineCommand({
     'slow, full and lose-unsynced are faults: they stay in force until `heal`, and `faults` counts what they affect.',
   ],
   args: {
-    node: withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one')),
+    node: nodeArg,
     what: withCompletion(
       fixed(...Object.keys(does), 'save', 'restore'),
       required('WHAT', 'slow, full, lose-unsynced, save or restore'),
@@ -88,7 +85,7 @@ function copy(
     throw usageError('disk', message);
   }
   return withCluster(context, async (cluster) => {
-    const node = selectNode(word, await cluster.freshSnapshot(), { chance: context.chance });
+    const node = selectNode(word, await cluster.freshSnapshot(), context);
     const answer = await cluster.request('disk', { action, node, name });
     const frozen = answer.frozenMs > 0 ? `; it was frozen for ${formatDuration(answer.frozenMs)}` : '';
     const done =

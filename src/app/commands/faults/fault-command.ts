@@ -11,11 +11,19 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import { isNodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
-import { defineCommand, type Arg, type Command, type Example, type Option } from '../command.ts';
+import {
+  defineCommand,
+  type Arg,
+  type Command,
+  type Example,
+  type Option,
+  type DocumentResult,
+} from '../command.ts';
 import { placeWords } from '../shared/completes.ts';
 import { replacedText } from '../shared/fault-text.ts';
 import { flag, lasting } from '../params.ts';
 import { advise } from '../../../lib/advice.ts';
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 interface FaultCommand {
   readonly kind: FaultKindName;
@@ -33,6 +41,8 @@ export const resetOption = {
   reset: flag('reset connections and refuse new ones, instead of holding messages back'),
 };
 
+export const forOption = { for: lasting('end the fault by itself after this time') };
+
 /** Makes a command that injects a fault. The row of the fault in `faultKinds` defines its grammar and its meaning. */
 export function faultCommand(spec: FaultCommand): Command {
   const { kind, words = {} } = spec;
@@ -43,7 +53,7 @@ export function faultCommand(spec: FaultCommand): Command {
     summary: lowerFirst(faultKinds[kind].summary),
     notes: spec.notes,
     args: { target: { completes: placeWords, ...spec.target } },
-    options: { ...words, ...add, for: lasting('end the fault by itself after this time') },
+    options: { ...words, ...add, ...forOption },
     look: () => ['faults'],
     examples: spec.examples,
     run: (context, { args, options }) =>
@@ -51,25 +61,40 @@ export function faultCommand(spec: FaultCommand): Command {
         const given = options as Readonly<Record<string, unknown>>;
         const meant = markSelectors(args.target, regionNames(cluster.spec.regions));
         const target = meant.includes('@')
-          ? expandSelectors(meant, await cluster.freshSnapshot(), { chance: context.chance })
+          ? expandSelectors(meant, await cluster.freshSnapshot(), context)
           : args.target;
         const fault = understood(kind, [target, ...wordsOf(words, given)], args.target, cluster);
         const forMs = given['for'] as number | null;
-        const answer = await cluster.request('fault', {
-          fault,
-          ...(given['add'] === true ? { add: true } : {}),
-          ...(forMs === null ? {} : { forMs }),
-        });
-        const ends = forMs === null ? '' : `, for ${formatDuration(forMs)}`;
-        return {
-          kind: 'document',
-          json: { schema: `replab.${kind}/1`, cluster: cluster.name, ...answer },
-          text: (style) =>
-            `${style.bold(answer.id)}  ${answer.text}: ${doneText(fault, answer)}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
-          next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
-        };
+        return injectFault(cluster, { fault, forMs, add: given['add'] === true, does: doneText });
       }),
   });
+}
+
+export interface AskedFault {
+  readonly fault: FaultParams;
+  /** Null: the fault lasts until `heal`. */
+  readonly forMs: number | null;
+  readonly add?: boolean;
+  /** Describes the effect of the fault, for people. */
+  readonly does: (fault: FaultParams, answer: Methods['fault']['result']) => string;
+}
+
+export async function injectFault(cluster: ClusterConnection, asked: AskedFault): Promise<DocumentResult> {
+  const { fault, forMs, add, does } = asked;
+  const answer = await cluster.request('fault', {
+    fault,
+    ...(add && { add }),
+    ...(forMs !== null && { forMs }),
+  });
+  const ends = forMs === null ? '' : `, for ${formatDuration(forMs)}`;
+  const done = answer.changed ? does(fault, answer) : 'it was already in force';
+  return {
+    kind: 'document',
+    json: { schema: `replab.${fault.kind}/1`, cluster: cluster.name, ...answer },
+    text: (style) =>
+      `${style.bold(answer.id)}  ${answer.text}: ${done}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
+    next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],
+  };
 }
 
 /** Writes `all` and the names of regions as selectors. The shapes of a partition keep their meaning. */
@@ -114,7 +139,6 @@ function understood(
 }
 
 function doneText(fault: FaultParams, answer: Methods['fault']['result']): string {
-  if (!answer.changed) return 'it was already in force';
   if (answer.links + answer.connections === 0 && answer.nodes.length > 0) {
     return `it affects ${answer.nodes.join(', ')}`;
   }

@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
-import { forOption, injectOnNode } from './node-fault.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, required } from '../params.ts';
+import { injectOnNode } from './node-fault.ts';
+import { forOption } from './fault-command.ts';
+import { required, nodeArg } from '../params.ts';
 
 export const limitCommand = defineCommand({
   name: 'limit',
@@ -12,7 +12,7 @@ export const limitCommand = defineCommand({
     'A new limit replaces the earlier one of the same node.',
   ],
   args: {
-    node: withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one')),
+    node: nodeArg,
     rate: required('RATE', 'requests per second, such as 100/s or 0.5/s'),
   },
   options: forOption,

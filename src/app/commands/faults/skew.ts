@@ -1,9 +1,9 @@
 import type { FaultParams } from '../../../faults/fault.ts';
 import { countsOf } from '../../../faults/faults.ts';
 import { defineCommand } from '../command.ts';
-import { forOption, injectOnNode } from './node-fault.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, required, text } from '../params.ts';
+import { injectOnNode } from './node-fault.ts';
+import { forOption } from './fault-command.ts';
+import { text, nodeArg } from '../params.ts';
 
 export const skewCommand = defineCommand({
   name: 'skew',
@@ -13,7 +13,7 @@ export const skewCommand = defineCommand({
     'A wrong wall clock does not change the decisions of a single-leader cluster: all timeouts use the monotonic clock, which only measures how much time has passed. `--monotonic-drift` makes this clock run too fast or too slow, so that all timeouts of the node are too short or too long.',
     'A new skew replaces the earlier one of the same node.',
   ],
-  args: { node: withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
+  args: { node: nodeArg },
   options: {
     offset: text('DURATION', 'how far the clock is ahead, or behind with a minus: --offset=-5s'),
     drift: text('PERCENT', 'how much too fast the clock runs from now on: 1% gains 10 ms per second'),

@@ -16,25 +16,34 @@ import {
   UsageError,
 } from '../params.ts';
 
-type Flag =
-  | 'engine'
-  | 'all'
-  | 'coverage'
-  | 'repeat'
-  | 'jobs'
-  | 'pace'
-  | 'keep'
-  | 'without-fix'
-  | 'as-processes'
-  | 'ci'
-  | 'handout'
-  | 'student'
-  | 'from'
-  | 'out'
-  | 'csv'
-  | 'tap'
-  | 'junit'
-  | 'report';
+const labOptions = {
+  dir: withCompletion(files, text('DIR', 'use the labs in this folder')),
+  engine: withCompletion(
+    listOf(...engineNames),
+    text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
+  ),
+  coverage: flag('list: show which lab explains which topic of the chapter on replication'),
+  all: flag('run: run all labs'),
+  repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
+  jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),
+  pace: span('run: wait this long between commands, as a reader does; --timeout does not count it', 0),
+  keep: flag('run, step: keep events, logs and results, even if the lab passes'),
+  'without-fix': flag(
+    'run: leave out the commands that solve the problem; the lab must then fail with exit code 1',
+  ),
+  'as-processes': flag('run: start a process for each command, as a shell does'),
+  ci: flag('run: print lines, even in a terminal'),
+  tap: flag('run: print the result in the Test Anything Protocol'),
+  junit: withCompletion(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
+  report: withCompletion(files, text('FILE', 'run: also write the run to this file, as an HTML page')),
+  handout: flag('show: print the Markdown file without its solutions, for students'),
+  student: text('NAME', 'solve: your name; the default is your login name'),
+  from: withCompletion(files, text('FILE', 'solve: read the lines that you would type from this file')),
+  out: withCompletion(files, text('FILE', 'solve: the file to hand in; the default is LAB.STUDENT.json')),
+  csv: flag('grade: print the table as CSV'),
+};
+
+type Flag = keyof typeof labOptions;
 
 /** The options that only some actions accept. */
 const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
@@ -79,32 +88,7 @@ export const labCommand = defineCommand({
       several('NAME', 'names of labs, or files; grade: the files that students handed in', false),
     ),
   },
-  options: {
-    dir: withCompletion(files, text('DIR', 'use the labs in this folder')),
-    engine: withCompletion(
-      listOf(...engineNames),
-      text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
-    ),
-    coverage: flag('list: show which lab explains which topic of the chapter on replication'),
-    all: flag('run: run all labs'),
-    repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
-    jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),
-    pace: span('run: wait this long between commands, as a reader does; --timeout does not count it', 0),
-    keep: flag('run, step: keep events, logs and results, even if the lab passes'),
-    'without-fix': flag(
-      'run: leave out the commands that solve the problem; the lab must then fail with exit code 1',
-    ),
-    'as-processes': flag('run: start a process for each command, as a shell does'),
-    ci: flag('run: print lines, even in a terminal'),
-    tap: flag('run: print the result in the Test Anything Protocol'),
-    junit: withCompletion(files, text('FILE', 'run: also write the result to this file, as JUnit XML')),
-    report: withCompletion(files, text('FILE', 'run: also write the run to this file, as an HTML page')),
-    handout: flag('show: print the Markdown file without its solutions, for students'),
-    student: text('NAME', 'solve: your name; the default is your login name'),
-    from: withCompletion(files, text('FILE', 'solve: read the lines that you would type from this file')),
-    out: withCompletion(files, text('FILE', 'solve: the file to hand in; the default is LAB.STUDENT.json')),
-    csv: flag('grade: print the table as CSV'),
-  },
+  options: labOptions,
   examples: [
     { run: 'replab lab list', does: 'list the labs' },
     { run: 'replab lab show leader-follower', does: 'print a lab to read' },
@@ -163,7 +147,7 @@ function checkAsked(
   { action, names, all, engines, coverage }: LabAsked,
   options: Readonly<Record<Flag, unknown>>,
 ): void {
-  const isGiven = (name: Flag): boolean => options[name] !== labCommand.options[name]!.parse(undefined);
+  const isGiven = (name: Flag): boolean => options[name] !== labOptions[name].parse(undefined);
   const given = (Object.keys(options) as Flag[]).filter((name) => isGiven(name));
   const wrong = given.find(
     (name) => Object.values(flagsOf).flat().includes(name) && !flagsOf[action].includes(name),

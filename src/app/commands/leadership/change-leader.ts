@@ -1,4 +1,4 @@
-import { withCluster } from '../shared/with-cluster.ts';
+import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNode, checkedShard } from '../../../cluster/client/selectors.ts';
 import { findMissingMajority } from '../../../modes/single-leader/client/election-trouble.ts';
@@ -15,12 +15,8 @@ export function changeLeader(context: Context, asked: Promotion['params']): Prom
   return withCluster(context, async (cluster) => {
     const snapshot = await cluster.freshSnapshot();
     const shard = checkedShard(asked.shard ?? 0, snapshot);
-    const node = asked.node === null ? null : selectNode(asked.node, snapshot, { chance: context.chance });
-    const answer = await cluster.request(
-      'promote',
-      { ...asked, node, shard },
-      { onItem: ({ progress }) => context.progress(progress) },
-    );
+    const node = asked.node === null ? null : selectNode(asked.node, snapshot, context);
+    const answer = await cluster.request('promote', { ...asked, node, shard }, relayProgress(context));
     const losses = await findLosses(cluster, snapshot);
     const discards = cluster.kind.rules.losses !== null;
     const risks = describeRisks(

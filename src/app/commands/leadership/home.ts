@@ -10,7 +10,7 @@ import {
   withRegions,
 } from '../../../modes/multi-leader/client/view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { count, someOf } from '../../../lib/text.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
@@ -54,7 +54,7 @@ export const homeCommand = defineCommand({
     withCluster(context, async (cluster): Promise<DocumentResult> => {
       const snapshot = await readRegionsWith(cluster, 'homes');
       const settings = readRegionSettings(snapshot);
-      if (drain && region === null) throw usage('--drain needs a key and its new region.');
+      if (drain && region === null) throw usageError('home', '--drain needs a key and its new region.');
       const result =
         key === null || region === null
           ? showHomes(cluster.name, settings, key)
@@ -102,7 +102,7 @@ interface Move {
 async function moveHome(context: Context, cluster: ClusterConnection, move: Move): Promise<DocumentResult> {
   const { key, to, drain, settings } = move;
   if (parseHomes(`${key}:${to}`)?.has(key) !== true)
-    throw usage('The prefix of a home cannot contain a comma or a line break.');
+    throw usageError('home', 'The prefix of a home cannot contain a comma or a line break.');
   /** `holds`: false if another command has moved the home meanwhile. */
   const setHome = (home: string | undefined, holds: (items: readonly string[]) => boolean) =>
     changeList(
@@ -123,7 +123,8 @@ async function moveHome(context: Context, cluster: ClusterConnection, move: Move
   // Another command may end this drain and begin its own, so each drain has its own mark.
   const mark = `${movingHome}${randomUUID().slice(0, 8)}`;
   const isMarked = (items: readonly string[]): boolean => items.includes(`${key}:${mark}`);
-  const overtaken = usage(
+  const overtaken = usageError(
+    'home',
     'Another command is moving this home, has just moved it, or was killed during its drain. Without --drain, the home moves at once.',
   );
   let drainedMs: number | null = null;
@@ -185,8 +186,4 @@ async function awaitDrain(
     return missing;
   };
   return (await waitFor(cluster.freshSnapshot, report, Infinity, { keepsShortPause: true })).waitedMs;
-}
-
-function usage(message: string): ReplabError {
-  return new ReplabError('usage', { command: 'home', message });
 }

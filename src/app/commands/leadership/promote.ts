@@ -1,6 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, flag, required } from '../params.ts';
+import { flag, nodeArg } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
 
@@ -14,7 +13,7 @@ export const promoteCommand = defineCommand({
     'With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the votes, and lets the disks of the nodes that answer vote from now on. Use it when a majority of the disks is lost; a majority of the nodes must still run, or the node steps down again. It ends the promises of quorum failover.',
     '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it. Both are null if no leader handed over.',
   ],
-  args: { node: withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
+  args: { node: nodeArg },
   options: {
     shard: shardOption('the shard that the node shall lead (default 0)'),
     force: flag('promote the node at once, even if entries are lost'),

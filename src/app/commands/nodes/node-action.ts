@@ -1,5 +1,5 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../shared/with-cluster.ts';
+import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import { selectNodes, selectorForms } from '../../../cluster/client/selectors.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
@@ -77,7 +77,7 @@ export function nodeActionCommand(spec: ActionCommand): Command {
         const answer = await cluster.request(
           'node',
           { action: spec.action, nodes, ...params },
-          { onItem: ({ progress }) => context.progress(progress) },
+          relayProgress(context),
         );
         const isReplaced = answer.nodes.some(({ lostUnsynced }) => (lostUnsynced?.commits ?? 0) > 0);
         const mayLose = spec.returns === true || params.wipe === true || isReplaced;

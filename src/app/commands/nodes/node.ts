@@ -1,10 +1,10 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { withCluster } from '../shared/with-cluster.ts';
+import { withCluster, relayProgress } from '../shared/with-cluster.ts';
 import { findLosses } from '../../../cluster/client/mode-rules.ts';
 import type { MovedKeys } from '../../../cluster/control/message.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { awaitJoin, readCopies, type CopyReport } from '../../../modes/single-leader/client/join.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseRate } from '../../../faults/measures.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import { describeBytes } from '../../../lib/size.ts';
@@ -13,7 +13,7 @@ import type { LostChange } from '../../../model/lost-report.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { LostView } from '../../../replication/single-leader/observer/view.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { fixed, nodeWords, regionWords, type Completes } from '../shared/completes.ts';
+import { fixed, nodeWords, regionWords, type Completes, wordFrom } from '../shared/completes.ts';
 import { withCompletion, flag, notOneOf, optional, required, text, UsageError } from '../params.ts';
 import { isRestorable } from '../../../modes/single-leader/lost/later-writes.ts';
 import { tabulateLost } from '../status/lost/lost-text.ts';
@@ -22,14 +22,11 @@ const actions = ['add', 'rm'];
 /** A large copy may take long. Without `--timeout`, the command gives up earlier only if the copy stands still. */
 const longestCopyMs = 3_600_000;
 
-const removableWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known, before) =>
-    before.includes('rm') && nodeWords.kind === 'words'
-      ? nodeWords.words(known, before).filter(({ word }) => word !== 'all')
-      : [],
-};
+const removableWords: Completes = wordFrom((known, before) =>
+  before.includes('rm') && nodeWords.kind === 'words'
+    ? nodeWords.words(known, before).filter(({ word }) => word !== 'all')
+    : [],
+);
 import { describeVerifiedLinks, readVerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
 import { describeBody } from '../shared/entry-line.ts';
@@ -76,14 +73,14 @@ export const nodeCommand = defineCommand({
   ],
   run(context, { args: { action, node }, options: { region, bandwidth, background, force } }) {
     if (action === 'add') {
-      if (force) throw usage('--force is an option of `node rm`.');
+      if (force) throw usageError('node', '--force is an option of `node rm`.');
       if (node !== null)
-        throw usage('`node add` takes no name: the node gets the next one that was never used.');
+        throw usageError('node', '`node add` takes no name: the node gets the next one that was never used.');
       return withCluster(context, (cluster) => add(context, cluster, { region, bandwidth }, !background));
     }
-    if (node === null) throw usage('`node rm` needs a node, such as n3.');
+    if (node === null) throw usageError('node', '`node rm` needs a node, such as n3.');
     if (region !== null || bandwidth !== null || background)
-      throw usage('--region, --bandwidth and --background are options of `node add`.');
+      throw usageError('node', '--region, --bandwidth and --background are options of `node add`.');
     return withCluster(context, (cluster) => remove(context, cluster, node, force));
   },
 });
@@ -96,13 +93,11 @@ async function add(
 ): Promise<DocumentResult> {
   const { name, spec } = cluster;
   const beganMs = performance.now();
-  const answer = await cluster.request('node-add', asked, {
-    onItem: ({ progress }) => context.progress(progress),
-  });
+  const answer = await cluster.request('node-add', asked, relayProgress(context));
   const { node, nodes, region, fault, event } = answer;
   const { hasCommonLog } = cluster.kind.rules;
   const { moved } = waits
-    ? await cluster.request('node-keys', { node }, { onItem: ({ progress }) => context.progress(progress) })
+    ? await cluster.request('node-keys', { node }, relayProgress(context))
     : { moved: null };
   if (waits && hasCommonLog) await awaitJoin(cluster, node, context);
   const tookMs = Math.round(performance.now() - beganMs);
@@ -168,13 +163,9 @@ async function remove(
 ): Promise<DocumentResult> {
   const { name, spec } = cluster;
   const before = await cluster.freshSnapshot();
-  const node = selectNode(word, before, { chance: context.chance });
+  const node = selectNode(word, before, context);
   const kept = await findKeptOnlyBy(node, before, cluster, context);
-  const answer = await cluster.request(
-    'node-rm',
-    { node, force },
-    { onItem: ({ progress }) => context.progress(progress) },
-  );
+  const answer = await cluster.request('node-rm', { node, force }, relayProgress(context));
   const losses = await findLosses(cluster, before);
   const json = { schema: 'replab.node-rm/1', cluster: name, ...answer, lost: losses.lost, kept };
   return {
@@ -214,8 +205,7 @@ async function findKeptOnlyBy(
   if (lost === undefined || (lost.acknowledged ?? 0) + (lost.perhaps ?? 0) === 0) return [];
   const { engine, rules } = cluster.kind;
   if (!engine.logsEntries) return [];
-  const progress = (line: string): void => context.progress(line);
-  const { writes } = await rules.losses!.find(cluster, { progress, describeBody });
+  const { writes } = await rules.losses!.find(cluster, { progress: context.progress, describeBody });
   return writes.filter((write) => isRestorable(write) && write.nodes.join() === node);
 }
 
@@ -227,8 +217,4 @@ function parseAction(word: string): string {
 function checkRate(rate: string): string {
   if (parseRate(rate) === null) throw new UsageError('a rate from 1KB/s to 10GB/s, such as 1MB/s');
   return rate;
-}
-
-function usage(message: string): ReplabError {
-  return usageError('node', message);
 }

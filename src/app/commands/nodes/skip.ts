@@ -2,8 +2,7 @@ import { withCluster } from '../shared/with-cluster.ts';
 import { selectNode } from '../../../cluster/client/selectors.ts';
 import { requireTables } from '../../../cluster/client/sql.ts';
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, required } from '../params.ts';
+import { nodeArg } from '../params.ts';
 import { escapeControls } from '../../../lib/controls.ts';
 import { advise } from '../../../lib/advice.ts';
 
@@ -16,7 +15,7 @@ export const skipCommand = defineCommand({
     'On a real engine, the node leaves out one transaction. With several leaders, each node that has halted needs a `skip` of its own.',
     '`--json`: `skipped` is the position of the entry (on a real engine: `from` and its source), and `reason` says why the node had halted. `halted` is null unless the node has halted again.',
   ],
-  args: { node: withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one')) },
+  args: { node: nodeArg },
   options: {},
   look: () => ['status'],
   examples: [{ run: 'replab skip n2', does: 'leave out the entry at which n2 has halted' }],

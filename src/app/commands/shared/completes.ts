@@ -1,7 +1,6 @@
 import { clientAt } from '../../../model/place.ts';
 import { regionNames } from '../../../model/regions.ts';
 import { policyWords, policyWordsIn } from '../../../cluster/client/session/read-policy.ts';
-import { guaranteeWords } from '../../../cluster/client/session/guarantees.ts';
 import { clusterDir, identitiesIn } from '../../../cluster/control/state-dir.ts';
 import type { ClusterRecord } from '../../../cluster/control/cluster-record.ts';
 import { summarizeClusters } from '../../../cluster/control/attach.ts';
@@ -52,6 +51,11 @@ export function listOf(...words: readonly string[]): Completes {
   return { kind: 'words', separators: ',', words: () => words.map((word) => ({ word })) };
 }
 
+/** One word, out of candidates that are found only when the user asks for them. */
+export function wordFrom(words: Extract<Completes, { kind: 'words' }>['words']): Completes {
+  return { kind: 'words', separators: '', words };
+}
+
 export function fixed(...words: readonly string[]): Completes {
   return { kind: 'words', separators: '', words: () => words.map((word) => ({ word })), fixed: words };
 }
@@ -89,35 +93,21 @@ export const groupWords: Completes = {
   ],
 };
 
-export const completesRead: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known) => {
-    const mode = findMode(known.cluster()?.spec.mode ?? '');
-    const policies = mode === null ? policyWords : policyWordsIn(mode);
-    return [...policies.map((word) => ({ word })), ...nodesAndSelectors(known)];
-  },
-};
+export const completesRead: Completes = wordFrom((known) => {
+  const mode = findMode(known.cluster()?.spec.mode ?? '');
+  const policies = mode === null ? policyWords : policyWordsIn(mode);
+  return [...policies.map((word) => ({ word })), ...nodesAndSelectors(known)];
+});
 
-export const regionWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known) => regionsKnown(known).map((word) => ({ word, means: 'a region' })),
-};
+export const regionWords: Completes = wordFrom((known) =>
+  regionsKnown(known).map((word) => ({ word, means: 'a region' })),
+);
 
-export const shardWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known) => shardsKnown(known).map((shard) => ({ word: String(shard), means: 'a shard' })),
-};
+export const shardWords: Completes = wordFrom((known) =>
+  shardsKnown(known).map((shard) => ({ word: String(shard), means: 'a shard' })),
+);
 
-export const identityWords: Completes = { kind: 'words', separators: '', words: identities };
-
-export const guaranteesToComplete: Completes = {
-  kind: 'words',
-  separators: ',',
-  words: () => guaranteeWords.map((word) => ({ word })),
-};
+export const identityWords: Completes = wordFrom(identities);
 
 function identities(known: Known): readonly Candidate[] {
   const name = known.cluster()?.spec.name;
@@ -125,27 +115,17 @@ function identities(known: Known): readonly Candidate[] {
   return identitiesIn(clusterDir(known.root, name)).map((word) => ({ word, means: 'a session' }));
 }
 
-export const logWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known) => [...nodeNames(known), { word: 'supervisor' }],
-};
+export const logWords: Completes = wordFrom((known) => [...nodeNames(known), { word: 'supervisor' }]);
 
-export const faultWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known) =>
-    (known.cluster()?.faults ?? []).map(({ id, params }) => ({ word: id, means: params.kind })),
-};
+export const faultWords: Completes = wordFrom((known) =>
+  (known.cluster()?.faults ?? []).map(({ id, params }) => ({ word: id, means: params.kind })),
+);
 
-export const clusterWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: ({ root }) =>
-    [root, ...labRoots(root)]
-      .flatMap(summarizeClusters)
-      .map(({ name, state }) => ({ word: name, means: state })),
-};
+export const clusterWords: Completes = wordFrom(({ root }) =>
+  [root, ...labRoots(root)]
+    .flatMap(summarizeClusters)
+    .map(({ name, state }) => ({ word: name, means: state })),
+);
 
 function nodesAndSelectors(known: Known): readonly Candidate[] {
   const mode = known.cluster()?.spec.mode;
@@ -174,8 +154,6 @@ function nodeNames(known: Known): readonly Candidate[] {
   return (known.cluster()?.spec.nodes ?? []).map((word) => ({ word, means: 'a node' }));
 }
 
-export const labWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: () => [...labNames(ownLabs()), ...labsHere()].map((word) => ({ word, means: 'a lab' })),
-};
+export const labWords: Completes = wordFrom(() =>
+  [...labNames(ownLabs()), ...labsHere()].map((word) => ({ word, means: 'a lab' })),
+);

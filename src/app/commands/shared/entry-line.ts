@@ -16,6 +16,7 @@ import { quoted } from './quoted.ts';
 import type { Style } from '../style.ts';
 import { readKeyWrites, type KeyWrite } from '../../../modes/single-leader/client/key-writes.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { formatLiteral } from './sql-text.ts';
 
 /** An entry has one line, so longer lists and texts are shortened. `--json` shows everything. */
 const shown = { rows: 3, keys: 8, columns: 8, pages: 12, sqlChars: 200, stepChars: 400, blobBytes: 8 };
@@ -112,11 +113,8 @@ function rowText(row: Row, columns: readonly string[] = Object.keys(row)): strin
 }
 
 function valueText(value: ColumnValue): string {
-  if (value === null) return 'NULL';
   if (typeof value === 'string') return quoted(value);
-  if (typeof value === 'number') return String(value);
-  if ('integer' in value) return value.integer;
-  if ('real' in value) return /^-?\d+$/.test(value.real) ? `${value.real}.0` : value.real;
+  if (value === null || typeof value === 'number' || !('blob' in value)) return formatLiteral(value);
   const bytes = Buffer.from(value.blob, 'base64');
   const hex = `x'${bytes.toString('hex', 0, shown.blobBytes)}'`;
   return bytes.length > shown.blobBytes ? `${hex}… (${bytes.length} bytes)` : hex;

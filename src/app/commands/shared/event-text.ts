@@ -4,6 +4,7 @@ import { eventInWords } from '../../../model/event-words.ts';
 import type { Style } from '../style.ts';
 import { countCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import type { StreamItem } from '../command.ts';
 
 /** `#12  +5.4s  n1  promoted  epoch=1@n1`. */
 export function eventLine(event: ClusterEvent, style: Style, columns = Infinity): string {
@@ -52,4 +53,11 @@ function valuesText(events: readonly ClusterEvent[], name: string): string {
 
 function fieldText(value: string | number | boolean | null): string {
   return typeof value === 'string' && /[\s="]/.test(value) ? JSON.stringify(value) : String(value);
+}
+
+export function eventItem(event: ClusterEvent): StreamItem {
+  return {
+    json: { schema: 'replab.event/1', ...event },
+    text: (style, columns) => eventLine(event, style, columns),
+  };
 }

@@ -1,7 +1,7 @@
 import { onlyCluster } from '../../../cluster/control/attach.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { clusterDir, manualHistory, paths, historiesOf } from '../../../cluster/control/state-dir.ts';
-import type { Completes } from './completes.ts';
+import { type Completes, wordFrom } from './completes.ts';
 import type { Context } from '../command.ts';
 
 /** True for the id of a load, which is also the name of its history. */
@@ -38,13 +38,9 @@ export function historyFile(
 }
 
 /** Completion offers only the ids of histories, because the shell does not know them. */
-export const historyWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words({ root, cluster }) {
-    const spec = cluster()?.spec;
-    return spec === undefined
-      ? []
-      : historiesOf(clusterDir(root, spec.name)).map((word) => ({ word, means: 'a history' }));
-  },
-};
+export const historyWords: Completes = wordFrom(({ root, cluster }) => {
+  const spec = cluster()?.spec;
+  return spec === undefined
+    ? []
+    : historiesOf(clusterDir(root, spec.name)).map((word) => ({ word, means: 'a history' }));
+});

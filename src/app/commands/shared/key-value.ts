@@ -157,7 +157,6 @@ function keepUser(
 }
 
 export interface Written {
-  readonly cluster: string;
   readonly answered: SessionWrite;
   /** The fields that `--json` shows for every write. */
   readonly json: HolderFields & {
@@ -228,7 +227,6 @@ export async function writeKeys(
     const why =
       typeof outage === 'string' && regionOf(cluster.spec.regions, node) !== region ? `; ${outage}` : '';
     return {
-      cluster: cluster.name,
       answered,
       json: {
         cluster: cluster.name,

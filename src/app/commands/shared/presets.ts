@@ -4,20 +4,16 @@ import type { ClusterKind } from '../../../cluster/servers/kind.ts';
 import type { ModePreset } from '../../../replication/mode.ts';
 import { replicationModes } from '../../../replication/modes.ts';
 import type { ModeOptions } from '../../../replication/protocol.ts';
-import { fixed } from './completes.ts';
-import { withCompletion, parseWordOf, text } from '../params.ts';
+import { choice } from '../params.ts';
 
 const presets = replicationModes.flatMap((mode) => mode.presets);
 const names = presets.map(({ name }) => name);
 
 /** `--preset`, an option of `up` and `set`. */
-export const presetOption = withCompletion(
-  fixed(...names),
-  text(
-    'NAME',
-    `several settings at once: ${names.join(', ')}; a setting that you name wins`,
-    parseWordOf(...names),
-  ),
+export const presetOption = choice(
+  'NAME',
+  `several settings at once: ${names.join(', ')}; a setting that you name wins`,
+  names,
 );
 
 export const modePresetNotes: readonly string[] = presets.map(

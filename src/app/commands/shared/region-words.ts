@@ -4,16 +4,13 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { RegionView } from '../../../replication/multi-leader/observer/regions.ts';
 import { isNodeId, nodeList } from '../../../replication/node-id.ts';
 import type { Context } from '../command.ts';
-import { nodeWords, regionWords, type Completes } from './completes.ts';
+import { nodeWords, regionWords, type Completes, wordFrom } from './completes.ts';
 
-export const regionOrNodeWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words: (known, before) =>
-    [regionWords, nodeWords]
-      .flatMap((one) => (one.kind === 'words' ? one.words(known, before) : []))
-      .filter(({ word }) => word !== 'all'),
-};
+export const regionOrNodeWords: Completes = wordFrom((known, before) =>
+  [regionWords, nodeWords]
+    .flatMap((one) => (one.kind === 'words' ? one.words(known, before) : []))
+    .filter(({ word }) => word !== 'all'),
+);
 
 /** The region that a word names: by its name, by one of its nodes, or by a selector. */
 export function selectRegion(word: string, snapshot: RegionsSnapshot, context: Context): RegionView {

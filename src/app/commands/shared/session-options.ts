@@ -11,7 +11,7 @@ import { inputLimits } from '../../../lib/input-limits.ts';
 import { parseShards } from '../../../replication/token.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
-import { files, guaranteesToComplete, identityWords } from './completes.ts';
+import { files, identityWords, listOf } from './completes.ts';
 import type { Context } from '../command.ts';
 import { readTextFile, warnOfRepeatedField } from './input.ts';
 import { withCompletion, duration, flag, text, UsageError } from '../params.ts';
@@ -23,7 +23,7 @@ export const sessionOptions = {
     text('NAME', 'the user: replab remembers what this user has written and read', parseIdentity),
   ),
   guarantee: withCompletion(
-    guaranteesToComplete,
+    listOf(...guaranteeWords),
     text('GUARANTEE,…', `the guarantees for this user: ${guaranteeWords.join(', ')}`),
   ),
   token: withCompletion(

@@ -30,3 +30,8 @@ export async function withCluster<T>(
     cluster.close();
   }
 }
+
+/** The options of a request whose progress the user sees. */
+export function relayProgress(context: Context): { onItem(item: { readonly progress: string }): void } {
+  return { onItem: ({ progress }) => context.progress(progress) };
+}

@@ -56,8 +56,11 @@ export const conflictsCommand = defineCommand({
     withCluster(context, async (cluster) => {
       const snapshot = withRegions(await cluster.freshSnapshot(), 'list of conflicts');
       const { engine, rules } = cluster.kind;
-      const progress = (line: string): void => context.progress(line);
-      const found = await rules.regional!.readConflicts(snapshot, { key, engine, progress });
+      const found = await rules.regional!.readConflicts(snapshot, {
+        key,
+        engine,
+        progress: context.progress,
+      });
       return found.kind === 'versions'
         ? showVersions(found, snapshot, key, options)
         : showHalts(found, snapshot, engine.title, options);

@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { selectNodes } from '../../../cluster/client/selectors.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';
-import { eventLine, eventsLine, repeats } from '../shared/event-text.ts';
+import { eventsLine, repeats, eventItem } from '../shared/event-text.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { withCompletion, flag, integerOr, text } from '../params.ts';
 import { pushed } from '../shared/streams.ts';
@@ -73,13 +73,7 @@ async function* lines(
   all: AsyncIterable<ClusterEvent>,
   wanted: (event: ClusterEvent) => boolean,
 ): AsyncGenerator<StreamItem> {
-  for await (const event of all) {
-    if (!wanted(event)) continue;
-    yield {
-      json: { schema: 'replab.event/1', ...event },
-      text: (style, columns) => eventLine(event, style, columns),
-    };
-  }
+  for await (const event of all) if (wanted(event)) yield eventItem(event);
 }
 
 /** In JSON, each event is an item. The text has one line per group, which comes with the last event of the group. */

@@ -10,7 +10,7 @@ import { hasRecording, readRecording } from '../../../cluster/recording/read-rec
 import type { Recording } from '../../../cluster/recording/recording.ts';
 import { clusterNamePattern } from '../../../model/spec.ts';
 import type { Context } from '../command.ts';
-import type { Candidate, Completes } from '../shared/completes.ts';
+import { type Candidate, type Completes, wordFrom } from '../shared/completes.ts';
 import { historyFile, isLoadId } from '../shared/histories.ts';
 import { labPageFile } from '../../report/lab-page.ts';
 import { tryOr } from '../../../lib/try-or.ts';
@@ -83,12 +83,8 @@ function listRuns(root: string): readonly Candidate[] {
   ];
 }
 
-export const runWords: Completes = {
-  kind: 'words',
-  separators: '',
-  words({ root, cluster }) {
-    const name = cluster()?.spec.name;
-    const loads = name === undefined ? [] : historiesOf(clusterDir(root, name)).filter(isLoadId);
-    return [...loads.map((word) => ({ word, means: 'a load' })), ...listRuns(root)];
-  },
-};
+export const runWords: Completes = wordFrom(({ root, cluster }) => {
+  const name = cluster()?.spec.name;
+  const loads = name === undefined ? [] : historiesOf(clusterDir(root, name)).filter(isLoadId);
+  return [...loads.map((word) => ({ word, means: 'a load' })), ...listRuns(root)];
+});

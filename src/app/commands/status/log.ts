@@ -84,7 +84,7 @@ export const logCommand = defineCommand({
           throw unsupportedByEngine(cluster, `--${name}`, `Leave out \`--${name}\`.`);
       const snapshot = await cluster.freshSnapshot();
       if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'replication log');
-      const node = args.node === null ? null : selectNode(args.node, snapshot, { chance: context.chance });
+      const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       const shard = face.hasShards
         ? chooseShard(options, snapshot)
         : checkedShard(options.shard ?? 0, snapshot);

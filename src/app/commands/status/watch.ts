@@ -2,7 +2,7 @@ import type { ClusterConnection } from '../../../cluster/client/cluster-connecti
 import { usageError } from '../../../cluster/control/errors/errors.ts';
 import { parseDuration } from '../../../lib/duration.ts';
 import { type Option, type StreamItem, type StreamResult, defineCommand } from '../command.ts';
-import { withCompletion, span, flag, oneOf, text, UsageError } from '../params.ts';
+import { withCompletion, span, flag, oneOf, text, UsageError, parsedOption } from '../params.ts';
 import { runSummary, runWords } from './find-run.ts';
 import { pushed } from '../shared/streams.ts';
 import { snapshotItem, watchLines, type Watched } from './watch-lines.ts';
@@ -13,19 +13,17 @@ import { openClusterOf } from '../shared/with-cluster.ts';
 export const viewNames = ['overview', 'links', 'keys', 'events', 'map'] as const;
 export type ViewName = (typeof viewNames)[number];
 
-const atOption: Option<number | null> = {
-  placeholder: 'TIME',
-  summary: 'with --replay: begin at this time of the run, such as 3.5s',
-  fallback: null,
-  parse(given) {
-    if (given === undefined) return null;
+const atOption: Option<number | null> = parsedOption(
+  'TIME',
+  'with --replay: begin at this time of the run, such as 3.5s',
+  (given) => {
     // The screen and `events` show times with a plus.
     const ms = parseDuration(given.replace(/^\+/, ''));
     if (ms === null) throw new UsageError('a time of the run, such as 3.5s or 2m');
     // A time with two decimals is probably copied from there, so it includes all that is shown with this time.
     return /\.\d\ds$/.test(given) ? ms + 4.99 : ms;
   },
-};
+);
 
 export const watchCommand = defineCommand({
   name: 'watch',

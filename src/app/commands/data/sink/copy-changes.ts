@@ -47,7 +47,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
     requireRows(cluster);
     const shard = checkedShard(asked.shard ?? 0, snapshot);
     const seen = ofShard(snapshot, shard);
-    const named = asked.from === null ? null : selectNode(asked.from, seen, { chance: context.chance });
+    const named = asked.from === null ? null : selectNode(asked.from, seen, context);
     const view = chooseLog(seen, named);
     store = await openTarget(context, target, { creates: true });
     const source = { life: cluster.life(), shard, rule: rule.file && basename(rule.file) };

@@ -2,7 +2,7 @@ import { ReplabError } from '../../../../cluster/control/errors/errors.ts';
 import type { Hash48 } from '../../../../lib/hash.ts';
 import { formatPosition, parsePosition, type Position } from '../../../../replication/position.ts';
 import type { Option } from '../../command.ts';
-import { UsageError } from '../../params.ts';
+import { UsageError, parsedOption } from '../../params.ts';
 
 /**
  * A cursor in a log as text: `12`, `end`, `1@n1/12`, or `2=1@n1/12:3` after change 3 of an entry in shard 2. A cursor
@@ -51,12 +51,10 @@ function parseCursor(text: string): Cursor | null {
   return at === null ? null : { shard: numberIn(shard), at, done: numberIn(done), chain };
 }
 
-export const afterOption: Option<Cursor | null> = {
-  placeholder: 'POSITION',
-  summary: 'begin after an index, a position such as 1@n1/12, a cursor of --cdc, or `end`',
-  fallback: null,
-  parse(given) {
-    if (given === undefined) return null;
+export const afterOption: Option<Cursor | null> = parsedOption(
+  'POSITION',
+  'begin after an index, a position such as 1@n1/12, a cursor of --cdc, or `end`',
+  (given) => {
     const cursor = parseCursor(dropFormat(given));
     if (cursor === null)
       throw new UsageError(
@@ -64,4 +62,4 @@ export const afterOption: Option<Cursor | null> = {
       );
     return cursor;
   },
-};
+);
