@@ -29,14 +29,14 @@ const reached = `create function replab.reached(subscription oid) returns pg_lsn
 /** The origin moves a moment before reads show the transaction, so `reached` counts once that transaction has ended. */
 const shown = `create function replab.shown(subscription oid) returns pg_lsn language plpgsql as $$
   declare
-    point pg_lsn := replab.reached(subscription);
+    place pg_lsn := replab.reached(subscription);
     worker int := (select max(pid) from pg_stat_subscription where subid = subscription and relid is null);
     running xid;
   begin
     perform pg_stat_clear_snapshot();
     running := (select backend_xid from pg_stat_activity where pid = worker);
     for attempt in 1..10 loop
-      if not exists (select from pg_stat_activity where pid = worker and backend_xid = running) then return point; end if;
+      if not exists (select from pg_stat_activity where pid = worker and backend_xid = running) then return place; end if;
       perform pg_sleep(0.001), pg_stat_clear_snapshot();
     end loop;
     return greatest('0/0', (select max(latest_end_lsn) from pg_stat_subscription where pid = worker));

@@ -7,7 +7,7 @@ import {
   findCommonOffset,
   findPoint,
   findPosition,
-  logContains,
+  judgeContainment,
   type Lineage,
 } from '../../../replication/single-leader/servers/lineage.ts';
 import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
@@ -61,7 +61,8 @@ export function findUnseen(lineage: Lineage, end: LogPoint, after: readonly Posi
     if (token.index === 0) return [];
     const point = findPoint(lineage, token);
     const isFuture = lineage.every(({ epoch }) => epoch.number < token.epoch.number);
-    const verdict = point === null ? (isFuture ? 'not-yet' : 'unrelated') : logContains(lineage, end, point);
+    const verdict =
+      point === null ? (isFuture ? 'not-yet' : 'unrelated') : judgeContainment(lineage, end, point);
     if (verdict === 'yes') return [];
     if (verdict === 'not-yet') return [{ type: 'refused', code: 'behind' }];
     const forkedAt = point === null ? zeroPosition : findLastCommon(lineage, end, point);
@@ -75,7 +76,7 @@ function findLastCommon(lineage: Lineage, a: LogPoint, b: LogPoint): Position {
   const offset = findCommonOffset(lineage, a, b);
   if (offset === null) return zeroPosition;
   const isShared = ({ branch }: { readonly branch: string }): boolean =>
-    [a, b].every((end) => logContains(lineage, end, { branch, offset }) === 'yes');
+    [a, b].every((end) => judgeContainment(lineage, end, { branch, offset }) === 'yes');
   const owner = lineage.find(isShared);
   return owner === undefined ? zeroPosition : findPosition(lineage, { branch: owner.branch, offset })!;
 }
@@ -91,7 +92,7 @@ export function compareServerLogs(
   other: LogPoint | null,
 ): 'same' | 'forked' | 'unrelated' | 'other' {
   if (end === null || other === null) return 'other';
-  const verdict = logContains(lineageIn(snapshot), end, other);
+  const verdict = judgeContainment(lineageIn(snapshot), end, other);
   if (verdict === 'forked' || verdict === 'unrelated') return verdict;
   return verdict === 'yes' && end.offset === other.offset ? 'same' : 'other';
 }

@@ -70,7 +70,7 @@ export function findCommonOffset(lineage: Lineage, a: LogPoint, b: LogPoint): nu
  * Whether the log that ends at `end` contains `point`. `unrelated`: the two have no known branch in common, as after
  * a restart of a Redis master. The log may or may not have the data then.
  */
-export function logContains(
+export function judgeContainment(
   lineage: Lineage,
   end: LogPoint,
   point: LogPoint,

@@ -10,7 +10,7 @@ import type {
 import { epochView } from '../../position-view.ts';
 import { FailoverLog } from '../observer/failover-log.ts';
 import type { FailoversView, LostView } from '../observer/view.ts';
-import { logContains, type Lineage } from './lineage.ts';
+import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
 import type { LogPoint, ServerStatus } from './status.ts';
@@ -216,7 +216,7 @@ export class ServerObserver implements Observer<ServerStatus> {
     const kept =
       last?.branch === end.branch
         ? this.#samples.slice(-maxSamples)
-        : this.#samples.filter((one) => logContains(this.#lineage, end, one.end) === 'yes');
+        : this.#samples.filter((one) => judgeContainment(this.#lineage, end, one.end) === 'yes');
     this.#samples = [...kept, { atMs, end }];
     return true;
   }

@@ -1,6 +1,6 @@
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { zeroEpoch, type Position } from '../../position.ts';
-import { findPosition, logContains, type Lineage } from './lineage.ts';
+import { findPosition, judgeContainment, type Lineage } from './lineage.ts';
 import type { LogPoint, ServerStatus } from './status.ts';
 
 export interface AnsweredServer {
@@ -44,10 +44,10 @@ export function judgeServer(
   lineage: Lineage,
   holder: ServerStatus,
   other: ServerStatus,
-): ReturnType<typeof logContains> {
+): ReturnType<typeof judgeContainment> {
   const [end, point] = [endOfServer(holder), endOfServer(other)];
   if (point === null) return 'yes';
-  return end === null ? 'not-yet' : logContains(lineage, end, point);
+  return end === null ? 'not-yet' : judgeContainment(lineage, end, point);
 }
 
 /** The followers that can become the leader, the best first. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { diskOf } from '../../../../src/replication/node-id.ts';
 import { epochView } from '../../../../src/replication/position-view.ts';
-import { logContains, type Lineage } from '../../../../src/replication/single-leader/servers/lineage.ts';
+import { judgeContainment, type Lineage } from '../../../../src/replication/single-leader/servers/lineage.ts';
 import { ServerObserver } from '../../../../src/replication/single-leader/servers/observer.ts';
 import type { ServerStatus } from '../../../../src/replication/single-leader/servers/status.ts';
 import { fc } from '../../../support/property.ts';
@@ -25,7 +25,7 @@ test('a log contains a place exactly if the records before that place are its fi
         logs[Number(branch)]!.slice(0, offset),
       );
       const contains = wanted!.every((record, i) => held![i] === record);
-      expect(logContains(lineage, end!, place!) === 'yes').toBe(contains);
+      expect(judgeContainment(lineage, end!, place!) === 'yes').toBe(contains);
     }),
     { numRuns: 3000 },
   );
