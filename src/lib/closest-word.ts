@@ -27,3 +27,7 @@ function editDistance(a: string, b: string): number {
   }
   return rows[a.length]![b.length]!;
 }
+
+export function didYouMean(meant: string | null): string {
+  return meant === null ? '' : ` Did you mean ${meant}?`;
+}

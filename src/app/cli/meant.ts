@@ -53,11 +53,6 @@ const synonyms: Readonly<Record<string, string>> = {
   engine: 'engines',
 };
 
-/** ` Did you mean X?`, or nothing. */
-export function didYouMean(meant: string | null): string {
-  return meant === null ? '' : ` Did you mean ${meant}?`;
-}
-
 /** The command, or the word of `others`, that the user most likely meant. */
 export function meantCommand(typed: string, others: readonly string[] = []): string | null {
   const word = typed.toLowerCase();

@@ -1,6 +1,6 @@
 import { describePasted, retypePasted } from '../../lib/pasted.ts';
 import { quoteWord, splitWords } from '../../lib/shell-words.ts';
-import { didYouMean } from './meant.ts';
+import { didYouMean } from '../../lib/closest-word.ts';
 
 /** A damaged URL cannot be parsed, so any part of it may be a password. */
 function cutAddress(word: string): string {

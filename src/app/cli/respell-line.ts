@@ -5,7 +5,7 @@ import type { Command } from '../commands/command.ts';
 import { respellOption } from '../commands/line-names.ts';
 import { hasOnlyOwnWords, respell, type Valued } from '../commands/spellings.ts';
 import { globalsOfCommand } from './global-options.ts';
-import { didYouMean } from './meant.ts';
+import { didYouMean } from '../../lib/closest-word.ts';
 
 /**
  * The words after a command's name, with replab's own words in their canonical spelling. Throws ReplabError `usage` if

@@ -1,6 +1,7 @@
 import { isCommandName, type CommandName } from '../commands/commands.ts';
 import { readTopics, type Topic } from './topics.ts';
-import { didYouMean, meantCommand } from './meant.ts';
+import { meantCommand } from './meant.ts';
+import { didYouMean } from '../../lib/closest-word.ts';
 import { usageError } from '../../cluster/control/errors/errors.ts';
 import { wordsTaken } from './global-options.ts';
 import { respellCommand, respellOption } from '../commands/line-names.ts';

@@ -89,9 +89,11 @@ export interface Option<T> {
   parse(text: string | undefined): T;
 }
 
+export type ValuesOf<T extends Args | Options> = { readonly [K in keyof T]: ReturnType<T[K]['parse']> };
+
 export interface InputOf<A extends Args, O extends Options> {
-  readonly args: { readonly [K in keyof A]: ReturnType<A[K]['parse']> };
-  readonly options: { readonly [K in keyof O]: ReturnType<O[K]['parse']> };
+  readonly args: ValuesOf<A>;
+  readonly options: ValuesOf<O>;
 }
 
 /** The parts of the process that a command may use. */

@@ -1,8 +1,8 @@
 import { isMap, isScalar, isSeq, LineCounter, parseDocument, visit, type Node, type YAMLMap } from 'yaml';
 import { engineNames } from '../../engines/engines.ts';
 import { builtInEngine } from '../../model/spec.ts';
-import { closestWord } from '../../lib/closest-word.ts';
-import { replicationModes } from '../../replication/modes.ts';
+import { closestWord, didYouMean } from '../../lib/closest-word.ts';
+import { modeNames } from '../../replication/modes.ts';
 import { checkYamlDepth } from './lab-syntax.ts';
 import type { FrontMatter, Lab, LabMeasure } from './lab.ts';
 import { mistake } from './mistake.ts';
@@ -10,7 +10,7 @@ import { respellAs } from '../commands/spellings.ts';
 
 const fields = ['title', 'notes', 'order', 'ddia', 'modes', 'engines', 'measures', 'minutes'] as const;
 
-const listWords = [...engineNames, ...replicationModes.map(({ name }) => name)];
+const listWords = [...engineNames, ...modeNames];
 
 export interface Front extends Pick<Lab, 'front' | 'unreadFields'> {
   /** The text after the front matter, and the line on which it begins. */
@@ -76,9 +76,7 @@ class FrontReader {
         ) ?? [],
       order: this.number(root, 'order', 2) ?? 1,
       ddia: this.ddia(root),
-      modes:
-        this.list(root, 'modes', oneOf(replicationModes.map(({ name }) => name))) ??
-        replicationModes.map(({ name }) => name),
+      modes: this.list(root, 'modes', oneOf(modeNames)) ?? modeNames,
       engines: this.engines(root),
       measures: this.measures(root),
       minutes: this.minutes(root),
@@ -88,8 +86,7 @@ class FrontReader {
   private checkName(key: Node): void {
     const name = String(isScalar(key) ? key.value : key);
     if (fields.some((field) => field === name)) return;
-    const meant = closestWord(name, fields);
-    const guess = meant === null ? '' : ` Did you mean ${meant}?`;
+    const guess = didYouMean(closestWord(name, fields));
     throw this.wrong(key, `There is no field ${name}; expected ${fields.join(', ')}.${guess}`);
   }
 

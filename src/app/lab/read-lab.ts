@@ -1,6 +1,6 @@
 import type { Token, Tokens } from 'marked';
 import { ExpressionError, parse } from '../../cluster/client/expectation/ast.ts';
-import { closestWord } from '../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../lib/closest-word.ts';
 import { readCommandLines } from './command-lines.ts';
 import { readTasks, taskHeading } from './exercises/read-tasks.ts';
 import { lexMarkdown } from './lab-syntax.ts';
@@ -126,8 +126,7 @@ class BodyReader {
     const { marks, engines } = readBlockEngines(this.file, line, words, this.engines);
     const [mark] = marks;
     if (marks.length > 1 || (mark !== undefined && !blockMarks.some((one) => one === mark))) {
-      const meant = mark === undefined ? null : closestWord(mark, blockMarks);
-      const guess = meant === null ? '' : ` Did you mean ${meant}?`;
+      const guess = didYouMean(mark === undefined ? null : closestWord(mark, blockMarks));
       throw mistake(
         this.file,
         line,

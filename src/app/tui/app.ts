@@ -2,20 +2,34 @@ import { Box, Text, useApp, useInput, usePaste, type Key as InkKey } from 'ink';
 import { createElement, memo, useEffect, useSyncExternalStore, type ReactElement } from 'react';
 
 /** The source of the lines that the app shows, and the receiver of its keys. */
-export interface ScreenSource {
-  subscribe(listener: () => void): () => void;
-  lines(): readonly string[];
-  press(name: string): void;
-  paste(text: string): void;
-  /** Called once, with a function that releases the terminal while `use` runs. */
-  onMounted(suspend: (use: () => void) => Promise<void>): void;
+export abstract class ScreenSource {
+  #lines: readonly string[] = [];
+  #listener: (() => void) | null = null;
+  /** Releases the terminal while `use` runs. The app sets it when it is mounted. */
+  release: (use: () => void) => Promise<void> = () => Promise.resolve();
+
+  abstract press(name: string): void;
+  abstract paste(text: string): void;
+
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listener = listener;
+    return () => (this.#listener = null);
+  };
+
+  readonly lines = (): readonly string[] => this.#lines;
+
+  protected setLines(lines: readonly string[]): void {
+    if (lines === this.#lines) return;
+    this.#lines = lines;
+    this.#listener?.();
+  }
 }
 
 /** Shows each line as a component of its own, so that React skips lines that have not changed. */
 export function App({ stage }: { readonly stage: ScreenSource }): ReactElement {
   const lines = useSyncExternalStore(stage.subscribe, stage.lines);
   const { suspendTerminal } = useApp();
-  useEffect(() => stage.onMounted(suspendTerminal), [stage, suspendTerminal]);
+  useEffect(() => void (stage.release = suspendTerminal), [stage, suspendTerminal]);
   useInput((input, key) => {
     for (const name of keyNames(input, key)) stage.press(name);
   });

@@ -98,11 +98,11 @@ const escapes: ReadonlyMap<string, string> = new Map([
 ]);
 
 export function lineText(line: Line): string {
-  return line.map((span) => (typeof span === 'string' ? span : span[1])).join('');
+  return line.map(spanText).join('');
 }
 
 export function widthOfLine(line: Line): number {
-  return line.reduce((sum, span) => sum + widthOf(typeof span === 'string' ? span : span[1]), 0);
+  return line.reduce((sum, span) => sum + widthOf(spanText(span)), 0);
 }
 
 /** Cuts a line to at most `width` cells, and puts `mark` where it was cut. */
@@ -111,7 +111,7 @@ export function clipLine(line: Line, width: number, mark: string): Line {
   const kept: Span[] = [];
   let left = width;
   for (const span of line) {
-    const text = typeof span === 'string' ? span : span[1];
+    const text = spanText(span);
     const cells = widthOf(text);
     // A piece that fills the rest of the line must also leave room for the mark.
     const part = cells < left ? text : clip(`${text} `, left, mark);
@@ -155,7 +155,7 @@ function breakOf(head: string): number {
 function sliced(line: Line, from: number, to: number): Line {
   let at = 0;
   return line.flatMap((span): Line => {
-    const text = typeof span === 'string' ? span : span[1];
+    const text = spanText(span);
     const part = text.slice(Math.max(0, from - at), Math.max(0, to - at));
     at += text.length;
     if (part === '') return [];
@@ -195,7 +195,7 @@ export function beside(
 
 /** Every line of every screen passes here, also one whose view did not call `safe`. */
 function guardSpan(span: Span): Span {
-  const text = typeof span === 'string' ? span : span[1];
+  const text = spanText(span);
   if (!hasControls(text)) return span;
   return typeof span === 'string' ? safe(text, false) : [span[0], safe(text, false)];
 }
@@ -218,3 +218,7 @@ export const plainPainter: Painter = {
   bold: same,
   alarm: same,
 };
+
+export function spanText(span: Span): string {
+  return typeof span === 'string' ? span : span[1];
+}

@@ -2,6 +2,7 @@ import { render, type Instance } from 'ink';
 import { createElement } from 'react';
 import { App, type ScreenSource } from './app.ts';
 import type { Size } from './scene.ts';
+import { ReplabError } from '../../cluster/control/errors/errors.ts';
 
 export interface ScreenIo {
   readonly stdin: NodeJS.ReadStream;
@@ -73,8 +74,16 @@ export class OnTerminal<T> {
     }
   }
 
+  /** The effects of the keys that every screen has. */
+  carryOut(effect: 'interrupt' | 'suspend' | 'redraw'): void {
+    if (effect === 'interrupt') this.fail(new ReplabError('interrupted'));
+    // Suspends the whole foreground process group, as a terminal does after Ctrl-Z. `fg` continues it.
+    if (effect === 'suspend') void this.#stage.release(() => void process.kill(0, 'SIGTSTP'));
+    if (effect === 'redraw') this.#redraw();
+  }
+
   /** Draws the whole screen again, because another program may have written on it. */
-  redraw(): void {
+  #redraw(): void {
     this.#io.stdout.write('\u001B[2J\u001B[H');
     this.#ink?.clear();
     this.#ink?.rerender(createElement(App, { stage: this.#stage }));

@@ -1,12 +1,12 @@
 import type { ReplayResult, ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
 import { diffShard } from '../../cluster/client/diff-cluster.ts';
-import type { ClusterEvent } from '../../model/event.ts';
 import { ScreenModel } from './model.ts';
 import type { ScreenIo } from './on-terminal.ts';
 import { painterOf } from './painter.ts';
 import { Player } from './replay/player.ts';
 import type { Size } from './scene.ts';
+import { requestEvents } from '../../cluster/control/client.ts';
 
 /** One frame of a view as text, cut to `size`, and without the lines for keys. */
 export async function frameOnce(
@@ -26,10 +26,7 @@ export async function frameOnce(
       size,
       nowMs: 0,
     });
-    const events: ClusterEvent[] = [];
-    const onItem = (event: ClusterEvent): void => void events.push(event);
-    await cluster.request('events', { after: 0, follow: false }, { onItem });
-    model.add(events);
+    model.add(await requestEvents(cluster));
     if (options.view === 'keys') model.compared({ kind: 'read', diff: await diffShard(cluster, snapshot) });
     return joinFrame(model);
   } finally {

@@ -1,6 +1,5 @@
 import type { ScreenResult } from '../commands/command.ts';
 import type { ViewName } from '../commands/status/watch.ts';
-import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { type DiffReader, createDiffReader } from './diff-reader.ts';
 import { follow } from './feed.ts';
 import { type CommandEnd, ScreenModel } from './model.ts';
@@ -95,8 +94,8 @@ class Screen {
 
   #carryOut(effect: KeyEffect | null): void {
     this.#lookCloser();
-    switch (effect?.kind) {
-      case undefined:
+    if (effect === null) return;
+    switch (effect.kind) {
       case 'move':
         return;
       case 'run':
@@ -108,12 +107,8 @@ class Screen {
           `The cluster ${name} goes on.\n\`replab status -c ${name}\` shows it.\n\`replab down -c ${name}\` ends it.`,
         );
       }
-      case 'interrupt':
-        return this.#terminal.fail(new ReplabError('interrupted'));
-      case 'suspend':
-        return void this.#stage.suspend();
-      case 'redraw':
-        return this.#terminal.redraw();
+      default:
+        return this.#terminal.carryOut(effect.kind);
     }
   }
 

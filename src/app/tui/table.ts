@@ -1,4 +1,4 @@
-import { clip, fit, widthOf, widthOfLine, type Line, type Span } from './line.ts';
+import { clip, fit, widthOf, widthOfLine, type Line, type Span, spanText } from './line.ts';
 
 export interface Column<T> {
   readonly title: string;
@@ -17,7 +17,7 @@ export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[],
   const cells = rows.map((row) => columns.map((column) => column.cell(row)));
   const widths = columns.map(
     (column, i) =>
-      column.width ?? Math.max(widthOf(column.title), ...cells.map((row) => widthOf(textOf(row[i]!)))),
+      column.width ?? Math.max(widthOf(column.title), ...cells.map((row) => widthOf(spanText(row[i]!)))),
   );
   const line = (spans: readonly Span[]): Line =>
     spans.flatMap((span, i): Span[] => {
@@ -25,8 +25,8 @@ export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[],
       // The last column needs no padding.
       const fitted =
         i === columns.length - 1 && !right
-          ? clip(textOf(span), widths[i]!, mark)
-          : fit(textOf(span), widths[i]!, mark, right);
+          ? clip(spanText(span), widths[i]!, mark)
+          : fit(spanText(span), widths[i]!, mark, right);
       const gap = i === 0 ? '' : right ? '  ' : ' ';
       return [gap, typeof span === 'string' ? fitted : [span[0], fitted]];
     });
@@ -37,8 +37,4 @@ export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[],
 export function widthOfColumns<T>(columns: readonly Column<T>[], rows: readonly T[], mark: string): number {
   const lines = tableLines(columns, rows, mark);
   return Math.max(...lines.map(widthOfLine));
-}
-
-function textOf(span: Span): string {
-  return typeof span === 'string' ? span : span[1];
 }

@@ -3,6 +3,7 @@ import { createConnection, type Socket } from 'node:net';
 import { errorFromWire, ReplabError } from './errors/errors.ts';
 import { createLineReader, encodeLine } from './framing.ts';
 import type { ControlReply, ControlRequest, Method, Methods } from './message.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 
 export interface RequestOptions<M extends Method> {
   onItem?(item: Methods[M]['item']): void;
@@ -118,4 +119,14 @@ class Connection implements ControlClient {
     for (const id of this.#waiting.keys()) this.#removeWaiting(id)?.reject(this.#failure);
     this.#socket.destroy();
   }
+}
+
+/** The events so far whose number is higher than `after`. */
+export async function requestEvents(
+  client: Pick<ControlClient, 'request'>,
+  after = 0,
+): Promise<readonly ClusterEvent[]> {
+  const events: ClusterEvent[] = [];
+  await client.request('events', { after, follow: false }, { onItem: (event) => events.push(event) });
+  return events;
 }

@@ -5,6 +5,7 @@ import { endsPromises } from '../../verify/checkers/promises.ts';
 import type { LoadPlan } from '../control/load-plan.ts';
 import { builtInEngine } from '../../model/spec.ts';
 import type { Happening, ClusterSetup } from '../../verify/history/setup.ts';
+import { requestEvents } from '../control/client.ts';
 
 /** Reads the settings that a load's promises depend on, as they are when the load begins. */
 export function setupOf(
@@ -37,17 +38,9 @@ export async function happenedSince(
   { levels }: LoadPlan,
 ): Promise<readonly Happening[]> {
   const { endingEvents = [] } = (await cluster.kind.rules.importLoadRules?.()) ?? {};
-  const happened: Happening[] = [];
-  await cluster.request(
-    'events',
-    { after, follow: false },
-    {
-      onItem({ name, node, fields }) {
-        if (!endingEvents.includes(name) && !endsPromises(cluster.spec.mode, { name, fields })) return;
-        // The levels of the load count, whatever the settings become.
-        happened.push({ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields });
-      },
-    },
-  );
-  return happened;
+  return (await requestEvents(cluster, after)).flatMap(({ name, node, fields }) => {
+    if (!endingEvents.includes(name) && !endsPromises(cluster.spec.mode, { name, fields })) return [];
+    // The levels of the load count, whatever the settings become.
+    return [{ name, node, fields: name === 'set' ? { ...fields, ...levels } : fields }];
+  });
 }

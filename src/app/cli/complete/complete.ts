@@ -124,15 +124,12 @@ function findOwnOption(word: string, command: Command | null): Option<unknown> |
 }
 
 function completeOptionName(command: Command | null, given: readonly string[], last: string): Completion {
-  const own = Object.entries(command?.options ?? {}).map(([name, { summary }]) => ({
+  const { options = {} } = command ?? {};
+  const named = [...Object.entries(options), ...globalsOfCommand({ options })].map(([name, { summary }]) => ({
     word: `--${name}`,
     means: summary,
   }));
-  const globals = globalsOfCommand(command ?? { options: {} }).map(([name, { summary }]) => ({
-    word: `--${name}`,
-    means: summary,
-  }));
-  const all = [...own, ...globals, { word: '--help', means: 'this help' }];
+  const all = [...named, { word: '--help', means: 'this help' }];
   return matchWords(
     last,
     all.filter(({ word }) => !given.includes(word)),

@@ -13,7 +13,7 @@ export function knownOf(words: readonly string[], env: Env): Known {
     cluster() {
       try {
         const read = readRecord(
-          clusterDir(root, findClusterOption(words) ?? nonEmpty(env['REPLAB_CLUSTER']) ?? onlyCluster(root)),
+          clusterDir(root, findClusterOption(words) ?? (env['REPLAB_CLUSTER'] || onlyCluster(root))),
         );
         return read.type === 'record' ? read.record : null;
       } catch {
@@ -31,8 +31,4 @@ function findClusterOption(words: readonly string[]): string | null {
     if (attached !== null) return attached[1]!;
   }
   return null;
-}
-
-function nonEmpty(text: string | undefined): string | null {
-  return text === undefined || text === '' ? null : text;
 }

@@ -2,7 +2,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { engineNames, findEngine } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';
-import { closestWord } from '../../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import type { ModeFace } from '../../../replication/mode.ts';
 import { findMode, replicationModes } from '../../../replication/modes.ts';
 import packageJson from '../../../../package.json' with { type: 'json' };
@@ -50,7 +50,7 @@ interface FoundEngine {
 
 function noSuchEngine(name: string): ReplabError {
   const meant = findEngineByAlias(name) ?? closestWord(name, engineNames);
-  const message = `There is no engine ${JSON.stringify(name)}; the engines are: ${engineNames.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`;
+  const message = `There is no engine ${JSON.stringify(name)}; the engines are: ${engineNames.join(', ')}.${didYouMean(meant)}`;
   return usageError('engines', message);
 }
 

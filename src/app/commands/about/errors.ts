@@ -1,6 +1,6 @@
 import { errorTable, type ErrorCode } from '../../../cluster/control/errors/error-table.ts';
 import { describeRow, usageError } from '../../../cluster/control/errors/errors.ts';
-import { closestWord } from '../../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
 import { withCompletion, optional } from '../params.ts';
@@ -49,8 +49,7 @@ function rowsFor(asked: string | null): readonly ErrorCode[] {
     isNumber(asked) ? errorTable[code].exit === Number(asked) : code === asked,
   );
   if (found.length > 0) return found;
-  const meant = closestWord(asked, codes);
-  const guess = meant === null ? '' : ` Did you mean ${meant}?`;
+  const guess = didYouMean(closestWord(asked, codes));
   throw usageError(
     'errors',
     isNumber(asked)

@@ -1,7 +1,7 @@
 import { replicationModes, findMode, modeNames } from '../../../replication/modes.ts';
 import type { LossTable, Mode } from '../../../replication/mode.ts';
 import { usageError } from '../../../cluster/control/errors/errors.ts';
-import { closestWord } from '../../../lib/closest-word.ts';
+import { closestWord, didYouMean } from '../../../lib/closest-word.ts';
 import { maxNodes } from '../../../model/spec.ts';
 import { defineCommand } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
@@ -37,7 +37,7 @@ function modeNamed(name: string): Mode {
   const meant = closestWord(name, modeNames);
   throw usageError(
     'modes',
-    `There is no mode ${JSON.stringify(name)}; the modes are: ${modeNames.join(', ')}.${meant === null ? '' : ` Did you mean ${meant}?`}`,
+    `There is no mode ${JSON.stringify(name)}; the modes are: ${modeNames.join(', ')}.${didYouMean(meant)}`,
   );
 }
 

@@ -9,7 +9,7 @@ import { describeChaos, judgeChaos, listSteps } from './chaos/chaos-text.ts';
 import { runChaos } from './chaos/run-chaos.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
 import { withOwnCluster } from './own-cluster.ts';
-import { span, flag, integer, oneOf, text, choice } from '../params.ts';
+import { span, flag, integer, oneOf, choice } from '../params.ts';
 import { loadClientKind } from '../../../modes/modes.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { advise } from '../../../lib/advice.ts';

@@ -14,7 +14,7 @@ import { exactSize, parseSize } from '../../../lib/size.ts';
 import { loadLimits, type LoadPlan } from '../../../cluster/control/load-plan.ts';
 import type { Workload } from '../../../verify/workloads/workload.ts';
 import { workloadNames, workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
-import type { Option } from '../command.ts';
+import type { Option, ValuesOf } from '../command.ts';
 import { completesRead } from '../shared/completes.ts';
 import { regionOption } from '../shared/key-value.ts';
 import { parseIdentity, sessionOptions } from '../shared/session-options.ts';
@@ -74,7 +74,7 @@ export const loadOptions = {
   min: integerOr('with fewer acknowledged operations, the result is marked `thin`', 0, 1_000_000, 20),
 } as const;
 
-type LoadOptions = { readonly [K in keyof typeof loadOptions]: ReturnType<(typeof loadOptions)[K]['parse']> };
+type LoadOptions = ValuesOf<typeof loadOptions>;
 
 const defaultForMs = 5000;
 

@@ -4,7 +4,6 @@ import { runAnnounced } from '../../../cluster/load/announced.ts';
 import { createLive } from '../../../cluster/load/live.ts';
 import { workloads, workloadNames, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { defineCommand, type Context, type DocumentResult } from '../command.ts';
-import { fixed } from '../shared/completes.ts';
 import { historyWords } from '../shared/histories.ts';
 import { listLoads, loadInBackground, stopLoad } from './load-actions.ts';
 import { loadOptions, longestMs, planFor, planOf, type AskedLoad } from './load-options.ts';

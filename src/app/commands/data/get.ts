@@ -103,7 +103,7 @@ export const getCommand = defineCommand({
       const reader = { session, cluster, warning: await warnOfOldData(read, cluster, snapshot) };
       return siblings === null
         ? oneValue(args.key, read, reader)
-        : allValues(args.key, read, { ...reader, siblings, replicas });
+        : allValues(args.key, read, reader, siblings, replicas);
     });
   },
 });
@@ -111,9 +111,6 @@ export const getCommand = defineCommand({
 interface Reader {
   readonly session: Session;
   readonly cluster: ClusterConnection;
-}
-
-interface WarnedReader extends Reader {
   readonly warning: readonly string[];
 }
 
@@ -131,11 +128,8 @@ async function warnOfOldData(
   return behind === 0 ? [] : [`it lacked ${count(behind, 'change')} just before`];
 }
 
-function oneValue(
-  key: string,
-  read: SessionRead,
-  { session, cluster, warning }: WarnedReader,
-): DocumentResult {
+function oneValue(key: string, read: SessionRead, reader: Reader): DocumentResult {
+  const { cluster, warning } = reader;
   const value = valueIn(read);
   const hasPosition = read.at.index > 0 && cluster.kind.rules.regional === undefined;
   const shard = cluster.spec.shards === 1 ? '' : `, shard ${read.shard}`;
@@ -145,7 +139,7 @@ function oneValue(
   ];
   return {
     kind: 'document',
-    json: jsonOf(key, read, { session, cluster }, { found: value !== null, value }),
+    json: jsonOf(key, read, reader, { found: value !== null, value }),
     text: () => value ?? '',
     exact: true,
     note: () =>
@@ -161,14 +155,11 @@ function oneValue(
 function allValues(
   key: string,
   read: SessionRead,
-  {
-    session,
-    cluster,
-    siblings,
-    replicas,
-    warning,
-  }: WarnedReader & { readonly siblings: readonly string[]; readonly replicas: readonly NodeId[] | null },
+  reader: Reader,
+  siblings: readonly string[],
+  replicas: readonly NodeId[] | null,
 ): DocumentResult {
+  const { cluster, warning } = reader;
   const { node, copies } = read;
   const of = replicas?.length ?? keyRulesOf(cluster).replicas;
   const from =
@@ -185,19 +176,14 @@ function allValues(
   const howMany = siblings.length === 0 ? [missing] : siblings.length === 1 ? [] : [several];
   return {
     kind: 'document',
-    json: jsonOf(
-      key,
-      read,
-      { session, cluster },
-      {
-        found: siblings.length > 0,
-        value: valueIn(read),
-        values: siblings,
-        context: read.context ?? null,
-        copies,
-        of,
-      },
-    ),
+    json: jsonOf(key, read, reader, {
+      found: siblings.length > 0,
+      value: valueIn(read),
+      values: siblings,
+      context: read.context ?? null,
+      copies,
+      of,
+    }),
     text: () => siblings.join('\n'),
     exact: true,
     note: () =>

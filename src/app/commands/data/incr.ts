@@ -3,7 +3,7 @@ import { resultAs } from '../../../cluster/client/node-connection.ts';
 import { defineCommand, type Arg } from '../command.ts';
 import { lookAt, lostNote, writeKeys, writeOptions } from '../shared/key-value.ts';
 import { keyArg } from './values.ts';
-import { required, UsageError } from '../params.ts';
+import { UsageError } from '../params.ts';
 
 const by: Arg<string> = {
   placeholder: 'BY',

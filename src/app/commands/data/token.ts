@@ -166,7 +166,7 @@ function writesText({ writes, unknown }: SessionCounts, indeterminate: readonly 
 async function clear(context: Context, cluster: ClusterConnection, name: string): Promise<DocumentResult> {
   const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
   const known = identitiesIn(cluster.dir).includes(name);
-  const held = await holdIdentity({ ...heldOptions(context, cluster, name), unread: true });
+  const held = await holdIdentity({ cluster, as: name, withinMs: context.timeoutMs, unread: true });
   held.clear();
   held.release();
   const json = { schema: 'replab.token-clear/1', cluster: cluster.name, as: name, changed: known };
@@ -185,7 +185,7 @@ async function add(
   const given = await sourced(context, cluster, source);
   refuseForeignToken(given, cluster);
   const { holdIdentity } = await import('../../../cluster/client/session/identity.ts');
-  const held = await holdIdentity(heldOptions(context, cluster, name));
+  const held = await holdIdentity({ cluster, as: name, withinMs: context.timeoutMs });
   try {
     const state = held.record?.state ?? firstState(name);
     const seen = mergeSeen(state.seen, seenIn(given, 'the token'));
@@ -208,8 +208,4 @@ async function sourced(context: Context, cluster: ClusterConnection, source: str
   const isPiped = source === '-';
   const word = isPiped ? (await readText(context, source, inputLimits.token)).trim() : source;
   return await tokenIn(context, word, cluster);
-}
-
-function heldOptions({ timeoutMs }: Context, cluster: ClusterConnection, as: string) {
-  return { cluster, as, withinMs: timeoutMs };
 }

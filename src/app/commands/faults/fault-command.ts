@@ -88,9 +88,10 @@ export async function injectFault(cluster: ClusterConnection, asked: AskedFault)
   });
   const ends = forMs === null ? '' : `, for ${formatDuration(forMs)}`;
   const done = answer.changed ? does(fault, answer) : 'it was already in force';
+  const json = { schema: `replab.${fault.kind}/1`, cluster: cluster.name, ...answer };
   return {
     kind: 'document',
-    json: { schema: `replab.${fault.kind}/1`, cluster: cluster.name, ...answer },
+    json,
     text: (style) =>
       `${style.bold(answer.id)}  ${answer.text}: ${done}${ends}${replacedText(answer.replaced)}\n${style.dim(`event ${answer.event}`)}`,
     next: [advise('status', cluster.name), advise('heal', cluster.name, [answer.id])],

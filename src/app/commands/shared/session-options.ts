@@ -12,7 +12,7 @@ import { parseShards } from '../../../replication/token.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { files, identityWords, listOf } from './completes.ts';
-import type { Context } from '../command.ts';
+import type { Context, ValuesOf } from '../command.ts';
 import { readTextFile, warnOfRepeatedField } from './input.ts';
 import { withCompletion, duration, flag, text, UsageError } from '../params.ts';
 
@@ -34,13 +34,7 @@ export const sessionOptions = {
   'show-epoch': flag('show the node the highest epoch that this user has seen, which fences an older one'),
 };
 
-export interface SessionWords {
-  readonly as: string | null;
-  readonly guarantee: string | null;
-  readonly token: string | null;
-  readonly wait: number;
-  readonly 'show-epoch': boolean;
-}
+export type SessionWords = ValuesOf<typeof sessionOptions>;
 
 export const guaranteeNotes: readonly string[] = [
   `\`--guarantee\` takes: ${Object.entries(guarantees)

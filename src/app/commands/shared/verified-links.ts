@@ -1,4 +1,4 @@
-import type { ControlClient } from '../../../cluster/control/client.ts';
+import { type ControlClient, requestEvents } from '../../../cluster/control/client.ts';
 import { count } from '../../../lib/text.ts';
 import type { Style } from '../style.ts';
 
@@ -15,22 +15,14 @@ export async function readVerifiedLinks(
   client: Pick<ControlClient, 'request'>,
   after: number,
 ): Promise<VerifiedLinks | null> {
-  const found: VerifiedLinks[] = [];
-  await client.request(
-    'events',
-    { after, follow: false },
-    {
-      onItem({ name, fields: { links, connections, direct } }) {
-        if (name === 'links-verified')
-          found.push({
-            links: Number(links),
-            connections: Number(connections),
-            direct: direct === null ? null : Number(direct),
-          });
-      },
-    },
-  );
-  return found[0] ?? null;
+  const found = (await requestEvents(client, after)).find(({ name }) => name === 'links-verified');
+  if (found === undefined) return null;
+  const { links, connections, direct } = found.fields;
+  return {
+    links: Number(links),
+    connections: Number(connections),
+    direct: direct === null ? null : Number(direct),
+  };
 }
 
 export function describeVerifiedLinks(verified: VerifiedLinks | null, style: Style): readonly string[] {

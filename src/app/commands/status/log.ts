@@ -4,12 +4,12 @@ import { withLeaders, unsupportedWithoutLeader } from '../../../modes/single-lea
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';
-import { type CommandResult, defineCommand } from '../command.ts';
+import { type CommandResult, defineCommand, type ValuesOf } from '../command.ts';
 import { nodeWords } from '../shared/completes.ts';
 import { withCompletion, flag, integer, optional } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
-import { afterOption, type Cursor } from './log/cursor.ts';
+import { afterOption } from './log/cursor.ts';
 import { describeItems, listDiscarded } from './log/entry-items.ts';
 import { sumUpLog } from './log/totals.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
@@ -18,16 +18,23 @@ import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts'
 
 const shownAtFirst = 20;
 
-interface LogOptions {
-  readonly after: Cursor | null;
-  readonly limit: number | null;
-  readonly shard: number | null;
-  readonly follow: boolean;
-  readonly discarded: boolean;
-  readonly sizes: boolean;
-  readonly totals: boolean;
-  readonly cdc: boolean;
-}
+const logOptions = {
+  after: afterOption,
+  limit: integer(
+    'N',
+    'show at most this many entries, the newest ones; with --cdc, the first changes',
+    1,
+    1_000_000,
+  ),
+  follow: flag('continue, and print new entries as they arrive'),
+  discarded: flag('show the entries that nodes discarded, of all nodes and shards unless you name one'),
+  sizes: flag('show the size of each entry in bytes'),
+  totals: flag('add up the bytes, rows and pages of the writes, instead of listing them'),
+  cdc: flag('print each changed row as a line of JSON, with a cursor to continue from'),
+  shard: shardOption('the shard whose log to show (default 0)'),
+};
+
+type LogOptions = ValuesOf<typeof logOptions>;
 
 export const logCommand = defineCommand({
   name: 'log',
@@ -47,21 +54,7 @@ export const logCommand = defineCommand({
       optional('NODE', 'a node, or a selector that matches one; the default is the leader'),
     ),
   },
-  options: {
-    after: afterOption,
-    limit: integer(
-      'N',
-      'show at most this many entries, the newest ones; with --cdc, the first changes',
-      1,
-      1_000_000,
-    ),
-    follow: flag('continue, and print new entries as they arrive'),
-    discarded: flag('show the entries that nodes discarded, of all nodes and shards unless you name one'),
-    sizes: flag('show the size of each entry in bytes'),
-    totals: flag('add up the bytes, rows and pages of the writes, instead of listing them'),
-    cdc: flag('print each changed row as a line of JSON, with a cursor to continue from'),
-    shard: shardOption('the shard whose log to show (default 0)'),
-  },
+  options: logOptions,
   examples: [
     { run: 'replab log', does: 'the newest entries of the leader' },
     { run: 'replab log n2 --after 1@n1/1 --json', does: 'all entries of n2 after a position, as JSON lines' },

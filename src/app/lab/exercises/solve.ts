@@ -62,14 +62,8 @@ export async function solveLab(
     for (const [i, task] of lab.tasks.entries()) {
       const { commands, verdict } = answers.tasks[i]!;
       if (talk.isOver || verdict === 'right') continue;
-      const options = {
-        lab,
-        task,
-        talk,
-        settings: seeded(),
-        called: aid.called,
-        calledElsewhere: aid.calledElsewhere,
-      };
+      const { called, calledElsewhere } = aid;
+      const options = { lab, task, talk, settings: seeded(), called, calledElsewhere };
       yield* new TaskSession(
         { ...options, keep: (answer) => keep({ tasks: answers.tasks.with(i, answer) }) },
         commands,

@@ -1,7 +1,7 @@
 import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
 import { splitByCells } from '../../../lib/cells.ts';
 import { fillLines, textWords } from '../../../lib/fold.ts';
-import { fit, safe, lineText, widthOf, type Line, type Span } from '../line.ts';
+import { fit, safe, widthOf, type Line, type Span, widthOfLine } from '../line.ts';
 import { wrapWhole } from './wrap-whole.ts';
 
 /** The blanks between two columns of a table. */
@@ -30,8 +30,7 @@ export function paragraph(
   rest = first,
 ): readonly Line[] {
   const room = width - widthOf(first);
-  const cells = (word: Word): number => word.reduce((sum, span) => sum + widthOf(lineText([span])), 0);
-  return fillLines(paintedWords(text, room, ascii), room, cells).map((words, i) => [
+  return fillLines(paintedWords(text, room, ascii), room, widthOfLine).map((words, i) => [
     i === 0 ? first : rest,
     ...words.flatMap((word, j) => (j === 0 ? word : [' ', ...word])),
   ]);

@@ -1,13 +1,12 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { Course } from '../../lab/course.ts';
 import type { LabProgress } from '../../lab/progress.ts';
-import type { ScreenSource } from '../app.ts';
+import { ScreenSource } from '../app.ts';
 import type { Painter } from '../line.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
 import { painterOf } from '../painter.ts';
 import { labLines } from './frame.ts';
 import { keyFor } from './keys.ts';
-import { LabModel, type LabKeyEffect } from './model.ts';
+import { LabModel } from './model.ts';
 
 export interface LabIo extends ScreenIo {
   /** Called with the reader's progress when the screen closes, also after an error. */
@@ -32,16 +31,14 @@ export async function openLabScreen(
   }
 }
 
-class LabScreen implements ScreenSource {
+class LabScreen extends ScreenSource {
   readonly #course: Course;
   readonly #model: LabModel;
   readonly #terminal: OnTerminal<void>;
   readonly #painter: Painter;
-  #lines: readonly string[];
-  #listener: (() => void) | null = null;
-  #suspend: (use: () => void) => Promise<void> = () => Promise.resolve();
 
   constructor(course: Course, model: LabModel, io: ScreenIo) {
+    super();
     this.#course = course;
     this.#model = model;
     this.#terminal = new OnTerminal(io, this, (size) => {
@@ -49,18 +46,7 @@ class LabScreen implements ScreenSource {
       this.#changed();
     });
     this.#painter = painterOf(io.colour);
-    this.#lines = labLines(model, this.#painter);
-  }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listener = listener;
-    return () => (this.#listener = null);
-  };
-
-  readonly lines = (): readonly string[] => this.#lines;
-
-  onMounted(suspend: (use: () => void) => Promise<void>): void {
-    this.#suspend = suspend;
+    this.#changed();
   }
 
   /** Ignores pasted text, because this screen has no text input. */
@@ -69,28 +55,13 @@ class LabScreen implements ScreenSource {
   press(name: string): void {
     const effect = keyFor(this.#model, name)?.press(this.#model) ?? null;
     this.#changed();
-    this.#carryOut(effect);
+    if (effect === 'play') void this.#play();
+    else if (effect === 'leave') this.#terminal.end();
+    else if (effect !== null) this.#terminal.carryOut(effect);
   }
 
   show(): Promise<void> {
     return this.#terminal.show();
-  }
-
-  #carryOut(effect: LabKeyEffect | null): void {
-    switch (effect) {
-      case null:
-        return;
-      case 'play':
-        return void this.#play();
-      case 'leave':
-        return this.#terminal.end();
-      case 'interrupt':
-        return this.#terminal.fail(new ReplabError('interrupted'));
-      case 'suspend':
-        return void this.#suspend(() => void process.kill(0, 'SIGTSTP'));
-      case 'redraw':
-        this.#terminal.redraw();
-    }
   }
 
   async #play(): Promise<void> {
@@ -109,7 +80,6 @@ class LabScreen implements ScreenSource {
   }
 
   #changed(): void {
-    this.#lines = labLines(this.#model, this.#painter);
-    this.#listener?.();
+    this.setLines(labLines(this.#model, this.#painter));
   }
 }

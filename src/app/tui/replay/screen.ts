@@ -1,4 +1,3 @@
-import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ReplayResult } from '../../commands/command.ts';
 import { OnTerminal, sizeOf, type ScreenIo } from '../on-terminal.ts';
 import { painterOf } from '../painter.ts';
@@ -44,9 +43,8 @@ export async function showReplay(replay: ReplayResult, io: ScreenIo): Promise<vo
     }
     keepPlaying();
     if (effect?.kind === 'leave') terminal.end();
-    if (effect?.kind === 'interrupt') terminal.fail(new ReplabError('interrupted'));
-    if (effect?.kind === 'suspend') void stage.suspend();
-    if (effect?.kind === 'redraw') terminal.redraw();
+    else if (effect !== null && effect.kind !== 'move' && effect.kind !== 'run')
+      terminal.carryOut(effect.kind);
   }
 
   try {

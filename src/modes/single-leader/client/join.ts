@@ -1,6 +1,5 @@
 import { connectivityOf } from '../../../faults/connectivity.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import type { ClusterEvent } from '../../../model/event.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { shardsOf } from '../../../replication/shard.ts';
@@ -10,6 +9,7 @@ import { isDown } from '../../../cluster/client/cluster-view.ts';
 import { waitFor } from '../../../cluster/client/wait-for.ts';
 import { leaderConditions } from './conditions.ts';
 import { withLeaders } from './view.ts';
+import { requestEvents } from '../../../cluster/control/client.ts';
 
 /** The snapshot that a new node got for one shard. */
 export interface CopyReport {
@@ -83,8 +83,7 @@ export async function readCopies(
   node: NodeId,
   after: number,
 ): Promise<readonly CopyReport[]> {
-  const events: ClusterEvent[] = [];
-  await cluster.request('events', { after, follow: false }, { onItem: (event) => events.push(event) });
+  const events = await requestEvents(cluster, after);
   const own = events.filter((event) => (event.fields['for'] ?? event.node) === node);
   return shardsOf(cluster.spec.shards).flatMap((shard) => {
     const findLast = (name: string) =>

@@ -16,6 +16,7 @@ import { markLaterWrites, listDeletions, mayDelete, type Deletion } from './late
 import { readDisks, type DiskFindings } from './read-disks.ts';
 import { findRecordedWrites, type RecordedWrite } from './recorded-writes.ts';
 import type { LossSearch } from '../../../cluster/client/client-rules.ts';
+import { requestEvents } from '../../../cluster/control/client.ts';
 
 type ShardLosses = Pick<LostReport, 'writes' | 'unlisted' | 'unknown'>;
 
@@ -66,8 +67,7 @@ export async function findLostWrites(
 }
 
 async function readEventsSinceReset(cluster: ClusterConnection): Promise<readonly ClusterEvent[]> {
-  const all: ClusterEvent[] = [];
-  await cluster.request('events', { after: 0, follow: false }, { onItem: (event) => all.push(event) });
+  const all = await requestEvents(cluster);
   return all.slice(all.findLastIndex(({ name }) => name === 'reset') + 1);
 }
 

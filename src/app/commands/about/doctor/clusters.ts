@@ -59,7 +59,7 @@ function goneFinding(root: string, { name, dir }: ClusterSummary): MachineFindin
   return {
     level: 'left',
     what: `The supervisor of ${name} does not run any more${left === 0 ? '' : `, and ${count(left, 'process')} ${left === 1 ? 'is' : 'are'} left`}. The data of the cluster are kept.`,
-    fix: `\`replab up -c ${name}\` starts it again, \`replab down -c ${name}\` removes it.`,
+    fix: keptCluster(name).fix,
     // This keeps the data, as `down --keep` does.
     remove: async () => void (await keepCluster(root, name)),
     kept: keptCluster(name),

@@ -9,6 +9,7 @@ import { type Context, forCleanup } from '../../command.ts';
 import { loadCommand } from '../load.ts';
 import { callCommand } from '../own-cluster.ts';
 import { waitCommand } from '../wait.ts';
+import { requestEvents } from '../../../../cluster/control/client.ts';
 
 /** The time that a healed cluster gets for each step of its recovery. */
 const recoveryMs = 30_000;
@@ -75,12 +76,8 @@ export async function runChaos(
     const { json } = await callCommand(checkCommand, { ...context, progress: () => {} }, [load.id]);
     loads.push({ ...load, ...(json as typeof json & CheckReport) });
   }
-  const crashed: string[] = [];
-  await cluster.request(
-    'events',
-    { after, follow: false },
-    { onItem: ({ name, node }) => name === 'exited' && crashed.push(node!) },
-  );
+  const events = await requestEvents(cluster, after);
+  const crashed = events.filter(({ name }) => name === 'exited').map(({ node }) => node!);
   return { steps, loads, crashed, notRecovered };
 }
 
