@@ -1,11 +1,6 @@
-import type { Command } from '../commands/command.ts';
+import type { Command, Option } from '../commands/command.ts';
 
-interface GlobalOption {
-  /** One letter. */
-  readonly short: string | null;
-  readonly placeholder: string | null;
-  readonly summary: string;
-}
+export type GlobalOption = Pick<Option<unknown>, 'short' | 'placeholder' | 'summary'>;
 
 /** The options of every command. */
 const globalOptions = {
@@ -15,27 +10,23 @@ const globalOptions = {
     summary: 'the cluster; the default is REPLAB_CLUSTER, or the only cluster that is up',
   },
   json: {
-    short: null,
     placeholder: null,
     summary: 'print JSON on standard output, also for errors; a stream prints one document per line',
   },
   timeout: {
-    short: null,
     placeholder: 'DURATION',
     summary: 'the longest time that the command may take (default 30s); then it ends with exit 5',
   },
   seed: {
-    short: null,
     placeholder: 'N',
     summary: 'seed for random choices such as @random; without it, replab picks a seed and prints it',
   },
   save: {
-    short: null,
     placeholder: 'NAME',
     summary: 'save the result for `replab expect`, which reads it as NAME.value, NAME.exit and so on',
   },
   quiet: { short: 'q', placeholder: null, summary: 'print no progress, notes or suggestions' },
-} as const satisfies Readonly<Record<string, GlobalOption>>;
+} satisfies Readonly<Record<string, GlobalOption>>;
 
 export type GlobalName = keyof typeof globalOptions;
 
@@ -52,8 +43,8 @@ export function globalsOfCommand({
 
 /** The number of words that a global option before the command's name takes; null if `word` is not one. */
 export function wordsTaken(word: string): number | null {
-  const row = Object.entries(globalOptions).find(([name, { short }]) => {
-    return word === `--${name}` || (short !== null && word === `-${short}`);
+  const row = Object.entries<GlobalOption>(globalOptions).find(([name, { short }]) => {
+    return word === `--${name}` || (short !== undefined && word === `-${short}`);
   });
   if (row !== undefined) return row[1].placeholder === null ? 1 : 2;
   return /^--(cluster|timeout|seed|save)=/.test(word) || /^-c./.test(word) ? 1 : null;

@@ -6,7 +6,7 @@ import { readTopics } from './topics.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
-import { globalsOfCommand } from './global-options.ts';
+import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
 
 /** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */
@@ -20,15 +20,13 @@ export interface HelpLayout {
 export function commandHelp(command: Command, page: HelpLayout): string {
   const { style, width, called } = page;
   const args = Object.values(command.args);
-  const options = Object.entries(command.options).map(([name, { short, placeholder, summary, fallback }]) => {
+  const options = Object.entries(command.options).map(([name, option]) => {
+    const { placeholder, summary, fallback } = option;
     const said =
       fallback === null || fallback === '0ms' || placeholder === null
         ? summary
         : `${summary} (default ${fallback})`;
-    return [
-      `${short === undefined ? '' : `-${short}, `}--${name}${placeholder === null ? '' : ` ${placeholder}`}`,
-      said,
-    ] as const;
+    return [labelOption(name, option), said] as const;
   });
   const parts = [
     `${style.bold(typedAs('replab ', called))}${usageLine(command)}\n\n${foldAt(capital(`${command.summary}.`), 0, width)}`,
@@ -105,10 +103,7 @@ const exitWords: Readonly<Record<keyof typeof exitCodes, string>> = {
 };
 
 function globalSection(page: HelpLayout, command: Pick<Command, 'options'> = { options: {} }): string {
-  const rows = globalsOfCommand(command).map(([name, { short, placeholder, summary }]) => {
-    const flag = `${short === null ? '' : `-${short}, `}--${name}${placeholder === null ? '' : ` ${placeholder}`}`;
-    return [flag, summary] as const;
-  });
+  const rows = globalsOfCommand(command).map(([name, one]) => [labelOption(name, one), one.summary] as const);
   return section('Options of every command', [...rows, ['-h, --help', 'this help']], page);
 }
 
@@ -139,4 +134,8 @@ function foldAt(text: string, indent: number, width: number): string {
 
 function capital(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+function labelOption(name: string, { short, placeholder }: GlobalOption): string {
+  return `${short === undefined ? '' : `-${short}, `}--${name}${placeholder === null ? '' : ` ${placeholder}`}`;
 }

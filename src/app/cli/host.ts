@@ -7,7 +7,7 @@ import type {
   PrintedError,
 } from '../commands/command.ts';
 import type { ResultDocument } from './document.ts';
-import type { Output } from './output.ts';
+import type { Output, OutputStreams } from './output.ts';
 import type { ParsedCommand } from './parse.ts';
 import type { ProgressLine } from './progress.ts';
 import type { Interrupts } from './run.ts';
@@ -15,20 +15,9 @@ import type { Interrupts } from './run.ts';
 export type Globals = ParsedCommand['globals'];
 
 /** The environment of a command line: the process, a line of the shell, or another command. */
-export interface Host {
-  /** `exact`: a pipe or a file gets the text with its control characters. */
-  out(text: string, form?: 'exact'): void;
-  err(text: string): void;
-  /** Resolves when standard output can take more text. */
-  drained?(): Promise<void>;
+export interface Host extends OutputStreams {
   readonly colour: boolean;
-  /** The width of the terminal now; unknown if absent. */
-  columns?(): number | undefined;
-  /** The same for the terminal that shows errors. */
-  errorColumns?(): number | undefined;
   readonly interrupts: Interrupts;
-  /** The start of suggested command lines: see `called-as.ts`. `replab` if absent. */
-  calledAs?(where?: 'in another terminal'): string;
   readonly stdin: Context['stdin'];
   progress(enabled: boolean): ProgressLine;
   /**

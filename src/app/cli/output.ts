@@ -9,8 +9,22 @@ import { fold } from '../../lib/fold.ts';
 import { escapeControls } from '../../lib/controls.ts';
 import { formatAdvice } from '../../lib/advice.ts';
 
+export interface OutputStreams {
+  /** `exact`: a pipe or a file gets the text with its control characters. */
+  out(text: string, form?: 'exact'): void;
+  err(text: string): void;
+  /** Resolves when standard output can take more text. */
+  drained?(): Promise<void>;
+  /** The width of the terminal now; unknown if absent. */
+  columns?(): number | undefined;
+  /** The same for the terminal that shows errors. */
+  errorColumns?(): number | undefined;
+  /** The start of suggested command lines: see `called-as.ts`. `replab` if absent. */
+  calledAs?(where?: 'in another terminal'): string;
+}
+
 /** Results go to standard output, everything else to standard error. */
-export interface Output {
+export interface Output extends OutputStreams {
   readonly json: boolean;
   readonly quiet: boolean;
   /** As in `Host`. */
@@ -18,17 +32,6 @@ export interface Output {
   readonly style: Style;
   /** The random choices of the command; null before it runs. */
   readonly chance: Chance | null;
-  /** As in `Host`. */
-  calledAs?(where?: 'in another terminal'): string;
-  /** As in `Host`. */
-  columns?(): number | undefined;
-  /** As in `Host`. */
-  errorColumns?(): number | undefined;
-  /** As in `Host`. */
-  drained?(): Promise<void>;
-  /** As in `Host`. */
-  out(text: string, form?: 'exact'): void;
-  err(text: string): void;
 }
 
 export function printDocument(result: DocumentResult, output: Output): void {

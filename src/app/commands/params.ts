@@ -176,3 +176,15 @@ export function requiredChoice<T extends string>(
 }
 
 export const nodeArg = withCompletion(nodeWords, required('NODE', 'a node, or a selector that matches one'));
+
+export function nodeOption(summary: string): Option<string | null> {
+  return withCompletion(nodeWords, text('NODE', summary));
+}
+
+export function optionalNode(summary: string): Arg<string | null> {
+  return withCompletion(nodeWords, optional('NODE', summary));
+}
+
+export function severalNodes(summary: string, atLeastOne: boolean): Arg<readonly string[]> {
+  return withCompletion(nodeWords, several('NODE', summary, atLeastOne));
+}

@@ -36,10 +36,7 @@ export function readLab(name: string, file: string, text: string, engine: string
   return { name, file, source, engine, front, unreadFields, sections, tasks };
 }
 
-interface OpenSection {
-  readonly heading: string | null;
-  readonly kind: Section['kind'];
-  readonly line: number;
+interface OpenSection extends Section {
   readonly parts: LabPart[];
 }
 

@@ -1,5 +1,6 @@
 import stringWidth from 'string-width';
 import { hasControls } from '../../lib/controls.ts';
+import { plain } from '../commands/style.ts';
 
 /** The style of a piece of a line. The painter chooses the colours. */
 export type Paint = 'good' | 'caution' | 'bad' | 'dim' | 'bold' | 'alarm';
@@ -208,16 +209,7 @@ export function paintLine(line: Line, width: number, mark: string, painter: Pain
     .trimEnd();
 }
 
-const same = (text: string): string => text;
-
-export const plainPainter: Painter = {
-  good: same,
-  caution: same,
-  bad: same,
-  dim: same,
-  bold: same,
-  alarm: same,
-};
+export const plainPainter: Painter = { ...plain, alarm: plain.bad };
 
 export function spanText(span: Span): string {
   return typeof span === 'string' ? span : span[1];

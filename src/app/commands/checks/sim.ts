@@ -12,7 +12,15 @@ import { maxNodes } from '../../../model/spec.ts';
 import { count } from '../../../lib/text.ts';
 import { defineCommand, type StreamItem } from '../command.ts';
 import { fixed } from '../shared/completes.ts';
-import { integer, integerOr, oneOf, parseWordOf, UsageError } from '../params.ts';
+import {
+  integer,
+  integerOr,
+  oneOf,
+  parseWordOf,
+  UsageError,
+  withCompletion,
+  parsedOption,
+} from '../params.ts';
 import type { Style } from '../style.ts';
 import { modeNames } from '../../../replication/modes.ts';
 
@@ -31,13 +39,14 @@ export const simCommand = defineCommand({
     seeds: integerOr('the number of seeds to run, counting up', 1, 1_000_000, 1),
     jobs: integer('N', 'how many seeds to run at the same time; the default is the number of cores', 1, 256),
     nodes: integer('N', 'the number of nodes; by default, the seed decides', 1, maxNodes),
-    log: {
-      placeholder: 'KIND',
-      summary: `the kind of log: ${simulatedLogKinds.join(', ')}; by default, the seed decides`,
-      fallback: null,
-      completes: fixed(...simulatedLogKinds),
-      parse: (given) => (given === undefined ? null : parseLogKind(given)),
-    },
+    log: withCompletion(
+      fixed(...simulatedLogKinds),
+      parsedOption(
+        'KIND',
+        `the kind of log: ${simulatedLogKinds.join(', ')}; by default, the seed decides`,
+        parseLogKind,
+      ),
+    ),
     steps: integer('N', 'end the faults after this many steps', 1, Number.MAX_SAFE_INTEGER),
   },
   examples: [

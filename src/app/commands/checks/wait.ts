@@ -11,8 +11,7 @@ import { ofShard } from '../../../model/shard-view.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, integerOr, several, requiredChoice } from '../params.ts';
+import { integerOr, requiredChoice, severalNodes } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { unmet, type Unmet } from '../../../cluster/client/condition.ts';
@@ -33,10 +32,7 @@ export const waitCommand = defineCommand({
   ],
   args: {
     condition: requiredChoice('CONDITION', names.join(', '), names),
-    nodes: withCompletion(
-      nodeWords,
-      several('NODE', 'the nodes that must meet the condition, or selectors', false),
-    ),
+    nodes: severalNodes('the nodes that must meet the condition, or selectors', false),
   },
   options: {
     shard: shardOption('check only this shard; the default is all shards'),

@@ -5,8 +5,8 @@ import { selectNode } from '../../../cluster/client/selectors.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
-import { nodeWords, regionWords } from '../shared/completes.ts';
-import { withCompletion, flag, optional, text } from '../params.ts';
+import { regionWords } from '../shared/completes.ts';
+import { withCompletion, flag, text, optionalNode } from '../params.ts';
 
 export const urlCommand = defineCommand({
   name: 'url',
@@ -16,7 +16,7 @@ export const urlCommand = defineCommand({
     'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
     'The URL of etcd is for etcdctl and other gRPC clients. To keep web pages out, its JSON interface answers only if the header `Host` has the value `httpHost` of `--json`.',
   ],
-  args: { node: withCompletion(nodeWords, optional('NODE', 'a node, or a selector that matches one')) },
+  args: { node: optionalNode('a node, or a selector that matches one') },
   options: {
     from: withCompletion(
       regionWords,

@@ -14,8 +14,8 @@ import { defineCommand, type DocumentResult } from '../command.ts';
 import { describeHolders, holderFields } from '../shared/holders.ts';
 import { regionOption, withUser, viewAnswerPosition } from '../shared/key-value.ts';
 import { keyArg } from './values.ts';
-import { completesRead, nodeWords } from '../shared/completes.ts';
-import { withCompletion, text } from '../params.ts';
+import { completesRead } from '../shared/completes.ts';
+import { withCompletion, text, nodeOption } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { refuseReplicaOptions, replicaOptions } from '../shared/replica-options.ts';
 import { guaranteeNotes, sessionOptions } from '../shared/session-options.ts';
@@ -46,7 +46,7 @@ export const getCommand = defineCommand({
         `${policyWords.join(', ')}, or a node; without it, the leader, or the nearest node if there is no leader`,
       ),
     ),
-    at: withCompletion(nodeWords, text('NODE', 'send the read only to this node, which obeys --read-level')),
+    at: nodeOption('send the read only to this node, which obeys --read-level'),
     ...replicaOptions,
     region: regionOption,
     ...sessionOptions,

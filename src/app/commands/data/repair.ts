@@ -6,8 +6,7 @@ import { count } from '../../../lib/text.ts';
 import { nodeList } from '../../../replication/node-id.ts';
 import { addRepairCounts, noRepairCounts } from '../../../replication/repair-counts.ts';
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, several } from '../params.ts';
+import { severalNodes } from '../params.ts';
 import { table } from '../shared/table.ts';
 import { advise } from '../../../lib/advice.ts';
 
@@ -23,10 +22,7 @@ export const repairCommand = defineCommand({
     'A repair also collects the tombstones that all replicas of their keys have, except with `versions` lww and single. `replab set anti-entropy=2s` does all this in the background.',
   ],
   args: {
-    nodes: withCompletion(
-      nodeWords,
-      several('NODE', 'nodes or selectors; the default is all running nodes', false),
-    ),
+    nodes: severalNodes('nodes or selectors; the default is all running nodes', false),
   },
   options: {},
   look: () => ['diff'],

@@ -5,8 +5,8 @@ import { describeRepeatedField } from '../../../lib/repeated-fields.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { warnOfRepeatedField } from '../shared/input.ts';
-import { files, fixed, nodeWords } from '../shared/completes.ts';
-import { withCompletion, flag, oneOf, required, several, text } from '../params.ts';
+import { files, fixed } from '../shared/completes.ts';
+import { withCompletion, flag, oneOf, required, several, text, nodeOption } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { editDocument, showDocuments } from './sink/by-hand.ts';
 import { copyChanges } from './sink/copy-changes.ts';
@@ -37,7 +37,7 @@ export const sinkCommand = defineCommand({
   },
   options: {
     rule: withCompletion(files, text('FILE', "the application's code that maps rows and resolves conflicts")),
-    from: withCompletion(nodeWords, text('NODE', 'the node whose log to read; the default is the leader')),
+    from: nodeOption('the node whose log to read; the default is the leader'),
     fencing: oneOf(
       'check|ignore',
       'whether the store checks the fencing token',

@@ -17,7 +17,7 @@ import {
 } from '../../../replication/sql/statements.ts';
 import type { SqlText, SqlWriteOp } from '../../../replication/sql/tables.ts';
 import { defineCommand, type Context, type DocumentResult, type InputOf } from '../command.ts';
-import { completesRead, files, nodeWords } from '../shared/completes.ts';
+import { completesRead, files } from '../shared/completes.ts';
 import { readText, nameInput } from '../shared/input.ts';
 import {
   lostNote,
@@ -29,7 +29,7 @@ import {
   type User,
   viewAnswerPosition,
 } from '../shared/key-value.ts';
-import { withCompletion, flag, lasting, optional, text } from '../params.ts';
+import { withCompletion, flag, lasting, optional, text, nodeOption } from '../params.ts';
 import { listReadNotes, chooseReadPolicy } from './read-options.ts';
 import { sessionOptions } from '../shared/session-options.ts';
 import { formatResults } from '../shared/sql-text.ts';
@@ -55,7 +55,7 @@ const options = {
     completesRead,
     text('WHERE', `for a query: ${policyWords.join(', ')}, or a node; without it, the leader`),
   ),
-  at: withCompletion(nodeWords, text('NODE', 'send the statements only to this node')),
+  at: nodeOption('send the statements only to this node'),
   region: regionOption,
   ...sessionOptions,
 };

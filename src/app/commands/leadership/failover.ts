@@ -1,6 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, flag, text } from '../params.ts';
+import { flag, nodeOption } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
 
@@ -18,10 +17,7 @@ export const failoverCommand = defineCommand({
   ],
   args: {},
   options: {
-    to: withCompletion(
-      nodeWords,
-      text('NODE', 'the new leader; the default is the follower with the longest log'),
-    ),
+    to: nodeOption('the new leader; the default is the follower with the longest log'),
     'kill-old': flag('kill the old leader first'),
     shard: shardOption('the shard whose leader is replaced (default 0)'),
   },

@@ -1,6 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, optional } from '../params.ts';
+import { optionalNode } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { changeLeader } from './change-leader.ts';
 
@@ -13,10 +12,7 @@ export const switchoverCommand = defineCommand({
     '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it.',
   ],
   args: {
-    node: withCompletion(
-      nodeWords,
-      optional('NODE', 'the new leader; the default is the follower with the longest log'),
-    ),
+    node: optionalNode('the new leader; the default is the follower with the longest log'),
   },
   options: { shard: shardOption('the shard whose leader hands over (default 0)') },
   look: () => ['status'],

@@ -10,8 +10,7 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { count } from '../../../lib/text.ts';
 import { defineCommand, type Command, type Context, type Example, type Option } from '../command.ts';
 import { formatDuration } from '../../../lib/duration.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, several } from '../params.ts';
+import { severalNodes } from '../params.ts';
 import type { Style } from '../style.ts';
 import type { Advice } from '../../../lib/advice.ts';
 
@@ -57,13 +56,9 @@ export function nodeActionCommand(spec: ActionCommand): Command {
     summary: spec.summary,
     notes: [...spec.notes, selectorsNote],
     args: {
-      nodes: withCompletion(
-        nodeWords,
-        several(
-          'NODE',
-          `nodes or selectors, such as n1, n1,n2, @leader, @followers, all${spec.besides ?? ''}`,
-          true,
-        ),
+      nodes: severalNodes(
+        `nodes or selectors, such as n1, n1,n2, @leader, @followers, all${spec.besides ?? ''}`,
+        true,
       ),
     },
     options: spec.options ?? {},

@@ -25,8 +25,8 @@ import { count } from '../../../lib/text.ts';
 import type { Context, CommandWords } from '../command.ts';
 import { describeHolders, holderFields, type HolderFields } from './holders.ts';
 import { refuseReplicaOptions } from './replica-options.ts';
-import { nodeWords, regionWords } from './completes.ts';
-import { withCompletion, text } from '../params.ts';
+import { regionWords } from './completes.ts';
+import { withCompletion, text, nodeOption } from '../params.ts';
 import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } from './session-options.ts';
 import type { Style } from '../style.ts';
 import { openClusterOf } from './with-cluster.ts';
@@ -43,10 +43,7 @@ export const regionOption = withCompletion(
 
 /** The options of every write. */
 export const writeOptions = {
-  at: withCompletion(
-    nodeWords,
-    text('NODE', 'send the write only to this node, and to no other if it refuses'),
-  ),
+  at: nodeOption('send the write only to this node, and to no other if it refuses'),
   region: regionOption,
   ...sessionOptions,
 };

@@ -7,8 +7,7 @@ import { positionView } from '../../../replication/position-view.ts';
 import { formatPosition, samePosition } from '../../../replication/position.ts';
 import type { Checkpoint } from '../../../replication/store.ts';
 import { defineCommand } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, several } from '../params.ts';
+import { severalNodes } from '../params.ts';
 import type { Style } from '../style.ts';
 import { table } from '../shared/table.ts';
 import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts';
@@ -30,7 +29,7 @@ export const checkpointCommand = defineCommand({
     'Exit 1: files at one position differ. Exit 2: a node has made no checkpoint. `identical` in `--json` is null if the answer is not known.',
   ],
   args: {
-    nodes: withCompletion(nodeWords, several('NODE', 'nodes or selectors; the default is all', false)),
+    nodes: severalNodes('nodes or selectors; the default is all', false),
   },
   options: {},
   examples: [

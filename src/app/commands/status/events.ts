@@ -3,8 +3,7 @@ import { selectNodes } from '../../../cluster/client/selectors.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { defineCommand, type Context, type StreamItem } from '../command.ts';
 import { eventsLine, repeats, eventItem } from '../shared/event-text.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, flag, integerOr, text } from '../params.ts';
+import { flag, integerOr, text, nodeOption } from '../params.ts';
 import { pushed } from '../shared/streams.ts';
 import { openClusterOf } from '../shared/with-cluster.ts';
 
@@ -18,10 +17,7 @@ export const eventsCommand = defineCommand({
   args: {},
   options: {
     after: integerOr('show only events with a higher number', 0, Number.MAX_SAFE_INTEGER, 0),
-    node: withCompletion(
-      nodeWords,
-      text('NODE', 'show only events of these nodes (names or selectors, such as n1,n2 or @leader)'),
-    ),
+    node: nodeOption('show only events of these nodes (names or selectors, such as n1,n2 or @leader)'),
     name: text('NAME', 'show only events with these names, such as promoted,discarded'),
     follow: flag('continue, and print new events as they happen'),
   },

@@ -5,8 +5,7 @@ import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { ofShard, shardCount } from '../../../model/shard-view.ts';
 import { readLogFormat } from '../../../replication/log-kinds.ts';
 import { type CommandResult, defineCommand, type ValuesOf } from '../command.ts';
-import { nodeWords } from '../shared/completes.ts';
-import { withCompletion, flag, integer, optional } from '../params.ts';
+import { flag, integer, optionalNode } from '../params.ts';
 import { shardOption } from '../shared/shards.ts';
 import { listChanges } from './log/change-lines.ts';
 import { afterOption } from './log/cursor.ts';
@@ -49,10 +48,7 @@ export const logCommand = defineCommand({
     'Without a node, --cdc --follow moves to the new leader after a failover. It also prints writes that are not acknowledged yet. It never skips a change: if a failover has discarded its position, or the log is trimmed beyond it, it ends with exit code 8 and says where to continue.',
   ],
   args: {
-    node: withCompletion(
-      nodeWords,
-      optional('NODE', 'a node, or a selector that matches one; the default is the leader'),
-    ),
+    node: optionalNode('a node, or a selector that matches one; the default is the leader'),
   },
   options: logOptions,
   examples: [
