@@ -15,6 +15,7 @@ import {
 import { leaderlessConditions } from './leaderless/client/conditions.ts';
 import type { ClientKind } from '../cluster/client/client-rules.ts';
 import { leaderConditions } from './single-leader/client/conditions.ts';
+import { findHalt } from '../cluster/client/servers/halts.ts';
 
 /** The conditions that `wait` knows. */
 export const conditions = {
@@ -80,10 +81,12 @@ function notEqual(snapshot: Snapshot, { engine, rules }: ClientKind): Unmet | nu
     role !== null ? null : state === 'running' ? 'does not answer' : `is ${state}`,
   );
   if (silent !== null) return silent;
-  const { difference, differenceAt: node = null } = snapshot.health.shards[0]!;
+  const { difference, differenceAt } = snapshot.health.shards[0]!;
   if (difference === null)
     return unmet(null, `the mode ${snapshot.mode} does not say whether the nodes have the same data`);
   if (difference === '') return unmetIfOutdated(snapshot);
+  // A supervisor of 56eacdda names no node, and more time does not help one that has halted.
+  const node = differenceAt ?? up.find((one) => findHalt(one) !== null)?.id ?? null;
   return { text: difference, node, needsRepair: rules.needsRepair?.(snapshot) === true };
 }
 

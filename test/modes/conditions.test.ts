@@ -100,6 +100,13 @@ describe('converged', () => {
     expect(condition(sample())).toBeNull();
   });
 
+  test('waits for a halted node, also if the supervisor does not name it', () => {
+    const snapshot = withN3(node('n3', { replicas: [at(9, { stopped: 'has halted' })] }));
+    const { differenceAt: _, ...shard } = snapshot.health.shards[0]!;
+    const older = { ...snapshot, health: { ...snapshot.health, shards: [shard] } };
+    expect(conditions.converged.create([], kindOf())(older)?.node).toBe('n3');
+  });
+
   test('a round that moved on begins anew', () => {
     const condition = inWords(conditions.converged.create([], kindOf()));
     condition(sample());

@@ -92,7 +92,7 @@ export function integerOr(summary: string, min: number, max: number, fallback: n
   return withFallback(integer('N', summary, min, max), fallback);
 }
 
-export function parseInteger(given: string, min: number, max: number): number {
+function parseInteger(given: string, min: number, max: number): number {
   const number = /^-?\d{1,15}$/.test(given) ? Number(given) : Number.NaN;
   if (number >= min && number <= max) return number;
   const range = max === Number.MAX_SAFE_INTEGER ? `, ${min} or more` : ` from ${min} to ${max}`;

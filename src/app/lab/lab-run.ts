@@ -1,5 +1,4 @@
-import { resolve } from 'node:path';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { openCluster } from '../../modes/open-cluster.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';

@@ -1,4 +1,4 @@
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames, findEngine } from '../../../engines/engines.ts';
 import type { Installation, Database, Engine } from '../../../cluster/servers/kind.ts';
 import { readEnginePath } from '../../../cluster/servers/find-program.ts';

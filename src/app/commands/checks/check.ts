@@ -181,32 +181,32 @@ function codeOf(error: unknown): string {
  * the cluster is not up, or has other data since a `reset`. Throws ReplabError `load-running`, because an incomplete
  * history decides nothing.
  */
-async function withLogsNow(context: Context, file: string, text: string): Promise<string> {
-  if (text.includes('"process":"log"')) return text;
+async function withLogsNow(context: Context, file: string, history: string): Promise<string> {
+  if (history.includes('"process":"log"')) return history;
   try {
     return await withCluster(context, async (cluster) => {
-      if (dirname(file) !== paths.histories(cluster.dir)) return text;
+      if (dirname(file) !== paths.histories(cluster.dir)) return history;
       const id = basename(file, '.ndjson');
       const { loads } = await cluster.request('loads', {});
       if (loads.some((load) => load.id === id))
         throw new ReplabError('load-running', { cluster: cluster.name, id });
-      if (!text.endsWith('\n')) return text;
+      if (!history.endsWith('\n')) return history;
       const logs = await readLogRecords(cluster);
-      if (readHeader(text)?.life !== cluster.life()) return text;
+      if (readHeader(history)?.life !== cluster.life()) return history;
       const nodes = [...new Set(logs.map(({ node }) => node))];
-      const current = id === manualHistory && nodes.length > 0 ? replaceNodes(text, nodes) : text;
+      const current = id === manualHistory && nodes.length > 0 ? replaceNodes(history, nodes) : history;
       return current + logs.map((log) => `${JSON.stringify(logLine(log))}\n`).join('');
     });
   } catch (error) {
     if (error instanceof ReplabError && error.code === 'load-running') throw error;
     // The check itself reports mistakes in the file.
-    if (error instanceof ReplabError || error instanceof HistoryMistake) return text;
+    if (error instanceof ReplabError || error instanceof HistoryMistake) return history;
     throw error;
   }
 }
 
 /** The history of single commands records no changes of members, so its header may name nodes that were removed. */
-function replaceNodes(text: string, nodes: readonly string[]): string {
-  const end = text.indexOf('\n');
-  return JSON.stringify({ ...(JSON.parse(text.slice(0, end)) as object), nodes }) + text.slice(end);
+function replaceNodes(history: string, nodes: readonly string[]): string {
+  const end = history.indexOf('\n');
+  return JSON.stringify({ ...(JSON.parse(history.slice(0, end)) as object), nodes }) + history.slice(end);
 }

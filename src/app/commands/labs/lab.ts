@@ -1,7 +1,7 @@
 import { defineCommand, labActions, type LabAction, type LabAsked } from '../command.ts';
 import { files, fixed, labWords, listOf } from '../shared/completes.ts';
 import { labNames, ownLabs } from '../shared/lab-names.ts';
-import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
+import { type ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { engineNames } from '../../../engines/engines.ts';
 import {
   withCompletion,

@@ -118,7 +118,7 @@ export function diffText({ reference, nodes }: ClusterDiff, limit: number, style
     parts.push(
       table(['NODE', 'KEY', 'WHY', referenceTitle(reference), 'NODE HAS', 'CHANGED AT'], keys, style),
     );
-  parts.push(...tabulateTableDiffs(nodes, { limit, referenceTitle: referenceTitle(reference) }, style));
+  parts.push(...tabulateTableDiffs(nodes, { limit, reference: referenceTitle(reference) }, style));
   return parts.join('\n\n');
 }
 
@@ -178,16 +178,16 @@ function shown(value: KeyDiff['node']): string {
 /** The differences in tables, with at most `limit` for each node. Empty if there are none. */
 function tabulateTableDiffs(
   nodes: readonly NodeResult[],
-  { limit, referenceTitle }: { readonly limit: number; readonly referenceTitle: string },
+  { limit, reference }: { readonly limit: number; readonly reference: string },
   style: Style,
 ): readonly string[] {
   const rows = nodes.flatMap((result): TableCell[][] => {
     const diffs = (result.state === 'unknown' ? null : result.tables) ?? [];
-    const shown = diffs.slice(0, limit).flatMap(describeDiff);
+    const first = diffs.slice(0, limit).flatMap(describeDiff);
     const more = diffs.length > limit ? [[`and ${diffs.length - limit} more`]] : [];
-    return [...shown, ...more].map((cells) => [{ text: result.node, paint: 'bold' }, ...cells]);
+    return [...first, ...more].map((cells) => [{ text: result.node, paint: 'bold' }, ...cells]);
   });
-  const head = ['NODE', 'TABLE', 'KEY', 'COLUMN', referenceTitle, 'NODE HAS'];
+  const head = ['NODE', 'TABLE', 'KEY', 'COLUMN', reference, 'NODE HAS'];
   return rows.length === 0 ? [] : [table(head, rows, style)];
 }
 
