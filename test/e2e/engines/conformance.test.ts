@@ -57,6 +57,27 @@ async function expectKeysOfEachNode({ ok, env }: Shell): Promise<void> {
   }
 }
 
+async function expectLooksAtData(own: Shell): Promise<void> {
+  const { ok, json, say } = own;
+  await ok('put', 'gone', '1');
+  await ok('del', 'gone');
+  await ok('wait', 'caught-up');
+  expect(await json('get', 'gone')).toMatchObject({ value: null });
+  expect(await json('diff')).toMatchObject({ state: 'equal' });
+  await ok('lost');
+  // An engine that cannot show its log must say so.
+  const { exit, stdout } = await say(['log', '--limit', '1', '--json']);
+  expect(stdout).toMatch(exit === 0 ? /"schema"/ : /"code": ?"unsupported"/);
+}
+
+async function expectSwitchover(own: Shell): Promise<void> {
+  const { leader } = await readRoles(own);
+  await own.ok('put', 'before', 'switchover');
+  await own.ok('switchover');
+  await expectEverywhere(own, 'before', 'switchover');
+  expect((await readRoles(own)).leader.id).not.toBe(leader.id);
+}
+
 async function expectFaultsToCount(own: Shell, { faultMisfits }: Engine): Promise<void> {
   const { ok, json, say } = own;
   const { leader, follower } = await readRoles(own);
@@ -146,6 +167,7 @@ for (const engine of engines) {
     const own = shell();
     beforeAll(() => expectVerifiedStart(own, engine, flags), long.timeout);
     test('each node shows all its keys, or those with a prefix', long, () => expectKeysOfEachNode(own));
+    test('del, diff, lost and log read a healthy cluster', long, () => expectLooksAtData(own));
     test('faults hit the traffic between servers and count it, or are refused', long, () =>
       expectFaultsToCount(own, engine),
     );
@@ -154,6 +176,7 @@ for (const engine of engines) {
       expectFailover(own, accepted.operations.includes('sql')),
     );
     test('down --keep keeps the data, and reset removes them', long, () => expectKeepAndReset(own));
+    test('a switchover keeps every write', long, () => expectSwitchover(own));
     test('down leaves no process, port or shared memory', long, () => expectCleanDown(own));
   });
 }
