@@ -1,4 +1,5 @@
 import { appendFileSync, statSync } from 'node:fs';
+import * as v from 'valibot';
 import { join } from 'node:path';
 import { inputLimits } from '../../lib/input-limits.ts';
 import { readRecord } from './cluster-record.ts';
@@ -46,10 +47,6 @@ export function readCommandLog(dir: string): {
 }
 
 function parseCommand(text: string): readonly LoggedCommand[] {
-  try {
-    const command = JSON.parse(text) as LoggedCommand;
-    return typeof command.line === 'string' && command.endedMs >= command.beganMs ? [command] : [];
-  } catch {
-    return [];
-  }
+  const command = tryOr(() => JSON.parse(text) as LoggedCommand, null);
+  return v.is(v.object({ line: v.string() }), command) && command.endedMs >= command.beganMs ? [command] : [];
 }

@@ -12,7 +12,7 @@ export type OpenDriver = (endpoint: Endpoint, signal: AbortSignal) => Promise<Dr
 /**
  * One connection of a client to a real engine. It translates operations, and knows nothing about sessions or epochs.
  * The caller makes one call at a time. `run` rejects only if the connection breaks; the other methods also with an
- * error of the server.
+ * error of the server. A broken connection gives the socket's error, or one with a message of `connectionEndings`.
  */
 export interface Driver {
   /**

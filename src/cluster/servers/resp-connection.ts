@@ -2,7 +2,7 @@ import { createConnection, type Socket } from 'node:net';
 import { RespReplyDecoder } from '../../node/process/resp-reply.ts';
 import type { RespValue } from '../../node/process/resp-value.ts';
 import { encodeCommand } from '../../node/process/resp-writer.ts';
-import type { Unanswered } from './unanswered.ts';
+import { type Unanswered, connectionEndings } from './unanswered.ts';
 
 export type RespExchange = { readonly type: 'reply'; readonly value: RespValue } | Unanswered;
 
@@ -76,7 +76,7 @@ export function speakResp(
   stream.once('close', () => {
     // A TLS stream may close before the listeners above get the error.
     const error = socket.errored ?? stream.errored;
-    if (error === null) end('lost', 'the node closed the connection');
+    if (error === null) end('lost', connectionEndings.byNode);
     else fail(error);
   });
   stream.on('data', (chunk) => {
@@ -102,11 +102,11 @@ export function speakResp(
         if (withinMs <= 0) return resolve({ type: 'late' });
         if (ended !== null) return resolve({ type: 'unreachable', detail: ended });
         // Whichever timer fires, the node is silent about the oldest open command.
-        const timer = setTimeout(() => end('silent', 'no answer in time'), withinMs);
+        const timer = setTimeout(() => end('silent', connectionEndings.lateReply), withinMs);
         open.push({ prefaces: prefaces.length, settle: resolve, timer });
         stream.write([...prefaces, args].map((words) => encodeCommand(words, encoding)).join(''), encoding);
       }),
-    close: () => end('lost', 'closed'),
+    close: () => end('lost', connectionEndings.byRespClient),
   };
 }
 

@@ -37,5 +37,3 @@ export interface ServerEngine
 export interface ServerMode extends EngineMode {
   loadRecipe(options: ModeOptions): Promise<ServerRecipe>;
 }
-
-export type { Endpoint };

@@ -1,10 +1,11 @@
 import { hideLogin } from './attached/attachment.ts';
-import type { Endpoint } from './server-engine.ts';
+import type { Endpoint } from '../control/attachment.ts';
+import { connectionEndings } from './unanswered.ts';
 
 const socketFailure = /\bE(?:CONN(?:REFUSED|RESET|ABORTED)|PIPE|TIMEDOUT|(?:HOST|NET)UNREACH)\b/;
-/** The ways in which the clients of the engines say that the connection has ended. */
+/** The ways in which Node.js and the client libraries say that the connection has ended. */
 const ending =
-  /^(?:closed$|aborted$|connection (?:terminated|lost)|client (?:was closed|has encountered a connection error)|the connection (?:has ended|was closed)|the (?:node|server) (?:closed the connection|did not answer)|no answer in time|th(?:e|is) operation was aborted)/i;
+  /^(?:aborted$|connection (?:terminated|lost)|client (?:was closed|has encountered a connection error)|th(?:e|is) operation was aborted)/i;
 
 const longestText = 300;
 
@@ -13,6 +14,7 @@ export function quoteServerError(error: unknown, login?: Endpoint): string | nul
   if (!(error instanceof Error)) return String(error);
   const { message, code } = error as NodeJS.ErrnoException;
   if (socketFailure.test(`${code} ${message}`) || ending.test(message)) return null;
+  if (Object.values<string>(connectionEndings).includes(message)) return null;
   const text = message || String(code);
   const line = (login === undefined ? text : hideLogin(text, login)).replaceAll(/[\s\p{Cc}]+/gu, ' ');
   return line.trim().slice(0, longestText).replace(/\.$/, '');

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ReplicaStatus } from '../../replication/protocol.ts';
-import type { Endpoint } from './server-engine.ts';
+import type { Endpoint } from '../control/attachment.ts';
 import { quoteServerError } from './server-error.ts';
 import type { ServerControl } from './server.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';

@@ -27,7 +27,7 @@ import {
 import { lastWords } from './log-tail.ts';
 import { parentDeathCommand } from './parent-death.ts';
 import { continueTree, stopTree } from './process-tree.ts';
-import type { Endpoint } from './server-engine.ts';
+import type { Endpoint } from '../control/attachment.ts';
 import type { Installation } from './kind.ts';
 import { reservePorts } from './reserve-ports.ts';
 import { buildServerEnv, killTree, runProgram } from './run-program.ts';

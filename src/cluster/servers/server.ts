@@ -1,7 +1,7 @@
 import type { Durability } from '../../model/spec.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { ModeOptions, ReplicaStatus, TraceEvent } from '../../replication/protocol.ts';
-import type { Endpoint } from './server-engine.ts';
+import type { Endpoint } from '../control/attachment.ts';
 import type { Installation } from './kind.ts';
 
 /** Says how to run the servers of a real engine in one mode. `server-process.ts` does the rest. */

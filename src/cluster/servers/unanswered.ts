@@ -8,3 +8,14 @@ export type Unanswered =
   | { readonly type: 'late' }
   | { readonly type: 'silent' }
   | { readonly type: 'lost'; readonly detail: string; readonly serverError?: string };
+
+/** The reasons with which replab's clients end a connection. An error with one of them means silence, and no refusal. */
+export const connectionEndings = {
+  byServer: 'the server closed the connection',
+  byNode: 'the node closed the connection',
+  byClient: 'the connection was closed',
+  byRespClient: 'closed',
+  earlier: 'the connection has ended',
+  lateLogin: 'the server did not answer in time',
+  lateReply: 'no answer in time',
+} as const;

@@ -9,7 +9,7 @@ import type {
   LogRange,
   OpenDriver,
 } from '../../cluster/servers/driver.ts';
-import type { Endpoint } from '../../cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { ownKeyPrefix } from '../../cluster/servers/attached/attachment.ts';
 import {
   EtcdError,

@@ -3,12 +3,13 @@ import { connect, isIP, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
 import { once } from 'node:events';
-import type { Endpoint } from '../../cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { nameSecretHost } from './secret-host.ts';
 import { nameTermBranch } from '../../replication/single-leader/servers/lineage.ts';
-import type { LogPoint } from '../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../replication/log-point.ts';
 import { useAndClose } from '../../cluster/servers/closing.ts';
+import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 
 /** The gateway writes 64-bit numbers as text, and leaves out each field that has its default value. */
 export interface EtcdReply {
@@ -51,7 +52,7 @@ export class EtcdGateway {
     signal.throwIfAborted();
     const { host, port, tls } = endpoint;
     const tcp = connect({ host, port, noDelay: true }).on('error', () => {});
-    const abort = (): void => void tcp.destroy(new Error('the server did not answer in time'));
+    const abort = (): void => void tcp.destroy(new Error(connectionEndings.lateLogin));
     signal.addEventListener('abort', abort);
     try {
       await once(tcp, 'connect');
@@ -95,7 +96,7 @@ export class EtcdGateway {
           yield result;
         }
       }
-      throw new Error('the server closed the connection');
+      throw new Error(connectionEndings.byServer);
     } finally {
       this.close();
     }
@@ -136,7 +137,7 @@ export class EtcdGateway {
   }
 
   #post(path: string, body: object, failsFast: boolean): Promise<IncomingMessage> {
-    if (!this.isOpen()) return Promise.reject(new Error('the connection has ended'));
+    if (!this.isOpen()) return Promise.reject(new Error(connectionEndings.earlier));
     const { host, port, user, password, tls } = this.#endpoint;
     const name = user === null && password !== null ? nameSecretHost(password) : (tls?.name ?? host);
     const headers = {
@@ -164,7 +165,7 @@ class OneSocketAgent extends Agent {
   override createConnection(_: unknown, done?: (error: Error | null, socket: Socket) => void): Socket | null {
     const socket = this.#unused;
     this.#unused = null;
-    if (socket === null) done?.(new Error('the connection has ended'), undefined as never);
+    if (socket === null) done?.(new Error(connectionEndings.earlier), undefined as never);
     return socket;
   }
 }

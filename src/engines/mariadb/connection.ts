@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import mysql, { type Connection, type FieldPacket, type ResultSetHeader } from 'mysql2';
-import type { Endpoint } from '../../cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
+import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 
 /** The user with which the supervisor and other servers log in. `read_only` does not apply to it. */
 export const mariaAdmin = 'replab_admin';
@@ -53,7 +54,7 @@ export class MariaConnection {
       flags: ['-LOCAL_FILES', '-IGNORE_SPACE'],
     });
     this.#client.on('error', (error: Error) => this.close(error));
-    this.#socket.once('close', () => this.close(new Error('the server closed the connection')));
+    this.#socket.once('close', () => this.close(new Error(connectionEndings.byServer)));
   }
 
   get isOpen(): boolean {
@@ -83,7 +84,7 @@ export class MariaConnection {
     return (await this.ask(sql)).at(-1)!.rows;
   }
 
-  close(reason = new Error('the connection was closed')): void {
+  close(reason = new Error(connectionEndings.byClient)): void {
     if (this.#ending !== null) return;
     this.#ending = reason;
     if (this.#socket.readyState === 'open') this.#socket.resetAndDestroy();

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeId } from '../../replication/node-id.ts';
-import type { Endpoint } from '../../cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
 import type { ServerNode, ServerView } from '../../cluster/servers/server.ts';
 import type { PgLine } from './connection.ts';
 import { locatePgFiles, pgNodeRole, writePgFile } from './data-dir.ts';

@@ -1,7 +1,7 @@
 import { createConnection, Socket } from 'node:net';
 import pg from 'pg';
 import { maxResult } from '../../replication/limits.ts';
-import type { Endpoint } from '../../cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { createPgClient } from './client.ts';
 import { SerialQueue } from '../../lib/serial-queue.ts';
 import { finishOpening, useAndClose } from '../../cluster/servers/closing.ts';

@@ -1,10 +1,11 @@
 import { createConnection, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { RespValue } from '../../node/process/resp-value.ts';
-import type { Endpoint } from '../../cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../cluster/control/attachment.ts';
 import { buildTlsOptions } from '../../cluster/servers/tls-options.ts';
 import { speakResp, type RespConnection } from '../../cluster/servers/resp-connection.ts';
 import { finishOpening } from '../../cluster/servers/closing.ts';
+import { connectionEndings } from '../../cluster/servers/unanswered.ts';
 
 /** Callers have their own deadlines, and close the connection then. */
 const foreverMs = 2 ** 31 - 1;
@@ -40,7 +41,7 @@ export class RedisConnection {
     this.#stream.uncork();
     return (await Promise.all(asked)).map((answer) => {
       if (answer.type === 'reply') return answer.value;
-      throw new Error('detail' in answer ? answer.detail : 'no answer in time');
+      throw new Error('detail' in answer ? answer.detail : connectionEndings.lateReply);
     });
   }
 

@@ -4,7 +4,7 @@ import type { ClusterRecord } from '../../../src/cluster/control/cluster-record.
 import { PgConnection } from '../../../src/engines/postgres/connection.ts';
 import { postgresEngine } from '../../../src/engines/postgres/postgres.ts';
 import { buildEndpoint } from '../../../src/cluster/servers/login.ts';
-import type { Endpoint } from '../../../src/cluster/servers/server-engine.ts';
+import type { Endpoint } from '../../../src/cluster/control/attachment.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { atEnd } from '../../support/until.ts';
 import type { Shell } from '../replab.ts';

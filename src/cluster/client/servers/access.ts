@@ -16,6 +16,7 @@ export function createServerAccess(engine: ServerEngine): EngineAccess {
   return {
     connect: (cluster, target) => new DriverConnection(engine, cluster, target),
     readLog: async (...asked) => (await import('./server-log.ts')).openServerLog(...asked),
+    // A secret host name stands in for the login that such a server lacks.
     needsPassword: engine.nameHost === undefined,
     roundTrips: 3,
     askLedEpoch: (cluster, target, _shard, withinMs) => askLedEpoch(engine, cluster, target, withinMs),

@@ -1,4 +1,5 @@
 import { readFileSync, rmSync } from 'node:fs';
+import * as v from 'valibot';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { lockFile } from '../../control/dir-lock.ts';
@@ -19,6 +20,7 @@ import {
 } from './token.ts';
 import { describeLimit } from '../../control/errors/facts.ts';
 import { replaceJsonFile } from '../../control/cluster-record.ts';
+import { jsonInteger } from '../../control/json-schemas.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
@@ -119,7 +121,7 @@ function readRecord(
     if (isNewerFormat(schema, 'replab.session/1'))
       throw new ReplabError('state-newer', { cluster: cluster.name, schema });
     if (schema !== 'replab.session/1') throw new Error('its schema is not replab.session/1');
-    if (typeof rest.client !== 'string' || !Number.isSafeInteger(rest.nextSeq))
+    if (!v.is(v.object({ client: v.string(), nextSeq: jsonInteger }), rest))
       throw new Error('it does not say whose it is');
     const held = parseToken(JSON.stringify(token), 'it');
     if (!isOfPresentData(held, cluster)) return null;

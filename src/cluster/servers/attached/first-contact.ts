@@ -4,11 +4,11 @@ import type { NodeId } from '../../../replication/node-id.ts';
 import { ReplabError, usageError } from '../../control/errors/errors.ts';
 import type { ClusterSpec } from '../../../model/spec.ts';
 import type { Driver } from '../driver.ts';
-import type { Endpoint, ServerEngine } from '../server-engine.ts';
+import type { ServerEngine } from '../server-engine.ts';
 import { describeServerError, logInAt } from '../urls/log-in.ts';
 import type { UrlServer } from '../urls/url-parts.ts';
 import { formatServerAddress, normalizeHost, viewAttachedServer } from './attachment.ts';
-import type { Attachment } from '../../control/attachment.ts';
+import type { Attachment, Endpoint } from '../../control/attachment.ts';
 import type { ModeName } from '../../../replication/modes.ts';
 import { useAndClose } from '../closing.ts';
 

@@ -2,6 +2,7 @@ import type { Endpoint } from '../../control/attachment.ts';
 import { ReplabError } from '../../control/errors/errors.ts';
 import { hideLogin } from '../attached/attachment.ts';
 import type { UrlServer } from './url-parts.ts';
+import { connectionEndings } from '../unanswered.ts';
 
 /** Tries the readings of a URL in order. If none works, it throws the error of the first one. */
 export async function logInAt<T>(server: UrlServer, open: (endpoint: Endpoint) => Promise<T>): Promise<T> {
@@ -34,8 +35,8 @@ export function describeServerError(error: unknown, { endpoint, hint }: UrlServe
 
 function guessCause(words: string, { tls }: Endpoint): string | undefined {
   if (words.endsWith('no encryption') && tls === undefined) return 'sslmode=disable forbids TLS';
-  if (!/ECONNRESET|closed the connection|hang up|Parse Error|alert.*certificate/.test(words))
-    return undefined;
+  const hasHungUp = [connectionEndings.byServer, connectionEndings.byNode].some((one) => words.includes(one));
+  if (!hasHungUp && !/ECONNRESET|hang up|Parse Error|alert.*certificate/.test(words)) return undefined;
   if (tls === undefined) return 'the server may need TLS, or another scheme in the URL';
   return tls.cert === undefined
     ? 'the server may need a client certificate: see sslcert and sslkey'

@@ -16,7 +16,7 @@ import {
   findPoint,
   type Lineage,
 } from '../../../replication/single-leader/servers/lineage.ts';
-import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../../replication/log-point.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
 

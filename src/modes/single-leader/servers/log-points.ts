@@ -10,7 +10,7 @@ import {
   judgeContainment,
   type Lineage,
 } from '../../../replication/single-leader/servers/lineage.ts';
-import type { LogPoint } from '../../../replication/single-leader/servers/status.ts';
+import type { LogPoint } from '../../../replication/log-point.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 
 type Refusal = Extract<Outcome, { readonly type: 'refused' }>;

@@ -169,7 +169,7 @@ function findingsOf(
         level: 'caution',
         node: id,
         text: status.stopped!,
-        next: adviseOnHalt(id, status.halt),
+        next: chooseHaltRemedy(id, status.halt),
         isHalt: true,
       });
     else if (status.openTransactions > 0)
@@ -192,7 +192,7 @@ function findingsOf(
   return found;
 }
 
-function adviseOnHalt(id: NodeId, { cause }: Halt): EncodedAdvice {
+function chooseHaltRemedy(id: NodeId, { cause }: Halt): EncodedAdvice {
   if (cause === 'misfit') return encodeAdvice('skip', [id]);
   return cause === 'page-size'
     ? encodeAdvice('node', ['rm', id])

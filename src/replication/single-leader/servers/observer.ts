@@ -13,7 +13,8 @@ import type { FailoversView, LostView } from '../observer/view.ts';
 import { judgeContainment, type Lineage } from './lineage.ts';
 import { reportServers, type LogSample } from './report.ts';
 import { endOfServer, listLeading, type AnsweredServer } from './servers.ts';
-import type { LogPoint, ServerStatus } from './status.ts';
+import type { ServerStatus } from './status.ts';
+import type { LogPoint } from '../../log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 
 interface Remembered {

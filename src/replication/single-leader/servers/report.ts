@@ -25,7 +25,7 @@ import {
   sortByLog,
   type AnsweredServer,
 } from './servers.ts';
-import type { LogPoint } from './status.ts';
+import type { LogPoint } from '../../log-point.ts';
 import { majorityOf } from '../../quorum.ts';
 import { findOutdated } from '../observer/outdated.ts';
 import { encodeAdvice, type EncodedAdvice } from '../../../lib/advice.ts';

@@ -1,7 +1,8 @@
 import { compareNodes, type NodeId } from '../../node-id.ts';
 import { zeroEpoch, type Position } from '../../position.ts';
 import { findPosition, judgeContainment, type Lineage } from './lineage.ts';
-import type { LogPoint, ServerStatus } from './status.ts';
+import type { ServerStatus } from './status.ts';
+import type { LogPoint } from '../../log-point.ts';
 
 export interface AnsweredServer {
   readonly id: NodeId;

@@ -2,8 +2,6 @@ import type { LogPoint } from '../../log-point.ts';
 import type { NodeId } from '../../node-id.ts';
 import type { ReplicaStatus } from '../../protocol.ts';
 
-export type { LogPoint };
-
 /** The status of one database server, from a direct probe. */
 export interface ServerStatus extends ReplicaStatus {
   /** The server takes writes as a leader. */
