@@ -15,6 +15,7 @@ import { buildPage } from './build-page.ts';
 import { withoutImpliedImports } from './implied-imports.ts';
 import { collectNotices } from './notices.ts';
 import { buildPrecompiled, type Precompiled } from './precompiled/build.ts';
+import { withCommonCore } from './common-core.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
@@ -73,6 +74,9 @@ async function bundle(): Promise<Map<string, string | Uint8Array>> {
       ...options,
       entryPoints,
       splitting: true,
+      plugins: [
+        withCommonCore(['src/engines/engines.ts', 'src/cluster/control/attach.ts'], entryPoints['cli']!),
+      ],
       // Flat, so that `new URL('./node.js', import.meta.url)` holds wherever a module ends up.
       chunkNames: 'chunk-[hash]',
       // Bundled CommonJS code requires modules of Node.js, and an ES module has no `require`.
