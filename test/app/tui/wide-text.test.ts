@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { paragraph } from '../../../src/app/tui/lab/prose.ts';
+import { paragraph, proseLines } from '../../../src/app/tui/lab/prose.ts';
 import { lineText, safe } from '../../../src/app/tui/line.ts';
 
 test('prose without blanks breaks by cells, and loses no character', () => {
@@ -8,4 +8,9 @@ test('prose without blanks breaks by cells, and loses no character', () => {
 
 test('a joined emoji stays whole, and a joiner between letters shows', () => {
   expect(safe('👩\u200D👧 a\u200Db', false)).toBe('👩\u200D👧 a\\u{200d}b');
+});
+
+test('a table loses no surplus cell, and no indented row', () => {
+  expect(proseLines('| a |\n| - |\n| b | c |', 40, false).map(lineText)).toEqual(['a', 'b  c']);
+  expect(proseLines('| a |\n    b\n| c |', 40, false).map(lineText)).toEqual(['a', 'b', 'c']);
 });

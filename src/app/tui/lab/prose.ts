@@ -119,11 +119,15 @@ type TableRow = readonly Tokens.TableCell[];
 
 /** Empty if the block is no table. */
 function readRows(block: MarkedToken): readonly TableRow[] {
-  if (block.type === 'table') return [block.header, ...block.rows];
-  if (!block.raw.startsWith('|')) return [];
-  // A lab may leave out the rule below the first row. marked needs one, so it gets a head that is wide enough.
-  const head = `${'|-'.repeat(Math.max(...block.raw.split('\n').map((line) => line.split('|').length)))}|\n`;
-  const { rows } = Lexer.lex(head + head + block.raw)[0] as Tokens.Table;
+  if (block.type !== 'table' && !block.raw.startsWith('|')) return [];
+  const lines = block.raw
+    .trim()
+    .split('\n')
+    .filter((_, i) => block.type !== 'table' || i !== 1);
+  // marked needs a rule, which a lab may leave out, and drops cells beyond the head. So it gets a head that is wide enough.
+  const head = `${'|-'.repeat(Math.max(...lines.map((line) => line.split('|').length)))}|\n`;
+  const body = lines.map((line) => line.replace(/^\s*\|?/, '|')).join('\n');
+  const { rows } = Lexer.lex(head + head + body)[0] as Tokens.Table;
   return rows.map((row) => row.slice(0, row.findLastIndex(({ text }) => text !== '') + 1));
 }
 
