@@ -86,7 +86,7 @@ export class NodeLife {
   async #serve(process: NodeProcess): Promise<Acted> {
     const { boot } = await this.#boot(process);
     const fields = { pid: process.identity?.pid ?? null, disk: diskName(this.#storage.id), boot };
-    return { ...unchanged, changed: true, event: this.note('started', fields) };
+    return { ...unchanged, changed: true, event: this.emit('started', fields) };
   }
 
   /**
@@ -101,7 +101,7 @@ export class NodeLife {
     return {
       ...unchanged,
       changed: true,
-      event: this.note('killed', { pid: process.identity?.pid ?? null }),
+      event: this.emit('killed', { pid: process.identity?.pid ?? null }),
     };
   }
 
@@ -115,7 +115,7 @@ export class NodeLife {
     const lost = keeps ? { frames: 0, bytes: 0 } : await proxy.discard(this.#id);
     await Promise.all([unreachable, process.exited]);
     if (lostUnsynced !== null) this.#storage.countDeath(lostUnsynced);
-    const event = this.note('killed', {
+    const event = this.emit('killed', {
       pid: process.identity?.pid ?? null,
       ...(keeps ? { process: true } : { lostFrames: lost.frames, lostBytes: lost.bytes }),
       ...(lostUnsynced && { unsyncedCommits: lostUnsynced.commits, unsyncedBytes: lostUnsynced.bytes }),
@@ -173,7 +173,7 @@ export class NodeLife {
     this.#expectsEnd = true;
     await process.stop();
     const { code, signal } = await process.exited;
-    return { ...unchanged, changed: true, event: this.note('stopped', { code, signal }) };
+    return { ...unchanged, changed: true, event: this.emit('stopped', { code, signal }) };
   }
 
   #onExit(process: NodeProcess, { code, signal, reason }: NodeExit): void {
@@ -181,7 +181,7 @@ export class NodeLife {
     this.#ready = null;
     this.#rest = signal === 'SIGKILL' ? 'killed' : 'stopped';
     if (process.identity !== null) this.#world.reaper.ended(process.identity);
-    if (!this.#expectsEnd) this.note('exited', { code, signal, reason });
+    if (!this.#expectsEnd) this.emit('exited', { code, signal, reason });
     // Rejects only when the proxy has ended, which ends the supervisor.
     this.#world.proxy.upstream(this.#id, null).catch(() => {});
     this.#world.proxy.identify(this.#id, null).catch(() => {});
@@ -202,7 +202,7 @@ export class NodeLife {
   }
 
   /** Appends an event of this node, and returns its number. */
-  note(name: string, fields: Parameters<EventLog['append']>[2] = {}): number {
+  emit(name: string, fields: Parameters<EventLog['append']>[2] = {}): number {
     return this.#world.events.append(this.#id, name, fields);
   }
 }

@@ -87,7 +87,7 @@ export class ManagedNode {
       const died = process === null ? aborted : await this.#life.die(process, options.process, lost);
       await removeFormer();
       if (!options.wipe) return died;
-      const event = this.#life.note('wiped', { disk: diskName(this.disk) });
+      const event = this.#life.emit('wiped', { disk: diskName(this.disk) });
       return { ...died, changed: true, event: died.event ?? event };
     });
   }
@@ -100,7 +100,7 @@ export class ManagedNode {
     const { process, disk } = this;
     const carryOut = async (): Promise<void> => {
       if (process === null || this.process !== process || this.disk !== disk) return;
-      this.#life.note('shut-down', { by, why });
+      this.#life.emit('shut-down', { by, why });
       this.#life.endedBy = why;
       await this.#life.die(process, false, null);
     };
@@ -137,7 +137,7 @@ export class ManagedNode {
       return {
         ...unchanged,
         changed: true,
-        event: this.#life.note('paused', forMs === null ? {} : { forMs }),
+        event: this.#life.emit('paused', forMs === null ? {} : { forMs }),
       };
     });
   }
@@ -158,7 +158,7 @@ export class ManagedNode {
       this.#turns.refuseIfClosed();
       await copy.keep();
       const saved = { bytes: copy.bytes, frozenMs };
-      return { event: this.#life.note('disk-saved', { name, ...saved }), ...saved };
+      return { event: this.#life.emit('disk-saved', { name, ...saved }), ...saved };
     });
   }
 
@@ -170,7 +170,7 @@ export class ManagedNode {
       const removeFormer = await turnTo([next], this.#world);
       if (process !== null) await this.#life.stop(process);
       await removeFormer();
-      const event = this.#life.note('disk-restored', { name, disk: diskName(this.disk), bytes });
+      const event = this.#life.emit('disk-restored', { name, disk: diskName(this.disk), bytes });
       if (process !== null) await this.#life.start();
       return { event, bytes, frozenMs: 0 };
     });
@@ -251,7 +251,7 @@ export class ManagedNode {
     this.#pauseEnds.set(nameOf(process), null);
     if (process.state() !== 'paused') return unchanged;
     process.resume();
-    return { ...unchanged, changed: true, event: this.#life.note('resumed') };
+    return { ...unchanged, changed: true, event: this.#life.emit('resumed') };
   }
 
   /**
