@@ -71,7 +71,7 @@ describe.skipIf(!(await isEngineInstalled('etcd')))('an attached etcd', { timeou
     const refusal = await until(
       'an answer of etcd',
       async () =>
-        /404.*/.exec((await say(['attach', `http://127.0.0.1:${port}`])).stderr.replace(`${port}`, '')),
+        /404.*/.exec((await say(['attach', `http://127.0.0.1:${port}`])).stderr.replaceAll(`${port}`, '')),
       slowly,
     );
     expect(refusal[0]).toContain('enable-grpc-gateway');
