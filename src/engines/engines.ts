@@ -7,7 +7,7 @@ import { redisEngine } from './redis/redis.ts';
 import type { ClusterKind, EngineAndMode } from '../cluster/servers/kind.ts';
 import type { EngineRow } from './engine-row.ts';
 import { replabEngine } from './replab/replab.ts';
-import { usageError } from '../cluster/control/errors/errors.ts';
+import { usageError, ReplabError } from '../cluster/control/errors/errors.ts';
 
 /** One row for each engine. README.md says what a new one needs. */
 export const engines: readonly EngineRow[] = [
@@ -37,6 +37,12 @@ export function requireKind(names: EngineAndMode): ClusterKind & { readonly engi
   if (kind !== null) return kind;
   const missing = findEngine(names.engine) === null ? 'engine' : 'mode';
   throw usageError('up', `There is no ${missing} ${JSON.stringify(names[missing])}.`);
+}
+
+/** Only a later replab can have made a cluster whose kind this one lacks. */
+export function refuseNewerKind(cluster: string, names: EngineAndMode): void {
+  const detail = `It runs the mode ${names.mode} on the engine ${names.engine}, which this version cannot`;
+  if (findKind(names) === null) throw new ReplabError('state-newer', { cluster, detail });
 }
 
 /** The products that the machine must have. `attach` and `sink` find them by their URLs. */

@@ -28,7 +28,7 @@ import { pushed } from '../shared/streams.ts';
 import type { Style } from '../style.ts';
 import { describeVerifiedLinks, readVerifiedLinks, type VerifiedLinks } from '../shared/verified-links.ts';
 import { advise } from '../../../lib/advice.ts';
-import { engineNames, findEngine, requireKind } from '../../../engines/engines.ts';
+import { engineNames, findEngine, requireKind, refuseNewerKind } from '../../../engines/engines.ts';
 import { requireInstallation } from '../../../cluster/servers/require-engine.ts';
 import { findEngineByAlias } from '../shared/engine-names.ts';
 import { nodesUpTo } from '../../../model/regions.ts';
@@ -322,6 +322,7 @@ async function chooseKind(
   asked: Readonly<Record<keyof EngineAndMode, string | null>>,
   kept: EngineAndMode | null,
 ): Promise<ClusterKind> {
+  if (kept !== null) refuseNewerKind(cluster, kept);
   const chosen = {
     mode: asked.mode ?? kept?.mode ?? replicationModes[0]!.name,
     engine: asked.engine ?? kept?.engine ?? builtInEngine,
@@ -330,13 +331,12 @@ async function chooseKind(
     if (kept !== null && kept[field] !== chosen[field])
       throw new ReplabError('kept-differs', { cluster, field, kept: kept[field], asked: chosen[field] });
   }
-  const engine = findEngine(chosen.engine);
-  if (engine !== null && !Object.hasOwn(engine.modes, chosen.mode)) {
+  const engine = findEngine(chosen.engine)!;
+  if (!Object.hasOwn(engine.modes, chosen.mode)) {
     const message = `The engine ${engine.name} has no mode ${chosen.mode}; it has ${Object.keys(engine.modes).join(' and ')}.`;
     throw usageError('up', message);
   }
-  const kind = requireKind(chosen);
   // For kept data, the launch also looks where the server was last time.
-  if (kept === null) await requireInstallation(kind.engine, process.env);
-  return kind;
+  if (kept === null) await requireInstallation(engine, process.env);
+  return requireKind(chosen);
 }
