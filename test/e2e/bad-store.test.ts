@@ -45,7 +45,8 @@ describe('the store of a node', () => {
   test('changed by another program: never called equal, and the advice mends it', async () => {
     const { dir, ok, say, json } = await kept();
     const change = (disk: string): void => {
-      const sql = new DatabaseSync(join(dir, 'nodes', 'n2', disk, 'data.db'));
+      // SQLite has one writer at a time, and a running node may be in a turn.
+      const sql = new DatabaseSync(join(dir, 'nodes', 'n2', disk, 'data.db'), { timeout: 10_000 });
       sql.exec("update kv set value = '9'");
       sql.close();
     };
