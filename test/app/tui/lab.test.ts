@@ -199,6 +199,18 @@ test('prose: names, products and code keep the signs that Markdown takes for emp
   expect(proseLines(text, 40, false).map(lineText)).toEqual([text]);
 });
 
+test.for([
+  [
+    'a fence below a tag',
+    '<summary>Hint</summary>\n```\na\nb\n```',
+    ['<summary>Hint</summary>', '', '  a', '  b'],
+  ],
+  ['a list below a tag', '<div>\n- a\n- b', ['<div>', '', '- a', '- b']],
+  ['a table with a short rule', '| a | b |\n|---|\n| 1 | 2 |', ['a  b', '1  2']],
+] as const)('prose: %s keeps its lines', ([, markdown, lines]) => {
+  expect(proseLines(markdown, 40, false).map(lineText)).toEqual(lines);
+});
+
 test('prose: a table has columns; a cell without room goes on below, and nothing is cut off', () => {
   const table = '| way | costs |\n| --- | --- |\n| token | a wait, once in a while |\n| leader | all |';
   expect(proseLines(table, 40, false).map(lineText)).toEqual([

@@ -1,4 +1,4 @@
-import { Lexer, type MarkedToken, type Token, type Tokens } from 'marked';
+import { Lexer, Marked, type MarkedToken, type Token, type Tokens } from 'marked';
 import { splitByCells } from '../../../lib/cells.ts';
 import { fillLines, textWords } from '../../../lib/fold.ts';
 import { fit, safe, widthOf, type Line, type Span, widthOfLine } from '../line.ts';
@@ -9,6 +9,11 @@ const gap = 2;
 /** No column, and no piece of a long word, is narrower than this, because it would not be readable. */
 const leastWidth = 6;
 
+/** A screen shows tags as text, so a tag must not hide the Markdown below it. `false` leaves a comment to marked. */
+const withoutTags = new Marked({
+  tokenizer: { html: (rest) => (rest.startsWith('<!--') ? false : undefined) },
+});
+
 /** A word as pieces with different styles, without blanks between them. */
 type Word = readonly Span[];
 
@@ -16,7 +21,7 @@ type Word = readonly Span[];
  * Formats Markdown for a screen: paragraphs, headings, lists, tables, code and bold text. Other syntax stays as it is.
  */
 export function proseLines(markdown: string, width: number, ascii: boolean): readonly Line[] {
-  return lexOrKeep(Lexer.lex, markdown)
+  return lexOrKeep((text) => withoutTags.lexer(text), markdown)
     .filter(({ type }) => type !== 'space')
     .flatMap((block, i) => [...(i === 0 ? [] : [[]]), ...blockLines(block, width, ascii)]);
 }
@@ -123,8 +128,8 @@ function readRows(block: MarkedToken): readonly TableRow[] {
   const lines = block.raw
     .trim()
     .split('\n')
-    .filter((_, i) => block.type !== 'table' || i !== 1);
-  // marked needs a rule, which a lab may leave out, and drops cells beyond the head. So it gets a head that is wide enough.
+    .filter((line, i) => i !== 1 || /[^\s|:-]/.test(line));
+  // marked needs a rule as wide as the head, and drops cells beyond both. So it gets a head and a rule that are wide enough.
   const head = `${'|-'.repeat(Math.max(...lines.map((line) => line.split('|').length)))}|\n`;
   const body = lines.map((line) => line.replace(/^\s*\|?/, '|')).join('\n');
   const { rows } = Lexer.lex(head + head + body)[0] as Tokens.Table;
