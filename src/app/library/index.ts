@@ -1,10 +1,10 @@
 /** The library, `import { Cluster } from 'replab'`: clusters for the test suites of other projects. */
 import type { ErrorCode } from '../../cluster/control/errors/error-table.ts';
-import { ReplabError } from '../../cluster/control/errors/errors.ts';
+import { ReplabError as TypedError } from '../../cluster/control/errors/errors.ts';
 import type { Facts } from '../../cluster/control/message.ts';
 
 /** A failure of replab. `replab errors` lists the codes. */
-interface ReleasedError extends Error {
+interface ReplabError extends Error {
   readonly name: 'ReplabError';
   readonly code: ErrorCode;
   readonly facts: Facts;
@@ -13,9 +13,9 @@ interface ReleasedError extends Error {
 }
 
 // The released type lets programs give and read facts of any name.
-const ReleasedError = ReplabError as unknown as Omit<ErrorConstructor, 'prototype'> & {
-  new (code: ErrorCode, facts?: Facts, options?: ErrorOptions): ReleasedError;
-  readonly prototype: ReleasedError;
+const ReplabError = TypedError as unknown as Omit<ErrorConstructor, 'prototype'> & {
+  new (code: ErrorCode, facts?: Facts, options?: ErrorOptions): ReplabError;
+  readonly prototype: ReplabError;
 };
 
 export type {
@@ -30,7 +30,7 @@ export type {
   Swapped,
   WriteDone,
 } from './client.ts';
-export { ReleasedError as ReplabError };
+export { ReplabError };
 export { Cluster } from './cluster.ts';
 export type { Fault, FaultOptions, UpOptions } from './options.ts';
 export type { Document, Ran, Settings } from './command-line.ts';
