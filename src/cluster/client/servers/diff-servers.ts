@@ -12,7 +12,7 @@ import {
 import type { ClientRules } from '../client-rules.ts';
 import { explainUnread } from '../exchange-errors.ts';
 import { compareContents } from './compare-contents.ts';
-import { findPatience } from './drivers.ts';
+import { findPatience, askServer } from './drivers.ts';
 import { findHalt } from './halts.ts';
 import type { ClusterConnection } from '../cluster-connection.ts';
 import type { Patience } from '../engine-access.ts';
@@ -94,7 +94,7 @@ async function readServer(
     return { ...contents, view, leads, isStill: before?.offset === contents.point?.offset };
   };
   try {
-    return await cluster.kind.access.askDriver!(cluster, view, use, patience);
+    return await askServer(cluster, view, use, patience);
   } catch (error) {
     if (error instanceof ReplabError) return explainUnread(error);
     throw error;

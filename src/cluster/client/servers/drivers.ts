@@ -1,3 +1,4 @@
+import { assert } from '../../../lib/assert.ts';
 import { longestTimerMs } from '../../../lib/duration.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import { readRecord } from '../../control/cluster-record.ts';
@@ -112,4 +113,16 @@ export async function askDirectly<T>(
   const done = await tryDriver(engine, cluster, { node: id, address: address.direct, ...limits }, use);
   if ('answer' in done) return done.answer;
   throw new ReplabError(done.code, { ...facts, ...done.facts });
+}
+
+/** `askDirectly` for the rules of a mode on servers, which do not know their engine. */
+export function askServer<T>(
+  cluster: ClusterConnection,
+  view: NodeView,
+  use: (driver: Driver) => Promise<T>,
+  patience?: Patience,
+): Promise<T> {
+  const { access } = cluster.kind;
+  assert(access.askDriver !== undefined, 'an engine that uses the rules for servers lends its driver');
+  return access.askDriver(cluster, view, use, patience);
 }

@@ -4,6 +4,7 @@ import { ReplabError } from '../../control/errors/errors.ts';
 import type { EngineLogRecord, LogRange } from '../../servers/driver.ts';
 import type { NodeView } from '../../../model/snapshot.ts';
 import type { AskedLog, LogItem } from '../engine-access.ts';
+import { askServer } from './drivers.ts';
 
 const pageRecords = 1000;
 const pauseMs = 250;
@@ -15,7 +16,7 @@ export async function openServerLog(
   { after, limit, follow, signal }: AskedLog,
 ): Promise<AsyncIterable<LogItem>> {
   const read = async (range: LogRange): Promise<readonly EngineLogRecord[]> => {
-    const records = await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.readLog(range));
+    const records = await askServer(cluster, view, (driver) => driver.readLog(range));
     if (typeof records !== 'string') return records;
     const advice = `Compare the data of the nodes: \`replab diff -c ${cluster.name}\`.`;
     throw new ReplabError('unsupported', {
@@ -24,7 +25,7 @@ export async function openServerLog(
       advice,
     });
   };
-  const { point } = await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate());
+  const { point } = await askServer(cluster, view, (driver) => driver.locate());
   const end = point?.offset ?? 0;
   const from = after === 'end' ? end : after;
   const first = await read(limit === null ? { after: from, limit: pageRecords } : { after: null, limit });

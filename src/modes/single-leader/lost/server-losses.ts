@@ -19,6 +19,7 @@ import {
 import type { LogPoint } from '../../../replication/log-point.ts';
 import { workloads, type WorkloadName } from '../../../verify/workloads/workloads.ts';
 import { describeDamagedHistory, readHistoryLines, type RecordedLine, readWrite } from './recorded-writes.ts';
+import { askServer } from '../../../cluster/client/servers/drivers.ts';
 
 /** A write that was not refused. `start` and `end` count lines; `end` is Infinity without an acknowledgement. */
 interface Attempted {
@@ -51,8 +52,7 @@ export async function findServerLosses(cluster: ClusterConnection): Promise<Lost
   let leader: Leader | null = null;
   let cause = '';
   try {
-    const end =
-      view && (await cluster.kind.access.askDriver!(cluster, view, (driver) => driver.locate())).point;
+    const end = view && (await askServer(cluster, view, (driver) => driver.locate())).point;
     if (view && end) {
       const lineage = await awaitBranch(cluster, snapshot, end);
       leader = {
