@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../support/root.ts';
@@ -35,6 +35,11 @@ get y --save y
 
 It is {{ y.value }}.
 `;
+
+/** A developer may have installed replab beside the clone. Hints then use the short name. */
+const isInstalled = process.env['PATH']!.split(':').some(
+  (folder) => folder !== join(root, 'bin') && existsSync(join(folder, 'replab')),
+);
 
 function go(own: Shell, dir: string, options = {}, flags = ''): Watching {
   // Higher than the pages, so that Enter goes to the next one.
@@ -75,7 +80,7 @@ describe('lab run, in a terminal', () => {
     // The path of this terminal has the clone's `bin`, and that of another one may not. A long line is broken.
     const hint = /in another terminal:\s+([^]*?lab-\S+-[0-9a-f]{4})\b/.exec(terminal.lines().join('\n'))![1]!;
     const [program, cluster] = hint.replaceAll(/[\s\\]/g, '').split('watch-c');
-    expect(program).toBe(join(root, 'bin/replab'));
+    expect(program).toBe(isInstalled ? 'replab' : join(root, 'bin/replab'));
     expect(await own.ok('status', '-c', cluster!)).toContain('n1 leads');
     const named = await own.run(['status'], { env: { REPLAB_CLUSTER: cluster! } });
     expect(named.stdout).toContain('n1 leads');
