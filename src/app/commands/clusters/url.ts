@@ -13,6 +13,7 @@ export const urlCommand = defineCommand({
   summary: 'print the URL, with the password, at which your own programs reach the cluster or a node',
   notes: [
     'Without a node, the URL is that of the cluster address, which always leads to a node that takes writes. The built-in nodes speak the protocol of Redis, and have no password.',
+    'The port of `--direct` can change when the node starts again.',
     'Other users of the machine can see command lines, so give the URL to a program in a variable of the environment.',
     'The URL of etcd is for etcdctl and other gRPC clients. To keep web pages out, its JSON interface answers only if the header `Host` has the value `httpHost` of `--json`.',
   ],

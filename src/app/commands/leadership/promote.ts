@@ -7,7 +7,7 @@ export const promoteCommand = defineCommand({
   name: 'promote',
   summary: 'make a node the leader of a new, higher epoch',
   notes: [
-    'If the old leader answers, it hands over: it holds new writes back until the node has received the rest of its log. No acknowledged write is lost, and clients wait for some milliseconds. If the node does not receive everything, the old leader stays the leader.',
+    'If the old leader answers, it hands over: it holds new writes back until the node has received the rest of its log. No acknowledged write is lost, and clients wait for some milliseconds. On a real engine, your own clients may get errors instead. If the node does not receive everything, the old leader stays the leader.',
     'If no leader answers, replab refuses a node that is behind another node that answers, because the entries in between would be lost.',
     '`--force` does not wait, and accepts this loss. The old leader steps down as soon as it hears of the new epoch, and discards the entries that only it has (`replab lost` lists them).',
     'With `--failover quorum` the node needs the votes of a majority; if it cannot get them, nothing changes. `--force` skips the votes, and lets the disks of the nodes that answer vote from now on. Use it when a majority of the disks is lost; a majority of the nodes must still run, or the node steps down again. It ends the promises of quorum failover.',

@@ -7,7 +7,7 @@ export const switchoverCommand = defineCommand({
   name: 'switchover',
   summary: 'let the leader hand over to a follower, without the loss of a write',
   notes: [
-    'The leader holds new writes back until the follower has the rest of its log. Clients wait for some milliseconds.',
+    'The leader holds new writes back until the follower has the rest of its log. Clients wait for some milliseconds. On a real engine, your own clients may get errors instead.',
     'replab refuses (exit 8) if no leader answers, if the follower does not receive everything, or if it cannot get the votes that `--failover quorum` asks for. `replab failover` replaces a leader that cannot hand over.',
     '`--json`: `from` is the leader that handed over, and `heldMs` the time that writes waited for it.',
   ],
