@@ -13,8 +13,16 @@ export interface PageData {
 
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 
+/** What happened, in a sentence or two, with the worst news first. */
+export interface PageResult {
+  readonly text: string;
+  readonly tone: Tone;
+}
+
 export interface PageRun {
   readonly title: string;
+  /** The result of its worst timeline. */
+  readonly result?: PageResult;
   readonly verdict: { readonly text: string; readonly tone: Tone } | null;
   /** For example the seed, the date and the duration. */
   readonly facts: readonly PageFact[];
@@ -64,8 +72,16 @@ export interface TimeRange {
   readonly toMs: number;
 }
 
+export interface PageScene extends TimeRange {
+  readonly title: string;
+  readonly result?: PageResult;
+}
+
 export interface Timeline extends TimeRange {
   readonly title: string;
+  readonly result?: PageResult;
+  /** The cluster in one line, such as `PostgreSQL, single-leader, 3 nodes, sync 1`. */
+  readonly setup?: string;
   /** The configuration of the cluster. */
   readonly settings: readonly PageFact[];
   /** The numbers of the whole timeline, such as the acknowledged writes. They also count what is not drawn. */
@@ -75,7 +91,7 @@ export interface Timeline extends TimeRange {
   /** From top to bottom. */
   readonly lanes: readonly PageLane[];
   /** Parts that a reader may want to see one at a time, such as the times between two resets. May be empty. */
-  readonly scenes: readonly (TimeRange & { readonly title: string })[];
+  readonly scenes: readonly PageScene[];
   readonly states: readonly LaneSpan[];
   readonly faults: readonly (TimeRange & { readonly text: string })[];
   /** Times in which the whole cluster is in trouble, such as `2 nodes lead: n1, n2`. */
