@@ -47,6 +47,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'app/tui': {
     from: [
       'app/lab',
+      'app/observe',
       'app/commands',
       'cluster/recording',
       'cluster/client',
@@ -58,6 +59,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   },
   'app/lab': {
     from: [
+      'app/observe',
       'app/commands',
       'app/report',
       'app/page',
@@ -68,6 +70,16 @@ export const folders: Readonly<Record<string, Folder>> = {
       ...model,
     ],
     packages: ['marked', 'valibot', 'yaml'],
+  },
+  'app/observe': {
+    from: [
+      'app/commands',
+      'cluster/recording',
+      'cluster/client',
+      'cluster/control',
+      'verify/history',
+      ...model,
+    ],
   },
   'app/commands': {
     from: [
