@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readLab } from '../../src/app/lab/read-lab.ts';
+import { describeEvent } from '../../src/model/event-sentences/describe-event.ts';
 import { root } from '../support/root.ts';
 import { tempDir } from '../support/until.ts';
 import { accepted } from './interface/accepted.ts';
@@ -33,8 +34,24 @@ test('every released command, option, exit code and error code exists', async ()
   expect(findBreaks('commands', await readCommands(root))).toEqual([]);
 });
 
+let declared: InterfaceRecord | undefined;
+const readDeclared = (): InterfaceRecord => (declared ??= readDeclaredJson(root));
+
 test('the source declares every released field of results, errors and events', () => {
-  expect(findBreaks('declared', readDeclaredJson(root))).toEqual([]);
+  expect(findBreaks('declared', readDeclared())).toEqual([]);
+});
+
+test('every event that the source declares has a sentence', () => {
+  const names = [...readDeclared().sections.keys()].flatMap((one) => /^event (.+)/.exec(one)?.[1] ?? []);
+  expect(names.length).toBeGreaterThan(80);
+  const words: Readonly<Record<PropertyKey, string>> = {
+    text: 'cut n1:n2 1',
+    change: 'added',
+    phase: 'done',
+  };
+  const fields = new Proxy({}, { get: (_, name) => words[name] ?? 1 });
+  const sentences = names.map((name) => describeEvent({ seq: 1, tMs: 0, node: 'n1', name, fields }));
+  expect(sentences.filter((sentence) => sentence.startsWith('n1 reported'))).toEqual([]);
 });
 
 test.for(releases)('the lab files of %s are valid', (release) => {

@@ -1,5 +1,6 @@
 import type { ClusterEvent } from '../../model/event.ts';
 import { count } from '../../lib/text.ts';
+import { describeEvent } from '../../model/event-sentences/describe-event.ts';
 import { describeEventFields } from '../../model/event-words.ts';
 import { safe } from './line.ts';
 import { passes } from './selection.ts';
@@ -14,18 +15,19 @@ export interface EventRow {
   readonly before: ReadonlyMap<string, LaneState>;
 }
 
-/** The rows of the events that contain `filter`, oldest first. */
+/** The rows of the events whose sentence, name or fields contain `filter`, oldest first. */
 export function eventRows(all: readonly ClusterEvent[], filter: string): readonly EventRow[] {
   return runsOf(
     withLanes(all).filter(
-      ({ event }) => filter === '' || passes(filter, event.name, event.node ?? '', fieldsOf(event, false)),
+      ({ event }) =>
+        filter === '' || passes(filter, event.name, describeEvent(event, all), describeEventFields(event)),
     ),
   );
 }
 
-/** The text of a row after the name of its event. */
-export function rowText({ events }: EventRow, ascii: boolean): string {
-  return events.length === 1 ? fieldsOf(events[0], ascii) : togetherOf(events, ascii);
+/** The sentence of a row. `log`: all events. */
+export function rowText({ events }: EventRow, ascii: boolean, log: readonly ClusterEvent[] = []): string {
+  return safe(events.length === 1 ? describeEvent(events[0], log) : describeDiscards(events), ascii);
 }
 
 interface Laned {
@@ -47,14 +49,15 @@ function runsOf(all: readonly Laned[]): readonly EventRow[] {
 
 const mostKeys = 5;
 
-function togetherOf(events: readonly ClusterEvent[], ascii: boolean): string {
-  const at = ({ fields }: ClusterEvent): string => String(fields['at'] ?? '?');
+function describeDiscards(events: EventRow['events']): string {
+  const acknowledged = events.filter(({ fields }) => fields['acknowledged'] === true).length;
+  const harm = acknowledged === 0 ? '' : ` (${acknowledged} acknowledged)`;
   const keys = [
     ...new Set(events.flatMap(({ fields: { key } }) => (typeof key === 'string' && key !== '' ? [key] : []))),
   ];
   const more = keys.length > mostKeys ? ` and ${keys.length - mostKeys} more` : '';
   const named = keys.length === 0 ? '' : `: ${keys.slice(0, mostKeys).join(', ')}${more}`;
-  return safe(`${count(events.length, 'entry')}, ${at(events[0]!)} to ${at(events.at(-1)!)}${named}`, ascii);
+  return `${events[0].node} discarded ${count(events.length, 'entry')}${harm}${named}`;
 }
 
 function withLanes(all: readonly ClusterEvent[]): readonly Laned[] {
@@ -100,7 +103,3 @@ const told: ReadonlySet<string> = new Set([
   'halted',
   'skipped',
 ]);
-
-function fieldsOf(event: ClusterEvent, ascii: boolean): string {
-  return safe(describeEventFields(event), ascii);
-}

@@ -34,8 +34,8 @@ describe('lanes', () => {
 
   test('a node of which nothing was told has none', () => {
     const model = told([healthy(3, 10, 1000)], { view: 'events' });
-    const line = model.frame().find((text) => text.includes('promoted epoch=1@n1'));
-    expect(line).toBe('   +0.30s  ★        promoted epoch=1@n1 at=1@n1/1');
+    const line = model.frame().find((text) => text.includes('n1 became'));
+    expect(line).toBe('   +0.30s  ★        n1 became the leader of epoch 1');
   });
 });
 
@@ -48,21 +48,19 @@ describe('entries that a cut log discards', () => {
       ),
     );
 
-  test('are one line, which says how many, where and of which keys', () => {
+  test('are one line, which says how many and of which keys', () => {
     const all = [...discarded('n1', 200), ...discarded('n2', 1), ...log(['n1', 'rewound', { entries: 200 }])];
     const rows = eventRows(all, '');
-    expect(rows.map((row) => `${row.events[0].name} ${rowText(row, false)}`)).toEqual([
-      'discarded 200 entries, 1@n1/3 to 1@n1/202: k0, k1, k2, k3, k4 and 195 more',
-      'discarded at=1@n1/3 key=k0',
-      'rewound entries=200',
+    expect(rows.map((row) => rowText(row, false))).toEqual([
+      'n1 discarded 200 entries: k0, k1, k2, k3, k4 and 195 more',
+      'n2 discarded a write of k0 (entry 3)',
+      'n1 rewound its log by 200 entries',
     ]);
   });
 
   test('are found one by one', () => {
     const [row] = eventRows(discarded('n1', 200), 'k17');
-    expect(rowText(row!, false)).toBe(
-      '11 entries, 1@n1/20 to 1@n1/182: k17, k170, k171, k172, k173 and 6 more',
-    );
+    expect(rowText(row!, false)).toBe('n1 discarded 11 entries: k17, k170, k171, k172, k173 and 6 more');
   });
 
   test('do not move what is read further back', () => {

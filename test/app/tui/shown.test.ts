@@ -152,7 +152,7 @@ describe('the page of a node', () => {
     model.press('enter');
     const page = model.frame().join('\n');
     expect(page).toMatch(/── faults that affect n1 ─+\n✕ f1 isolate n1 {2}since \+3.10s/);
-    expect(page).toMatch(/events of n1 [^]*\+3.10s {2}- {3}isolate id=f1 isolate n1/);
+    expect(page).toMatch(/events of n1 [^]*\+3.10s {2}✕ The cut f1 isolated n1/);
     model.press('right');
     expect(model.frame().join('\n')).toMatch(/── faults that affect n2 ─+\n✕ f1 isolate n1/);
     const well = told([healthy(3, 10, 0)], { size: wide });

@@ -18,7 +18,7 @@ const mostLanes = 16;
 export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number): ViewBody {
   const { glyphs, state, snapshot } = scene;
   const ids = snapshot.nodes.map(({ id }) => id);
-  const lanes = ids.length <= mostLanes && columns >= 44 + ids.length * 3;
+  const lanes = ids.length <= mostLanes && columns >= 56 + ids.length * 3;
   const filter = state.view === 'events' ? state.filter : '';
   const found = eventRows(scene.events, filter);
   if (found.length === 0)
@@ -47,13 +47,11 @@ export function eventLines(scene: Scene, { columns, rows }: Size, scroll: number
       if (lane === 'leads') return ['good', `${glyphs.laneWrites}  `];
       return ['dim', `${lane === 'up' ? glyphs.lane : glyphs.laneDown}  `];
     });
-    const isRemoved = event.node !== null && !ids.includes(event.node);
+    const text = rowText(row, scene.ascii, scene.events);
     return [
       ['dim', `${sinceUp(event.tMs).padStart(9)}  `],
-      ...(lanes ? mine : [['bold', (event.node ?? '-').padEnd(4)] as const]),
-      [paint, lanes && isRemoved ? `${event.node} ${event.name}` : event.name],
-      ' ',
-      ['dim', rowText(row, scene.ascii)],
+      ...(lanes ? mine : [[paint, `${sign} `] as const]),
+      paint === 'bold' ? text : [paint, text],
     ];
   });
   return body([...(lanes ? [head] : []), ...lines], note, scrollMax);

@@ -42,7 +42,7 @@ const eventTexts: Readonly<Record<string, (fields: Texts) => string>> = {
 };
 
 /** Servers that elect their leader do not say how many votes it got. */
-function describeVotes(votes: Texts[string] | undefined, by: Texts[string] | undefined): string {
+export function describeVotes(votes: Texts[string] | undefined, by: Texts[string] | undefined): string {
   if (typeof votes === 'number') return `with ${count(votes, 'vote')}`;
   if (by === 'naive') return 'without a vote';
   if (by === 'sentinel') return 'by the choice of the Sentinels';

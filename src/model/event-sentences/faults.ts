@@ -1,0 +1,86 @@
+import { sayCount, sayIf, sayNames, sayTime, type EventSentences } from './sentence.ts';
+
+type Sentence = EventSentences[string];
+
+interface FaultWords {
+  readonly noun: string;
+  /** What the fault did, from the words that follow its name in a command. */
+  did(target: string, options: readonly string[]): string;
+}
+
+const faultWords: Readonly<Record<string, FaultWords>> = {
+  partition: {
+    noun: 'partition',
+    did: (target) => {
+      const groups = target.split('/');
+      const names = groups.flatMap((group) => group.split(','));
+      // Groups may overlap, and a node in both is separated from neither.
+      return groups.length === 2 && new Set(names).size === names.length
+        ? `separated ${sayNames(groups[0])} from ${sayNames(groups[1])}`
+        : `split the network (${target})`;
+    },
+  },
+  cut: { noun: 'cut', did: (ends) => `blocked messages ${sayEnds(ends)}` },
+  isolate: { noun: 'cut', did: (node) => `isolated ${node} from the other nodes` },
+  link: {
+    noun: 'fault',
+    did: (ends, options) => {
+      const shape = sayOptions(options.filter((word) => word !== '--both'));
+      return `put ${shape} on the link ${sayEnds(ends)}${sayIf(options.includes('--both'), ' and back')}`;
+    },
+  },
+  skew: { noun: 'fault', did: (node, options) => `skewed the clock of ${node}: ${sayOptions(options)}` },
+  limit: { noun: 'fault', did: (node, [rate]) => `limited ${node} to a rate of ${rate}` },
+  disk: {
+    noun: 'fault',
+    did: (node, [trouble, time]) => {
+      if (trouble === 'slow') return `slowed the disk of ${node} by ${time}`;
+      return trouble === 'full'
+        ? `filled the disk of ${node}`
+        : `set ${node} to lose unsynced data in a crash`;
+    },
+  },
+};
+
+function sayEnds(ends: string): string {
+  const [from, to] = ends.split(':');
+  return `from ${sayNames(from)} to ${sayNames(to)}`;
+}
+
+/** `--delay 1s --loss 5%` is `delay 1s, loss 5%`. */
+function sayOptions(options: readonly string[]): string {
+  return options.join(' ').replace(/^--/, '').replaceAll(' --', ', ');
+}
+
+function sayStart({ noun, did }: FaultWords): Sentence {
+  return (_, { id, text, forMs, replaced }) => {
+    const [, target = String(text), ...options] = String(text).split(' ');
+    return [
+      `The ${noun} ${id} ${did(target, options)}`,
+      sayIf(forMs, ` for ${sayTime(forMs)}`),
+      sayIf(options.includes('--reset'), ', and reset the connections'),
+      sayIf(replaced, `; it replaced ${sayNames(replaced)}`),
+    ].join('');
+  };
+}
+
+function sayEnd(verb: string): Sentence {
+  return (_, { ids, heldFrames, unhit }, log) => {
+    const start = log.find(({ name, fields }) => fields['id'] === ids && Object.hasOwn(faultWords, name));
+    const kind = faultWords[start?.name ?? '']?.noun ?? 'fault';
+    const [noun, it] = String(ids).includes(' ') ? ['faults', 'they'] : [kind, 'it'];
+    // The field also counts messages that a fault delayed or dropped.
+    const holds = kind !== 'fault' && !String(start?.fields['text']).includes('--reset');
+    return [
+      `The ${noun} ${sayNames(ids)} ${verb}`,
+      sayIf(heldFrames, `; ${it} had ${holds ? 'held back' : 'affected'} ${sayCount(heldFrames, 'message')}`),
+      sayIf(unhit, `; ${unhit === ids ? it : sayNames(unhit)} had affected no data`),
+    ].join('');
+  };
+}
+
+export const faultSentences: EventSentences = {
+  ...Object.fromEntries(Object.entries(faultWords).map(([name, words]) => [name, sayStart(words)])),
+  healed: sayEnd('ended'),
+  expired: sayEnd('expired'),
+};

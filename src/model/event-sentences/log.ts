@@ -1,0 +1,41 @@
+import { describeBytes } from '../../lib/size.ts';
+import { describeConfig } from '../../replication/single-leader/observer/wording.ts';
+import { sayCount, sayEntry, sayIf, sayTime, type EventSentences } from './sentence.ts';
+
+/** The log of a leader on its way to the followers. */
+export const logSentences: EventSentences = {
+  config: (who, { at: _, ...settings }) =>
+    `${who} logged the settings: ${describeConfig(settings)
+      .replaceAll(/ (?=[\w-]+=)/g, ', ')
+      .replaceAll('=', ' ')}`,
+  subscribed: (who, { follower, from }) =>
+    `${who} began to send ${follower} its log${sayIf(!String(from).endsWith('/0'), ` after ${sayEntry(from)}`)}`,
+  'entries-refused': (who, { from, why }) => `${who} refused entries from ${from ?? 'the leader'}: ${why}`,
+  halted: (who, { at, reason }) => `${who} halted at ${sayEntry(at)}: ${reason}`,
+  skipped: (who, { at, from, reason }) =>
+    `${who} skipped ${at ? sayEntry(at) : `a transaction from ${from}`}${sayIf(reason, `: ${reason}`)}`,
+  rewound: (who, { entries }) => `${who} rewound its log by ${sayCount(entries, 'entry')}`,
+  discarded: (who, { at, key, acknowledged }) => {
+    const write = acknowledged ? 'an acknowledged write' : 'a write';
+    if (typeof key === 'string') return `${who} discarded ${write} of ${key || '""'} (${sayEntry(at)})`;
+    return `${who} discarded ${sayEntry(at)}${sayIf(acknowledged, `, ${write}`)}`;
+  },
+  'kept-out': (who, { entries }) =>
+    `${who} stayed out with ${sayCount(entries, 'entry')} that the leader lacks`,
+  'deleted-absent': (who, { key }) =>
+    `${who} was asked to delete ${key ?? 'more keys'}, which it did not have`,
+  trimmed: (who, { to }) => `${who} trimmed its log up to ${sayEntry(to)}`,
+  'transaction-open': (who, { forMs, sql }) =>
+    `${who} held a transaction open${sayIf(forMs, ` for up to ${sayTime(forMs)}`)}: ${sql}`,
+  'snapshot-taken': (who, { for: follower, keys, why, locking }) =>
+    `${who} took a ${sayIf(locking, 'locking ')}snapshot of ${sayCount(keys, 'key')} for ${follower}: ${why}`,
+  'snapshot-progress': (who, { from, bytes, totalBytes }) =>
+    `${who} had copied ${describeBytes(Number(bytes))} of ${describeBytes(Number(totalBytes))} from ${from}`,
+  'snapshot-installed': (who, { from, keys, ms }) =>
+    `${who} installed a snapshot of ${sayCount(keys, 'key')} from ${from} in ${sayTime(ms)}`,
+  'snapshot-sent': (who, { for: follower }) => `${who} finished sending its snapshot to ${follower}`,
+  'snapshot-abandoned': (who, { for: follower, why }) =>
+    `${who} gave up the snapshot for ${follower}: ${why}`,
+  'caught-up': (who, { from, entries, ms }) =>
+    `${who} caught up with ${from}: ${sayCount(entries, 'entry')} in ${sayTime(ms)}`,
+};

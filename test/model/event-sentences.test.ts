@@ -1,0 +1,46 @@
+import { expect, test } from 'vitest';
+import { describeEvent } from '../../src/model/event-sentences/describe-event.ts';
+import type { ClusterEvent } from '../../src/model/event.ts';
+
+// test/releases/interface.test.ts checks that every event in the source has a sentence.
+
+function createEvent(node: string | null, name: string, fields: ClusterEvent['fields']): ClusterEvent {
+  return { seq: 1, tMs: 0, node, name, fields };
+}
+
+test.for([
+  ['n2 became the leader of epoch 2 (shard 0)', 'promoted', { epoch: '2@n2.1', shard: 0 }],
+  ['n2 stepped down: it votes for epoch 3', 'stepped-down', { why: 'it votes for 3@n1' }],
+  ['n2 stepped down for n1', 'stepped-down', { for: 'n1' }],
+  [
+    'n2 discarded an acknowledged write of NaN (entry 4)',
+    'discarded',
+    { at: '1@n2/4', key: 'NaN', acknowledged: true },
+  ],
+  ['n2 discarded entry 4', 'discarded', { at: '1@n2/4', key: null, acknowledged: null }],
+  ['n2 reported grew size=3', 'grew', { size: 3 }],
+  ['n2 reported repaired from=n1', 'repaired', { from: 'n1' }],
+] as const)('%s', ([sentence, name, fields]) => {
+  expect(describeEvent(createEvent('n2', name, fields))).toBe(sentence);
+});
+
+test.for([
+  ['partition n1/n2,n3', 'The partition f1 separated n1 from n2 and n3'],
+  ['partition n1,n2/n2,n3', 'The partition f1 split the network (n1,n2/n2,n3)'],
+  ['cut n1:n2 --reset', 'The cut f1 blocked messages from n1 to n2, and reset the connections'],
+  [
+    'link n1:n2 --both --delay 1s --loss 5%',
+    'The fault f1 put delay 1s, loss 5% on the link from n1 to n2 and back',
+  ],
+  ['skew n1 --offset -2s', 'The fault f1 skewed the clock of n1: offset -2s'],
+  ['disk n1 slow 5ms', 'The fault f1 slowed the disk of n1 by 5ms'],
+] as const)('the fault `%s`', ([text, sentence]) => {
+  expect(describeEvent(createEvent(null, text.split(' ')[0]!, { id: 'f1', text }))).toBe(sentence);
+});
+
+test('the end of a fault names its kind if the log has its start', () => {
+  const healed = createEvent(null, 'healed', { ids: 'f1', heldFrames: 4 });
+  const start = createEvent(null, 'isolate', { id: 'f1', text: 'isolate n1' });
+  expect(describeEvent(healed, [start])).toBe('The cut f1 ended; it had held back 4 messages');
+  expect(describeEvent(healed)).toBe('The fault f1 ended; it had affected 4 messages');
+});
