@@ -8,6 +8,8 @@ export interface ShowOptions {
   readonly signal: AbortSignal;
   /** Called with a function that closes the screen, once it is open. */
   onOpen(close: () => void): void;
+  /** Called when the reader asks for the next lab at the end of one. */
+  onGoOn?(): void;
 }
 
 /** Loads the code of screens and shows one. False if the result has to be printed as lines. */

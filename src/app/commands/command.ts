@@ -266,6 +266,8 @@ export interface LabAsked {
   readonly engines: readonly string[];
   readonly all: boolean;
   readonly coverage: boolean;
+  /** The reader follows the short tour, and not the whole course. */
+  readonly tour: boolean;
   readonly repeat: number;
   readonly jobs: number;
   /** The pause between two commands. */

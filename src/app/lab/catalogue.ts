@@ -2,16 +2,21 @@ import { existsSync, lstatSync } from 'node:fs';
 import { basename, dirname, relative, resolve } from 'node:path';
 import { explainUnreadable, readUserFile } from '../../cluster/control/user-files.ts';
 import { inputLimits } from '../../lib/input-limits.ts';
-import { findLabFile, labNames, labsHere, ownLabs, isLab } from '../commands/shared/lab-names.ts';
+import {
+  findLabFile,
+  labNames,
+  labsHere,
+  ownLabs,
+  isLab,
+  isOwnLab,
+  versionsFolder,
+} from '../commands/shared/lab-names.ts';
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { closestWord } from '../../lib/closest-word.ts';
 import { quoteWord } from '../../lib/shell-words.ts';
 import type { Lab } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { readLab } from './read-lab.ts';
-
-/** The folder beside a lab that has its version for `--engine`, under the same name. */
-const versionsFolder = 'engines';
 
 const namePattern = /^[a-z0-9][a-z0-9-]{0,39}$/;
 
@@ -125,8 +130,7 @@ export function wordFor({
   file,
   engine = null,
 }: Pick<Lab, 'name' | 'file'> & Partial<Pick<Lab, 'engine'>>): string {
-  const isOwn = [resolve(ownLabs()), resolve(ownLabs(), versionsFolder)].includes(dirname(resolve(file)));
-  return `${isOwn ? name : quoteWord(file)}${engine === null ? '' : ` --engine ${engine}`}`;
+  return `${isOwnLab(file) ? name : quoteWord(file)}${engine === null ? '' : ` --engine ${engine}`}`;
 }
 
 /** Sorts `1.9` before `1.10`. */

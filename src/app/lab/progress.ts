@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { makePrivateDir } from '../../cluster/control/state-dir.ts';
 import { isNewerFormat } from '../../lib/format-version.ts';
-import { labelOfLab, type Lab } from './lab.ts';
+import { chaptersOf, labelOfLab, type Lab } from './lab.ts';
 
 /** The progress of a reader in a lab. */
 export interface LabProgress {
@@ -13,6 +13,8 @@ export interface LabProgress {
   readonly answers: readonly (boolean | null)[];
   /** The answer that the reader has chosen in the next chapter. */
   readonly choice?: number;
+  /** The reader has reached the end once. A second reading does not take that back. */
+  readonly done?: true;
 }
 
 type All = Readonly<Record<string, LabProgress>>;
@@ -42,20 +44,34 @@ function isEntry(entry: readonly [string, unknown]): entry is [string, LabProgre
   return v.is(v.object({ chapter: v.number(), answers: v.array(v.unknown()) }), entry[1]);
 }
 
+export function isLabDone(lab: Pick<Lab, 'sections'>, progress: LabProgress | undefined): boolean {
+  return progress !== undefined && (progress.done === true || progress.chapter >= chaptersOf(lab).length);
+}
+
+/** For the ways through a lab that cannot be continued later: `lab step` and `lab solve`. */
+export function markLabDone(root: string, lab: Lab): void {
+  const { answers } = readProgress(root)[labelOfLab(lab)] ?? noProgress;
+  saveProgress(root, lab, { chapter: chaptersOf(lab).length, answers });
+}
+
 /** Ignores write errors, because nothing else depends on the file. */
 export function saveProgress(
   root: string,
-  lab: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine'>>,
+  lab: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine' | 'sections'>>,
   progress: LabProgress,
 ): void {
   const before = readOwnProgress(root);
   if (before === null) return;
+  const { sections } = lab;
+  const isDone =
+    sections !== undefined && [before[labelOfLab(lab)], progress].some((one) => isLabDone({ sections }, one));
+  const saved = isDone ? { ...progress, done: true } : progress;
   const temporary = `${path(root)}.${process.pid}`;
   try {
     makePrivateDir(root);
     writeFileSync(
       temporary,
-      `${JSON.stringify({ $schema: schema, ...before, [labelOfLab(lab)]: progress })}\n`,
+      `${JSON.stringify({ $schema: schema, ...before, [labelOfLab(lab)]: saved })}\n`,
       {
         mode: 0o600,
       },

@@ -119,6 +119,7 @@ export const labCommand = defineCommand({
       names,
       ...options,
       engines: [...new Set(options.engine?.split(','))],
+      tour: false,
       paceMs: options.pace,
       withoutFix: options['without-fix'],
       asProcesses: options['as-processes'],

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { explainReadError, ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { decodeFile } from '../../../lib/decode-file.ts';
 import { inputLimits } from '../../../lib/input-limits.ts';
@@ -11,6 +11,14 @@ export const firstLab = 'leader-follower';
 /** The folder of the labs that come with replab. */
 export function ownLabs(): string {
   return ownFile('labs');
+}
+
+/** The folder beside a lab that has its version for `--engine`, under the same name. */
+export const versionsFolder = 'engines';
+
+/** Whether the file of a lab comes with replab. */
+export function isOwnLab(file: string): boolean {
+  return [resolve(ownLabs()), resolve(ownLabs(), versionsFolder)].includes(dirname(resolve(file)));
 }
 
 /** Names of the labs in a folder. Throws `no-labs` when it cannot be read. */
