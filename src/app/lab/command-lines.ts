@@ -2,6 +2,7 @@ import { commandLimits } from '../../lib/input-limits.ts';
 import { splitWords, trimContinuation, type Word } from '../../lib/shell-words.ts';
 import type { CommandLine } from './lab.ts';
 import { mistake } from './mistake.ts';
+import { readComments } from './step-marks.ts';
 import { respellNames } from '../commands/line-names.ts';
 import { withPasted } from '../../lib/pasted.ts';
 
@@ -74,13 +75,12 @@ function commandOf(
   const [first, last] = [words[0], words.at(-1)];
   if (first !== undefined && last !== undefined) {
     const text = `${negated ? '! ' : ''}${typed.slice(first.from, last.to)}`;
-    const comment = [...above, commentText(typed.slice(last.to))].join(' ').trim();
     return {
       line,
       text,
       words: respellNames(words.map((word) => word.text)),
       negated,
-      comment: comment === '' ? null : comment,
+      ...readComments([...above, commentText(typed.slice(last.to))]),
     };
   }
   if (negated) throw mistake(file, line, '`!` is followed by a command.');

@@ -1,4 +1,5 @@
-import { dirname, resolve } from 'node:path';
+import { cpSync, existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { openCluster } from '../../modes/open-cluster.ts';
 import { ExpressionError } from '../../cluster/client/expectation/ast.ts';
@@ -6,7 +7,7 @@ import { compileExpectation, type Beside, valueOf } from '../../cluster/client/e
 import { ReplabError } from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import { readSaved } from '../../cluster/control/saved-results.ts';
-import { clusterDir } from '../../cluster/control/state-dir.ts';
+import { clusterDir, makePrivateDir, removeTree } from '../../cluster/control/state-dir.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { Elsewhere, Invoked } from '../commands/command.ts';
 import { BusyWatch, meterMachine, type MachineMeter } from './busy-machine.ts';
@@ -14,7 +15,10 @@ import { FaultWatch, findDetour } from './fault-watch.ts';
 import { fieldsInWord, keptNames, listCheckedFields } from './saved-names.ts';
 import type { BlockMark, CommandLine, Lab, Question } from './lab.ts';
 import { mistake } from './mistake.ts';
-import { findFirstCluster, renameCluster } from './named-clusters.ts';
+import { findClusterName, findFirstCluster, renameCluster } from './named-clusters.ts';
+import type { ClusterConnection } from '../../cluster/client/cluster-connection.ts';
+import type { Observation } from '../observe/observation.ts';
+import { findShownKeys } from './plan-slides.ts';
 import { noStep } from './other-steps.ts';
 import { blankOut, fill } from './placeholders.ts';
 import { makeRunDir, type RunDir } from './run-dir.ts';
@@ -272,10 +276,42 @@ export class LabRun {
   }
 
   /** Null when the cluster is not up. */
-  async snapshot(): Promise<Snapshot | null> {
+  snapshot(): Promise<Snapshot | null> {
+    return this.#ask(this.runDir.cluster, (cluster) => cluster.freshSnapshot());
+  }
+
+  /** Observes the cluster that a command has used. Null when it is not up. */
+  async observe({ words, line }: Pick<CommandLine, 'words' | 'line'>): Promise<Observation | null> {
+    const { observeCluster } = await import('../observe/observe-cluster.ts');
+    const own = this.runDir.cluster;
+    const name = findClusterName(renameCluster(words, findFirstCluster(this.lab), own)) ?? own;
+    return await this.#ask(name, (cluster) =>
+      observeCluster(cluster, { keys: findShownKeys(this.lab, line) }),
+    );
+  }
+
+  /** Gives `use` a folder with a copy of the run so far, from which it can make a page. The clusters stay up. */
+  async lendRecording(ending: LabEnding, use: (dir: string) => Promise<void>): Promise<void> {
+    const { seed, again } = this.#settings;
+    const [copy, formers] = [join(this.runDir.dir, 'so-far'), join(this.runDir.dir, 'clusters')];
     try {
-      const cluster = await openCluster({ name: this.runDir.cluster, root: this.runDir.root });
-      return await cluster.freshSnapshot().finally(() => cluster.close());
+      makePrivateDir(copy);
+      if (existsSync(formers)) cpSync(formers, join(copy, 'clusters'), { recursive: true });
+      this.runDir.collect(copy);
+      this.runDir.write(
+        join('so-far', labPageFile),
+        JSON.stringify(this.#transcript.describe(ending, seed, again)),
+      );
+      await use(copy);
+    } finally {
+      removeTree(copy);
+    }
+  }
+
+  async #ask<T>(name: string, ask: (cluster: ClusterConnection) => Promise<T>): Promise<T | null> {
+    try {
+      const cluster = await openCluster({ name, root: this.runDir.root });
+      return await ask(cluster).finally(() => cluster.close());
     } catch (error) {
       if (error instanceof ReplabError) return null;
       throw error;

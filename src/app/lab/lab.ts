@@ -1,4 +1,5 @@
 import type { LabTask } from './exercises/task.ts';
+import type { StepMarks } from './step-marks.ts';
 
 /** A lab that was read and checked. Every `line` is a line of its file, counted from 1. */
 export interface Lab {
@@ -78,6 +79,8 @@ export interface CommandLine {
   readonly negated: boolean;
   /** The author's explanation: the `#` comment directly above the line, or at its end. */
   readonly comment: string | null;
+  /** Only if the comment has a mark, such as `point:`. */
+  readonly marks?: StepMarks;
 }
 
 /** The run decides which answer is right: the one whose expression is true. */

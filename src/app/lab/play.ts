@@ -17,6 +17,10 @@ export interface Playing {
   readonly signal: AbortSignal;
   /** Called with each step that has ended. */
   add(step: LabStep): void;
+  /** Chooses the commands that run; all by default. */
+  includes?(command: CommandLine): boolean;
+  /** Runs after each command that has passed, before the next one. */
+  after?(command: CommandLine): Promise<void>;
 }
 
 /** `stopped`: a step did not pass. `unfixed`: all steps passed, but the fix was left out. */
@@ -39,6 +43,7 @@ export async function playChapter(run: LabRun, { sections }: Chapter, playing: P
 async function playBlock(run: LabRun, { mark, commands }: Block, playing: Playing): Promise<Played> {
   if (mark === 'fix' && playing.withoutFix) return 'unfixed';
   for (const command of commands) {
+    if (playing.includes?.(command) === false) continue;
     await run.waitAsReader(playing.signal);
     if (playing.signal.aborted) return 'stopped';
     const missing = playing.withoutFix ? findUsedResult(command, keptByFix(run.lab)) : null;
@@ -47,6 +52,7 @@ async function playBlock(run: LabRun, { mark, commands }: Block, playing: Playin
     const { busy: _busy, ...bare } = step;
     playing.add(playing.withoutFix && isAfterFix(run.lab, command) ? bare : step);
     if (step.verdict !== 'passed') return 'stopped';
+    await playing.after?.(command);
   }
   return 'passed';
 }

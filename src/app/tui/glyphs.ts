@@ -12,6 +12,8 @@ export interface Glyphs {
   readonly warn: string;
   readonly ok: string;
   readonly cut: string;
+  /** The point of a lab. */
+  readonly point: string;
   readonly lane: string;
   readonly laneDown: string;
   readonly laneWrites: string;
@@ -40,6 +42,7 @@ export const unicodeGlyphs: Glyphs = {
   warn: '▲',
   ok: '●',
   cut: '✕',
+  point: '◆',
   lane: '│',
   laneDown: '┆',
   laneWrites: '┃',
@@ -66,6 +69,7 @@ export const asciiGlyphs: Glyphs = {
   warn: '!',
   ok: '+',
   cut: 'x',
+  point: '#',
   lane: '|',
   laneDown: ':',
   laneWrites: '#',

@@ -3,7 +3,7 @@ import { hasControls } from '../../lib/controls.ts';
 import { plain } from '../commands/style.ts';
 
 /** The style of a piece of a line. The painter chooses the colours. */
-export type Paint = 'good' | 'caution' | 'bad' | 'dim' | 'bold' | 'alarm';
+export type Paint = 'good' | 'caution' | 'bad' | 'dim' | 'bold' | 'alarm' | 'point';
 
 /** A piece of a line. Its text has no control characters: see `safe`. */
 export type Span = string | readonly [Paint, string];
@@ -209,7 +209,7 @@ export function paintLine(line: Line, width: number, mark: string, painter: Pain
     .trimEnd();
 }
 
-export const plainPainter: Painter = { ...plain, alarm: plain.bad };
+export const plainPainter: Painter = { ...plain, alarm: plain.bad, point: plain.bold };
 
 export function spanText(span: Span): string {
   return typeof span === 'string' ? span : span[1];

@@ -11,6 +11,7 @@ export function painterOf(colour: boolean): Painter {
     bad: chalk.red,
     dim: chalk.dim,
     bold: chalk.bold,
+    point: chalk.bold.magenta,
     alarm: chalk.bold.whiteBright.bgRed,
   };
 }

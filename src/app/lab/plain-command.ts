@@ -1,0 +1,77 @@
+import { splitWords } from '../../lib/shell-words.ts';
+import type { CommandLine } from './lab.ts';
+import type { LabStep } from './lab-run.ts';
+
+type Words = Pick<CommandLine, 'words'>;
+
+/** A reader runs these commands to read their output. */
+const reporting = new Set(
+  'chaos check conflicts diff events faults hints load log logs lost pbs ring sim sql status'.split(' '),
+);
+/** Their output repeats the command line or the picture. */
+const silent = new Set('up down reset set cut isolate partition link skew limit'.split(' '));
+
+/** The number of words before the command that `expect-exit` runs. */
+function countWrapping(words: readonly string[]): number {
+  if (words[0] !== 'expect-exit' || !/^\d/.test(words[1] ?? '')) return 0;
+  return words[2] === '--' ? 3 : 2;
+}
+
+export function nameOfCommand({ words }: Words): string {
+  const own = words.slice(countWrapping(words));
+  return own[own[0] === '-c' || own[0] === '--cluster' ? 2 : 0] ?? '';
+}
+
+export function isReporting(command: Words): boolean {
+  const name = nameOfCommand(command);
+  return reporting.has(name) || (['sink', 'token'].includes(name) && command.words.includes('show'));
+}
+
+/** The line as a person would type it: without `!`, `expect-exit` and `--save`. */
+export function plainCommandText({ text, negated }: CommandLine): string {
+  const line = negated ? text.slice(2) : text;
+  const split = splitWords(line);
+  if (split.type !== 'words') return line;
+  const words = split.words.slice(countWrapping(split.words.map((word) => word.text)));
+  return words
+    .filter((word, i) => !/^--save(=|$)/.test(word.text) && words[i - 1]?.text !== '--save')
+    .map(({ from, to }) => line.slice(from, to))
+    .join(' ');
+}
+
+/**
+ * The output of a command that has passed, without the parts that only a script needs. `wanted` comes from the mark
+ * `output:`. If no line matches it, all are shown, so that a changed wording hides nothing.
+ */
+export function plainAnswerLines(
+  command: Words,
+  { said }: Pick<LabStep, 'said'>,
+  wanted?: readonly string[],
+): readonly string[] {
+  if (wanted?.length === 0) return [];
+  const name = nameOfCommand(command);
+  const all = said
+    .replace(/(^|\n)exit \d+, as expected$/, '')
+    .split('\n')
+    .filter((line) => line.trim() !== '');
+  const isError = name === 'get' ? /^replab: .*\n +why: /.test(said) : said.startsWith('replab: ');
+  // A value or a row can look like anything.
+  const lines = !isError && (name === 'get' || name === 'sql') ? all : dropPlumbing(all);
+  const chosen = lines.filter((line) => wanted?.some((text) => line.includes(text)));
+  if (chosen.length > 0) return chosen;
+  if (silent.has(name) && !isError) return [];
+  return name === 'get' ? lines : lines.map((line) => line.replace(/^ok \d+@\S+,/, 'ok,'));
+}
+
+function dropPlumbing(lines: readonly string[]): readonly string[] {
+  const table = lines.findIndex((line) => /^NODE .* PORT$/.test(line));
+  return lines
+    .map((line, i) => (table >= 0 && i >= table ? line.replace(/ {2,}(PORT|\d+)$/, '') : line))
+    .filter((line) => !/^(event \d+$|cluster address |…\/\S+\.ndjson: | *(fix|next): )/.test(line))
+    .map((line) =>
+      line
+        .replace(/ · event \d+/, '')
+        .replace(/^(replab: | +why: |lab-\S+-[\da-f]{4}: |f\d+ {2})/, '')
+        .replace(/^healed f\d+ \((.*?)\):.*/, 'ended $1'),
+    );
+}

@@ -1,0 +1,195 @@
+import { blocksOf, chaptersOf, explanationsOf, type Chapter, type CommandLine, type Lab } from './lab.ts';
+import { withoutLabTitle } from './lab-syntax.ts';
+import { joinProse, limitSlides } from './merge-slides.ts';
+import { nameOfCommand } from './plain-command.ts';
+import { fieldsInWord, keptNames } from './saved-names.ts';
+import { commandsOfSlide, emptySlide, type ProseItem, type Slide, type SlideItem } from './slide.ts';
+
+/** The screens of a chapter, up to its explanation. */
+export interface ChapterPlan {
+  /** The text before the first step, if that comes before the question. */
+  readonly intro: readonly ProseItem[];
+  /** The steps before the question. Only the first chapter can have some. */
+  readonly opening: readonly Slide[];
+  /** The text directly above the question. */
+  readonly lead: readonly ProseItem[];
+  readonly slides: readonly Slide[];
+}
+
+/** The answer to a question is on this screen after it, or earlier. */
+const mostToAnswer = 3;
+/** More commands without a comment between them become several steps. */
+const mostCommands = 6;
+
+/** Divides each chapter into screens. It needs no run, so the run knows where to observe the cluster. */
+export function planLab(lab: Pick<Lab, 'sections'>): readonly ChapterPlan[] {
+  return chaptersOf(lab).map(planChapter);
+}
+
+/** The keys that the last `show:` up to this line has chosen. */
+export function findShownKeys(lab: Pick<Lab, 'sections'>, line: number): readonly string[] | undefined {
+  const keys = blocksOf(lab)
+    .flatMap(({ commands }) => commands)
+    .findLast((one) => one.line <= line && one.marks?.keys !== undefined)?.marks?.keys;
+  return keys?.length === 0 ? undefined : keys;
+}
+
+function planChapter(chapter: Chapter): ChapterPlan {
+  const cutter = new SlideCutter(findDecidingCommand(chapter));
+  const asked = chapter.sections.findIndex(({ kind }) => kind === 'predict');
+  const explanations = explanationsOf(chapter);
+  let before: readonly Slide[] = [];
+  for (const [i, section] of chapter.sections.entries()) {
+    if (section.kind === 'hints' || (i > asked && explanations.includes(section))) continue;
+    if (i === asked) before = cutter.take();
+    cutter.beginSection(i === asked ? null : section.heading);
+    // A question contains the texts before it.
+    for (const part of section.parts.slice(section.parts.findIndex(({ kind }) => kind === 'question') + 1)) {
+      if (part.kind === 'text') cutter.addProse({ ...part, markdown: withoutLabTitle(part.markdown) });
+      if (part.kind === 'block') cutter.addBlock(part.block.commands, part.block.mark === 'fix', i < asked);
+    }
+  }
+  const after = cutter.finish();
+  if (asked < 0) {
+    const first = Math.max(0, after.findIndex(hasCommands));
+    const lead = listProse(after.slice(0, first));
+    return { intro: [], opening: [], lead, slides: joinProse(after.slice(first)) };
+  }
+  const [first, end] = [Math.max(0, before.findIndex(hasCommands)), before.findLastIndex(hasCommands) + 1];
+  return {
+    intro: listProse(before.slice(0, first)),
+    opening: joinProse(before.slice(first, end)),
+    lead: listProse(before.slice(end)),
+    slides: limitSlides(joinProse(markAnswer(after)), mostToAnswer),
+  };
+}
+
+function hasCommands(slide: Slide): boolean {
+  return commandsOfSlide(slide).length > 0;
+}
+
+function listProse(slides: readonly Slide[]): readonly ProseItem[] {
+  return slides.flatMap(({ items }) => items.filter((item) => item.kind === 'text'));
+}
+
+/** The last command whose result the answers read. There is none if the author has marked a point. */
+function findDecidingCommand(chapter: Chapter): CommandLine | undefined {
+  const answers = chapter.question?.answers ?? [];
+  const read = new Set(answers.flatMap(({ expression }) => fieldsInWord(expression)));
+  const commands = blocksOf(chapter)
+    .flatMap((block) => block.commands)
+    .filter(({ line }) => line > (answers[0]?.line ?? 0));
+  if (commands.some(({ marks }) => marks?.point !== undefined)) return undefined;
+  return commands.findLast((command) => keptNames(command).some((name) => read.has(name)));
+}
+
+/** Without a point, the answers read the cluster as the last command has left it. */
+function markAnswer(slides: readonly Slide[]): readonly Slide[] {
+  const point = slides.findIndex((slide) => slide.point !== null);
+  const at = point >= 0 ? point : slides.findLastIndex(hasCommands);
+  if (at < 0) return [...slides, { ...emptySlide, point: '', isAnswer: true }];
+  return slides.with(at, { ...slides[at]!, point: slides[at]!.point ?? '', isAnswer: true });
+}
+
+/** Cuts prose and commands into slides, in the order of the file. */
+class SlideCutter {
+  readonly #deciding: CommandLine | undefined;
+  #slides: Slide[] = [];
+  #heading: string | null = null;
+  /** Set-up that waits for the next step. */
+  #waiting: SlideItem[] = [];
+  /** What the last slide can still take. A check with a comment closes a step for all but further checks. */
+  #takes: 'prose' | 'commands' | 'checks' | 'nothing' = 'nothing';
+  #output: readonly string[] | undefined;
+
+  constructor(deciding: CommandLine | undefined) {
+    this.#deciding = deciding;
+  }
+
+  beginSection(heading: string | null): void {
+    this.#heading = heading;
+    this.#takes = 'nothing';
+  }
+
+  addProse(item: ProseItem): void {
+    if (item.markdown === '') return;
+    if (this.#takes !== 'prose') this.#slides.push({ ...emptySlide, heading: this.#heading });
+    this.#takes = 'prose';
+    this.#extend([item]);
+  }
+
+  addBlock(commands: readonly CommandLine[], isFix: boolean, isOpening: boolean): void {
+    let isSetUp = false;
+    this.#output = undefined;
+    for (const command of commands) {
+      const { comment, marks } = command;
+      if (comment !== null || marks?.isSetUp || marks?.point !== undefined) {
+        isSetUp = marks?.isSetUp === true && marks.point === undefined;
+        this.#output = undefined;
+      }
+      this.#output = marks?.output ?? this.#output;
+      const isBareStart = isOpening && comment === null && nameOfCommand(command) === 'up';
+      if (isSetUp || isBareStart) this.#addSetUp(command);
+      else this.#addCommand(command, isFix);
+    }
+  }
+
+  take(): readonly Slide[] {
+    return this.#slides.splice(0);
+  }
+
+  /** Set-up at the end joins the last step, whose picture still shows the cluster before it. */
+  finish(): readonly Slide[] {
+    const at = this.#slides.findLastIndex(hasCommands);
+    const last = this.#slides[at];
+    if (last !== undefined) this.#slides[at] = { ...last, items: [...last.items, ...this.#waiting] };
+    else if (this.#waiting.length > 0) this.#beginStep();
+    return this.take();
+  }
+
+  #addSetUp(command: CommandLine): void {
+    if (command.comment !== null) this.#waiting.push({ kind: 'set-up', text: command.comment });
+    this.#waiting.push({ kind: 'command', command, isFolded: true });
+    this.#takes = 'nothing';
+  }
+
+  #addCommand(command: CommandLine, isFix: boolean): void {
+    const { comment, marks } = command;
+    const name = nameOfCommand(command);
+    const isTold = comment !== null || marks?.point !== undefined;
+    const isHelper =
+      name === 'wait' || name === 'down' || (name === 'status' && keptNames(command).length > 0);
+    const isFolded = name === 'expect' || (isHelper && !isTold && this.#output === undefined);
+    if (name === 'down' && isFolded) return this.#addSetUp(command);
+    if (this.#isNewStep(command, isFolded, isTold)) this.#beginStep();
+    const sentence = marks?.sentence ?? comment ?? '';
+    const last = this.#slides.at(-1)!;
+    const point = marks?.point ?? last.point ?? (command === this.#deciding ? '' : null);
+    if (sentence !== '') this.#extend([{ kind: 'sentence', text: sentence }]);
+    this.#extend([{ kind: 'command', command, isFolded, output: this.#output }], {
+      point,
+      isFix: isFix || last.isFix,
+      pictureLine: command.line,
+    });
+    if ((isFolded && isTold) || command === this.#deciding) this.#takes = 'checks';
+  }
+
+  #isNewStep(command: CommandLine, isFolded: boolean, isTold: boolean): boolean {
+    if (this.#takes === 'prose' || this.#takes === 'nothing') return true;
+    const { items, point } = this.#slides.at(-1)!;
+    if (isFolded) return point !== null && command.marks?.point !== undefined;
+    const shown = items.filter((item) => item.kind === 'command' && !item.isFolded).length;
+    // A reset would wipe out what the picture of this step has to show.
+    return isTold || this.#takes === 'checks' || shown >= mostCommands || nameOfCommand(command) === 'reset';
+  }
+
+  #beginStep(): void {
+    this.#slides.push({ ...emptySlide, heading: this.#heading, items: this.#waiting.splice(0) });
+    this.#takes = 'commands';
+  }
+
+  #extend(items: readonly SlideItem[], change: Partial<Slide> = {}): void {
+    const last = this.#slides.pop()!;
+    this.#slides.push({ ...last, ...change, items: [...last.items, ...items] });
+  }
+}

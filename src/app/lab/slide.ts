@@ -1,0 +1,42 @@
+import type { CommandLine, LabPart } from './lab.ts';
+
+/** One screen of a lab. The reader knows it as a step; a `LabStep` is the result of a single command. */
+export interface Slide {
+  readonly heading: string | null;
+  readonly items: readonly SlideItem[];
+  /** The sentence of a point, which can be empty; null if the slide is no point. */
+  readonly point: string | null;
+  /** The slide tells the answer to the chapter's question. */
+  readonly isAnswer: boolean;
+  readonly isFix: boolean;
+  /** The picture shows the cluster after the command in this line; null if the slide has only prose. */
+  readonly pictureLine: number | null;
+}
+
+export type ProseItem = Extract<LabPart, { kind: 'text' }>;
+
+export interface CommandItem {
+  readonly kind: 'command';
+  readonly command: CommandLine;
+  readonly isFolded: boolean;
+  /** The mark `output:` that is in force. */
+  readonly output?: readonly string[] | undefined;
+}
+
+export type SlideItem =
+  | ProseItem
+  | CommandItem
+  | { readonly kind: 'sentence' | 'set-up'; readonly text: string };
+
+export const emptySlide: Slide = {
+  heading: null,
+  items: [],
+  point: null,
+  isAnswer: false,
+  isFix: false,
+  pictureLine: null,
+};
+
+export function commandsOfSlide({ items }: Slide): readonly CommandLine[] {
+  return items.flatMap((item) => (item.kind === 'command' ? [item.command] : []));
+}

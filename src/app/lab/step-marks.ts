@@ -1,0 +1,50 @@
+import { splitWords } from '../../lib/shell-words.ts';
+
+/** What the comments of a command say about its place on the screen. Marks never change how a lab runs. */
+export interface StepMarks {
+  /** The comment without its marks, or the text after `set-up:`. */
+  readonly sentence: string;
+  readonly isSetUp: boolean;
+  /** The text after `point:`. */
+  readonly point?: string;
+  /** The keys after `show:`. With none, the picture chooses again. */
+  readonly keys?: readonly string[];
+  /** The texts after `output:`. The step shows only lines that contain one of them. */
+  readonly output?: readonly string[];
+}
+
+/** Reads the comment lines of one command. It refuses nothing, because any comment is valid in a lab. */
+export function readComments(lines: readonly string[]): {
+  readonly comment: string | null;
+  readonly marks?: StepMarks;
+} {
+  const texts = new Map<string, string>();
+  let open = 'sentence';
+  for (const line of lines) {
+    const [, name = open, text = line] = /^(point|set-up|show|output):(?:\s+|$)(.*)$/.exec(line) ?? [];
+    texts.set(name, joinTexts(texts.get(name), text));
+    // A sentence can go on in the next line, and a list cannot.
+    if (name === 'point' || name === 'set-up') open = name;
+  }
+  const sentence = joinTexts(texts.get('sentence'), texts.get('set-up'));
+  const [point, keys, output] = ['point', 'show', 'output'].map((name) => texts.get(name));
+  const comment = joinTexts(sentence, point) || null;
+  if ([...texts.keys()].every((name) => name === 'sentence')) return { comment };
+  const marks: StepMarks = {
+    sentence,
+    isSetUp: texts.has('set-up'),
+    ...(point === undefined ? {} : { point }),
+    ...(keys === undefined ? {} : { keys: splitList(keys) }),
+    ...(output === undefined ? {} : { output: splitList(output) }),
+  };
+  return { comment, marks };
+}
+
+function joinTexts(first = '', second = ''): string {
+  return `${first} ${second}`.trim();
+}
+
+function splitList(text: string): readonly string[] {
+  const split = splitWords(text);
+  return split.type === 'words' ? split.words.map((word) => word.text) : text.split(/\s+/);
+}
