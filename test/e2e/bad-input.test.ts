@@ -76,7 +76,11 @@ const onCluster: readonly Case[] = [
 async function check({ say }: Shell, { args, exit, says }: Case): Promise<void> {
   const text = await say(args);
   expect({ exit: text.exit, stdout: text.stdout, stderr: text.stderr }).toMatchObject({ exit, stdout: '' });
-  expect(text.stderr).toMatch(/^replab: .+\n {2}why: .+\n {2}fix: .+\n$/);
+  expect(text.stderr).toMatch(
+    exit === 3
+      ? /^replab: .+\n( {2}why: .+\n)?( {2}fix: .+\n)?$/
+      : /^replab: .+\n {2}why: .+\n {2}fix: .+\n$/,
+  );
   expect(text.stderr).toMatch(says);
   const json = await say([...args, '--json']);
   expect(json).toMatchObject({ exit, stderr: '' });

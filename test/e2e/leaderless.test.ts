@@ -42,7 +42,7 @@ describe('a cluster without a leader', () => {
     await ok('wait -c t2 suspects --timeout 10s');
     await ok('expect-exit -c t2 8 -- put x 2 --at n1');
     await ok('put -c t2 x 2 --at n2');
-    expect((await say('heal -c t2')).stderr).toContain('replab wait -c t2 suspects');
+    expect((await say('heal -c t2')).stderr).toContain('replab diff -c t2');
     expect(await ok('get -c t2 x --all')).toMatch(/^NODE +VERSION +VALUE\nn1 .*\nn2 +0@n2\S*\/1 +"2"\nn3 /);
   });
 

@@ -1,6 +1,6 @@
 import type { DocumentResult, StreamResult, PrintedError } from '../commands/command.ts';
 import { plain, type Style } from '../commands/style.ts';
-import { describeError, type ReplabError } from '../../cluster/control/errors/errors.ts';
+import { describeBriefly, type ReplabError } from '../../cluster/control/errors/errors.ts';
 import { withCommand } from './called-as.ts';
 import { documentOf, errorDocumentOf } from './document.ts';
 import { encodeLine } from '../../cluster/control/framing.ts';
@@ -113,7 +113,7 @@ export function printError(
   output: Output,
   onPrinted?: (error: PrintedError) => void,
 ): void {
-  const { what, why, fix } = describeError(error);
+  const { what, why, fix } = describeBriefly(error);
   if (output.json) {
     output.out(encodeLine({ ...errorDocumentOf(error), ...choicesJson(output) }));
     return;
@@ -131,8 +131,8 @@ export function printError(
   onPrinted?.(printed);
   const lines = [
     `${style.bad('replab:')} ${printed.what}`,
-    `  why: ${printed.why}`,
-    `  fix: ${printed.fix}`,
+    ...(why === '' ? [] : [`  why: ${printed.why}`]),
+    ...(fix === '' ? [] : [`  fix: ${printed.fix}`]),
     ...(typeof log === 'string' ? [`  log: ${escapeControls(log)}`] : []),
   ];
   output.err(`${lines.join('\n')}\n`);

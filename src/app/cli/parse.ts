@@ -66,7 +66,8 @@ function parseCanonical(command: Command, words: readonly string[]): ParsedComma
     parser.parse(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    throw usageError(command.name, describeMistake(command, error, parser.args));
+    const message = describeMistake(command, error, parser.args);
+    throw new ReplabError('usage', { command: command.name, message, isMalformed: true });
   }
   return { input: inputOf(command, parser), words, globals: globalsOf(command, parser) };
 }

@@ -1,4 +1,9 @@
-import { describeError, toReplabError, hasErrorCode } from '../../cluster/control/errors/errors.ts';
+import {
+  describeError,
+  summarizeError,
+  toReplabError,
+  hasErrorCode,
+} from '../../cluster/control/errors/errors.ts';
 import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
 import type { BlockMark, CommandLine } from './lab.ts';
 import type { LabStep } from './lab-run.ts';
@@ -18,7 +23,6 @@ export const noStep = {
 /** The step for an error that ended a lab: a mistake in the lab, or a bug in replab. */
 export function errorStep(thrown: unknown): LabStep {
   const error = toReplabError(thrown);
-  const { what, why } = describeError(error);
   const line = hasErrorCode(error, 'bad-lab', 'bad-history', 'sql-error') ? error.facts.line : null;
   const isMistake = error.code === 'bad-lab';
   return {
@@ -27,7 +31,7 @@ export function errorStep(thrown: unknown): LabStep {
     line: typeof line === 'number' ? line : 1,
     text: isMistake ? 'this line' : error.code,
     verdict: isMistake ? 'mistake' : 'broken',
-    said: isMistake ? why : `${what} ${why}`,
+    said: isMistake ? describeError(error).why : summarizeError(error),
   };
 }
 

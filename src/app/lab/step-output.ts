@@ -8,7 +8,8 @@ import { hideFolder } from './run-dir.ts';
 export function outputOf({ out, err, document }: Invoked, runDir: string): string {
   const { document: inner } = (document ?? {}) as { readonly document?: { readonly error?: Refusal } | null };
   const refusal = inner?.error;
-  const texts = refusal === undefined ? [out, err] : [`replab: ${refusal.what}\n  why: ${refusal.why}`, out];
+  const why = refusal?.why === refusal?.what ? '' : `  why: ${refusal?.why}`;
+  const texts = refusal === undefined ? [out, err] : [`replab: ${refusal.what}`, why, out];
   const said = texts
     .map((text) => text.trimEnd())
     .filter((text) => text !== '')

@@ -157,7 +157,7 @@ async function invoked(
     return { ok: false, error: { ...error, fix: error.fix.replaceAll('`replab ', '`') } };
   // A command line that is not valid has no document.
   if (printed !== undefined && document === null && out === '') {
-    const [what = '', ...fix] = linesOf(`${printed.what}\nwhy: ${printed.why}\nfix: ${printed.fix}`);
+    const [what = '', ...fix] = linesOf(`${printed.what}\n${printed.why}\n${printed.fix}`);
     return { ok: false, error: { code: 'usage', what, fix: fix.join('  ') } };
   }
   return {

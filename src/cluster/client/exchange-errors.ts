@@ -5,6 +5,7 @@ import { ReplabError } from '../control/errors/errors.ts';
 import { errorOfFailure, type Exchange } from './node-connection.ts';
 import type { ClusterKind } from '../servers/kind.ts';
 import { describeLimit, type ErrorFacts, type OnlyFacts, type RequestFact } from '../control/errors/facts.ts';
+import { replaceCluster } from '../control/errors/error-row.ts';
 
 export function errorOfExchange<Given>(
   exchange: Exchange,
@@ -63,7 +64,7 @@ export function explainUnread({ code, facts, message }: ReplabError): string {
 export function unsupportedByEngine(
   { name, kind }: { readonly name: string; readonly kind: ClusterKind },
   what: string,
-  advice = 'Start a cluster without `--engine`: `replab up -c built-in`.',
+  advice = replaceCluster({ cluster: name }, 'the built-in nodes'),
 ): ReplabError {
   const detail = `${what} needs the built-in nodes, and ${name} runs ${kind.engine.title}`;
   return new ReplabError('unsupported', { cluster: name, detail, advice });

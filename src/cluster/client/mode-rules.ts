@@ -32,9 +32,11 @@ export function describeReadRoles(mode: string, readsAt: Readonly<Record<string,
   return roles.map(([role, words]) => `${readsAt[role] ?? 0} ${words}`).join(', ');
 }
 
-/** The command line that waits until nodes that were down or cut off take part again. */
-export function waitUntilBack({ name, kind }: Pick<ClusterConnection, 'name' | 'kind'>): Advice {
-  return advise('wait', name, [kind.rules.back]);
+/** The next step for nodes that were down or cut off. If they do not catch up by themselves, it shows what they lack. */
+export function adviseAfterReturn({ name, kind }: Pick<ClusterConnection, 'name' | 'kind'>): Advice {
+  return kind.rules.needsRepair === undefined
+    ? advise('wait', name, [kind.rules.back])
+    : advise('diff', name);
 }
 
 /** Finds the writes that nodes have discarded since `before`, the snapshot from when a command began. */

@@ -19,6 +19,7 @@ export function createServerRunner(world: ServerWorld): NodeRunner {
       loseUnsynced() {
         throw new ReplabError('unsupported', {
           detail: 'replab does not know which data a real engine has synced',
+          advice: 'Use the built-in nodes for this fault.',
         });
       },
     },

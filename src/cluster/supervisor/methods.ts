@@ -108,7 +108,8 @@ function createChangeHandlers(
         const named = nodes.map((id) => cluster.roster.requireNode(id).id);
         if (operator.repair !== undefined) return operator.repair(named, changeCallOf(cluster, call));
         const detail = `The mode ${spec.mode} needs no repair: its nodes catch up from the log`;
-        throw new ReplabError('unsupported', { cluster: spec.name, detail });
+        const advice = `Wait until they have: \`replab wait -c ${spec.name} caught-up\`.`;
+        throw new ReplabError('unsupported', { cluster: spec.name, detail, advice });
       }),
   };
 }
@@ -138,7 +139,11 @@ async function follow(
 }
 
 function skipAt({ operator }: RunningCluster, node: NodeId): Promise<Methods['skip']['result']> {
-  if (operator.skip === undefined) throw new ReplabError('unsupported', {});
+  if (operator.skip === undefined)
+    throw new ReplabError('unsupported', {
+      detail: 'These nodes cannot skip an entry',
+      advice: 'A node with an empty disk copies all data again: see `replab kill --help`.',
+    });
   return operator.skip(node);
 }
 

@@ -1,7 +1,7 @@
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { newLife } from '../control/cluster-record.ts';
-import { describeError, ReplabError, toReplabError } from '../control/errors/errors.ts';
+import { summarizeError, ReplabError, toReplabError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { forgetUsers, makePrivateDir, manualHistory, paths } from '../control/state-dir.ts';
 import { diskName } from '../../replication/node-id.ts';
@@ -85,6 +85,6 @@ function keepManualHistory(dir: string, event: number): void {
 }
 
 function incomplete(cluster: string, error: unknown): ReplabError {
-  const { what, why } = describeError(toReplabError(error));
-  return new ReplabError('reset-incomplete', { cluster, detail: `${what} ${why}` }, { cause: error });
+  const detail = summarizeError(toReplabError(error));
+  return new ReplabError('reset-incomplete', { cluster, detail }, { cause: error });
 }

@@ -56,9 +56,16 @@ export function refuseSettings(
   const current = { ...spec.options, ...inForce };
   const mistake = checkOptions(mode, settings, spec.nodes, current);
   if (mistake?.kind === 'together') {
-    const completed = Object.entries(completeOptions(mode, settings, spec.nodes, current) ?? {});
-    const fitting = completed.map((pair) => pair.join('=')).join(' ');
-    throw new ReplabError('settings-conflict', { cluster: spec.name, detail: mistake.detail, fitting });
+    const fitting = formatSettings(completeOptions(mode, settings, spec.nodes, current) ?? {});
+    const smaller = listSmaller(settings, spec.nodes.length).find(
+      (one) => checkOptions(mode, one, spec.nodes, current) === null,
+    );
+    throw new ReplabError('settings-conflict', {
+      cluster: spec.name,
+      detail: mistake.detail,
+      fitting,
+      ...(smaller !== undefined && { alternative: formatSettings(smaller) }),
+    });
   }
   throwMistake(mistake, mode, spec);
   const detail = mode.findOptionsMistake({ ...current, ...settings }, spec.nodes, spec.regions?.of ?? {});
@@ -110,4 +117,22 @@ export function liveOptions(spec: ClusterSpec, mode: ModeFace): ModeOptions {
 
 function usage(message: string): ReplabError {
   return new ReplabError('usage', { message, command: 'up' });
+}
+
+/** The settings with their numbers limited to `most`, then to one less, and so on. */
+function listSmaller(settings: ModeOptions, most: number): readonly ModeOptions[] {
+  return Array.from({ length: most }, (_, i) =>
+    Object.fromEntries(
+      Object.entries(settings).map(([name, value]) => [
+        name,
+        Number(value) > most - i ? String(most - i) : value,
+      ]),
+    ),
+  );
+}
+
+function formatSettings(settings: ModeOptions): string {
+  return Object.entries(settings)
+    .map((pair) => pair.join('='))
+    .join(' ');
 }

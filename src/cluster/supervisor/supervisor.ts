@@ -1,7 +1,7 @@
 import { rmSync, statfsSync } from 'node:fs';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import { ReplabError, describeError } from '../control/errors/errors.ts';
+import { ReplabError, describeError, summarizeError } from '../control/errors/errors.ts';
 import type { Methods } from '../control/message.ts';
 import { type ControlServer, serveControl } from '../control/server.ts';
 import { removeClusterDir } from '../control/state-dir.ts';
@@ -196,8 +196,7 @@ const neededKiB = 256;
  */
 function whyNotMade(error: unknown, { dir, spec }: Pick<RunningCluster, 'dir' | 'spec'>): unknown {
   if (!(error instanceof ReplabError) || !ofNodes.includes(error.code)) return error;
-  const { what, why } = describeError(error);
-  const detail = error.code === 'not-ready' ? why : `${what} ${why}`;
+  const detail = error.code === 'not-ready' ? describeError(error).why : summarizeError(error);
   const room = roomIn(dirname(dir), neededKiB * spec.nodes.length);
   return new ReplabError('not-ready', { cluster: spec.name, detail, ...room }, { cause: error });
 }

@@ -24,20 +24,21 @@ describe.for(commandNames)('%s', (name) => {
   const wrong = async (...words: readonly string[]): Promise<string> => {
     const people = await say(name, ...words);
     expect(people).toMatchObject({ exit: 3, out: '' });
-    expect(people.err).toMatch(/^replab: [A-Za-z"-][^]*[.?)]\n {2}why: [A-Z][^]*\n {2}fix: [A-Z][^]*\n$/);
-    expect(people.err).toContain(`The usage is \`replab ${name}`);
+    expect(people.err).toMatch(/^replab: [A-Za-z"-].*[.?)]\n( {2}why: The usage .*\n)?( {2}fix: See .*\n)?$/);
     expect(people.err).not.toMatch(/\n\s+at |undefined|\[object/);
     const script = await say(name, '--json', ...words);
     expect(script).toMatchObject({ exit: 3, err: '' });
     const [document, ...more] = script.out.trimEnd().split('\n');
     expect(more).toEqual([]);
     expect(JSON.parse(document!)).toMatchObject({ schema: 'replab.error/1', exit: 3, outcome: 'usage' });
+    expect(document).toContain(`The usage is \`replab ${name}`);
     return people.err;
   };
 
   test('an option there is not', async () => {
     expect(await wrong('--nonsense')).toContain('There is no option --nonsense.');
-    expect(await wrong('--timeot', '5s')).toContain('Did you mean --timeout?');
+    expect(await wrong('--nonsense')).toContain(`See \`replab ${name} --help\`.`);
+    expect(await wrong('--timeot', '5s')).toMatch(/Did you mean --timeout\?\n$/);
   });
 
   test('a global option that makes no sense', async () => {

@@ -54,9 +54,13 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   'over-limit': { forPeople: 'what to leave out' },
   usage: [{ line: 'kill', then: ['kill n2'] }],
   'attach-failed': { forPeople: 'the address and the login of another server' },
-  'bad-setting': [{ line: 'set sync=foo', then: ['set sync=1'] }],
+  'bad-setting': [
+    { line: 'set sync=foo', then: ['set sync=1'] },
+    { up: oneNode, line: 'set mode=leaderless', then: ['hints'] },
+  ],
   'settings-conflict': [
     { line: 'set on-sync-lost=handover' },
+    { up: '--mode leaderless --nodes 1', line: 'set w=9', then: ['put x 1'] },
     { before: ['set catch=older fencing=off'], line: 'set fencing=on' },
     { before: ['set failover=quorum'], line: 'set catch=shoot' },
   ],
@@ -91,11 +95,12 @@ export const clusterAdvice: Readonly<Record<keyof typeof clusterErrors | keyof t
   ],
   'state-lost': { notMade: 'only what is under way then sees it: lost-directory.test.ts starts it anew' },
   'no-such-node': { forPeople: 'which node is meant' },
-  'no-such-region': [
-    { up: oneNode, line: 'put x 1 --region eu', then: [undefined, 'put x 1 --region eu -c regions'] },
-  ],
+  'no-such-region': [{ up: oneNode, line: 'put x 1 --region mars' }],
   'selector-empty': [{ before: ['kill n1'], line: 'put x 1 --at @leader' }],
-  'no-such-fault': [{ before: ['isolate n2'], line: 'heal f99', then: ['heal all', 'status'] }],
+  'no-such-fault': [
+    { before: ['isolate n2'], line: 'heal f99', then: ['heal all', 'status'] },
+    { line: 'heal f99', then: ['status'] },
+  ],
   'cluster-exists': [
     { up: oneNode, line: 'up', then: [undefined, 'status -c c1-2'] },
     { up: oneNode, before: ageRecord, line: 'up', then: ['status'] },

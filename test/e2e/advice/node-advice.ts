@@ -130,7 +130,12 @@ export const nodeAdvice: Readonly<Record<keyof typeof nodeErrors | keyof typeof 
   'too-large': { forPeople: 'what to leave out' },
   unsupported: [
     { line: 'put x 1 --w 2' },
-    { up: oneNode, line: 'conflicts', then: ['conflicts -c multi-leader'] },
+    { up: oneNode, line: 'conflicts' },
+    { line: 'repair', then: ['diff'] },
+    { up: oneNode, line: 'edit cart add tea' },
+    { up: '--mode leaderless --nodes 1', line: 'wait caught-up', then: ['diff'] },
+    { up: '--mode leaderless --nodes 1', line: 'failover', then: ['put x 1'] },
+    { up: '--mode leaderless --nodes 1', line: 'log' },
   ],
   overloaded: { forPeople: 'which of their clients can wait' },
   'cross-shard': { forPeople: 'whether the keys belong together' },

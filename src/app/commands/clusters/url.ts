@@ -7,6 +7,7 @@ import type { Snapshot } from '../../../model/snapshot.ts';
 import { defineCommand, type DocumentResult } from '../command.ts';
 import { regionWords } from '../shared/completes.ts';
 import { withCompletion, flag, text, optionalNode } from '../params.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
 
 export const urlCommand = defineCommand({
   name: 'url',
@@ -71,7 +72,10 @@ function listSentinels(cluster: ClusterConnection, nodes: Snapshot['nodes']): Do
   if (sentinels.length === 0)
     throw new ReplabError('unsupported', {
       detail: `the cluster ${cluster.name} has no Sentinels`,
-      advice: 'Start a cluster that has them: `replab up -c sentinels --engine redis --failover sentinel`.',
+      advice: replaceCluster({ cluster: cluster.name }, 'Redis with Sentinels', {
+        engine: 'redis',
+        failover: 'sentinel',
+      }),
     });
   const json = { schema: 'replab.sentinels/1', cluster: cluster.name, master: 'replab', sentinels };
   return { kind: 'document', json, text: () => sentinels.map(({ url }) => url).join('\n') };

@@ -116,7 +116,7 @@ async function readStatements(context: Context, word: string | null, file: strin
   if (file !== null && word !== null) throw usageError('sql', 'Use either STATEMENTS or --file.');
   if (word !== null && /^[\w./-]+\.sql$/i.test(word))
     throw usageError('sql', `To run the statements of a file, write --file ${word}.`);
-  if (word !== null && /^(\.tables|show tables;?)$/i.test(word)) return listTables;
+  if (word !== null && /^\s*(\.tables|show\s+tables|\\dt?\+?);?\s*$/i.test(word)) return listTables;
   if (word !== null && word !== '-') return checkWord(word, 'value');
   const path = file ?? word;
   if (path === null)

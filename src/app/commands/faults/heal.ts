@@ -1,5 +1,5 @@
 import { withCluster } from '../shared/with-cluster.ts';
-import { findLosses, waitUntilBack } from '../../../cluster/client/mode-rules.ts';
+import { findLosses, adviseAfterReturn } from '../../../cluster/client/mode-rules.ts';
 import { listRemedies, needsSetting } from '../../../cluster/client/trouble.ts';
 import { fold } from '../../../lib/fold.ts';
 import { someOf } from '../../../lib/text.ts';
@@ -50,7 +50,7 @@ export const healCommand = defineCommand({
             style.dim(`event ${answer.event}`),
           ].join('\n');
         },
-        ...(answer.changed ? { next: [...remedies, waitUntilBack(cluster), ...losses.next] } : {}),
+        ...(answer.changed ? { next: [...remedies, adviseAfterReturn(cluster), ...losses.next] } : {}),
       };
     }),
 });

@@ -1,7 +1,7 @@
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
-import { builtInEngine } from '../../../model/spec.ts';
+import { builtInEngine, type ClusterSpec } from '../../../model/spec.ts';
 import { formatRegions, type Regions } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { OptionSpec } from '../../../replication/mode.ts';
@@ -9,9 +9,14 @@ import { defineCommand, type DocumentResult } from '../command.ts';
 import { settingsNote, settingWords } from '../shared/mode-options.ts';
 import { withCompletion, several } from '../params.ts';
 import { expandPreset, modePresetNotes, presetOption } from '../shared/presets.ts';
+import type { ErrorFacts } from '../../../cluster/control/errors/facts.ts';
 import { table } from '../shared/table.ts';
 import { quoteWord } from '../../../lib/shell-words.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
+import { findMode } from '../../../replication/modes.ts';
+import { engines, findEngine } from '../../../engines/engines.ts';
+import { closestWord } from '../../../lib/closest-word.ts';
 
 const presetPrefix = 'preset=';
 
@@ -117,7 +122,8 @@ function parseSetting(
       .map((one) => one.name)
       .join(', '),
   };
-  if (option === undefined) throw new ReplabError('bad-setting', facts);
+  if (option === undefined)
+    throw new ReplabError('bad-setting', { ...facts, ...explainUnknown(name, value, known, spec) });
   const expected = option.check(value, nodes);
   if (expected !== null) throw new ReplabError('bad-setting', { ...facts, detail: `Expected ${expected}` });
   const isFixed = option.fixedValues?.some((one) => (one === value) !== (one === options[name])) === true;
@@ -138,6 +144,39 @@ function parseSetting(
     'up',
     `Only \`up\` sets ${name}, and this value needs another kind of cluster too. ${detail}`,
   );
+}
+
+/** The options of `up` that belong to no mode. */
+const clusterShape = ['mode', 'engine', 'nodes', 'shards', 'regions', 'latency', 'durability', 'recording'];
+
+function explainUnknown(
+  name: string,
+  value: string,
+  known: readonly OptionSpec[],
+  spec: ClusterSpec,
+): ErrorFacts<'advice' | 'onlyIn' | 'meant'> {
+  // This advice removes the data, so it must lead to a cluster that can start.
+  if (name === 'mode' && value !== spec.mode && findMode(value) !== null)
+    return { advice: replaceCluster({ cluster: spec.name }, `a ${value} cluster`, { mode: value }) };
+  if (clusterShape.includes(name)) {
+    const single = name === 'nodes' ? ' For single nodes, see `replab node --help`.' : '';
+    return { advice: `Give --${name} to a new cluster: see \`replab up --help\`.${single}` };
+  }
+  for (const engine of [findEngine(spec.engine)!, ...engines]) {
+    const mode = Object.values(engine.modes).find(({ face }) =>
+      face.options.some((one) => one.name === name),
+    );
+    if (mode !== undefined)
+      return {
+        onlyIn: engine.name === spec.engine ? `the mode ${mode.face.name}` : `the engine ${engine.name}`,
+      };
+  }
+  return {
+    meant: closestWord(
+      name,
+      known.map((one) => one.name),
+    ),
+  };
 }
 
 /** For `up`, which numbers its nodes without the gaps that `node rm` leaves. */

@@ -1,4 +1,4 @@
-import { waitUntilBack } from '../../../cluster/client/mode-rules.ts';
+import { adviseAfterReturn } from '../../../cluster/client/mode-rules.ts';
 import { nodeActionCommand } from './node-action.ts';
 
 export const restartCommand = nodeActionCommand({
@@ -9,5 +9,5 @@ export const restartCommand = nodeActionCommand({
   done: 'restarted',
   already: 'was not changed',
   returns: true,
-  next: (cluster) => [waitUntilBack(cluster)],
+  next: (cluster) => [adviseAfterReturn(cluster)],
 });

@@ -1,11 +1,11 @@
-import { waitUntilBack } from '../../../cluster/client/mode-rules.ts';
+import { adviseAfterReturn } from '../../../cluster/client/mode-rules.ts';
 import { nodeActionCommand } from './node-action.ts';
 
 export const startCommand = nodeActionCommand({
   action: 'start',
   summary: 'start nodes that are down, with the data on their disks',
   notes: [
-    'The command returns when the nodes are ready to serve. To wait until they have caught up, use `replab wait caught-up`. `@random` is one of the nodes that are down.',
+    'The command returns when the nodes are ready to serve. To wait until they have caught up, use `replab wait caught-up`. Without a leader, `replab repair` copies what they missed. `@random` is one of the nodes that are down.',
   ],
   examples: [
     { run: 'replab start n3', does: 'start one node' },
@@ -15,5 +15,5 @@ export const startCommand = nodeActionCommand({
   already: 'was already running',
   returns: true,
   randomOf: ['killed', 'stopped'],
-  next: (cluster, _nodes, remedies) => [...remedies, waitUntilBack(cluster)],
+  next: (cluster, _nodes, remedies) => [...remedies, adviseAfterReturn(cluster)],
 });

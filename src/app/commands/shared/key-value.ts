@@ -16,7 +16,7 @@ import { selectNode } from '../../../cluster/client/selectors.ts';
 import { explained } from '../../../modes/explain.ts';
 import { shardOfOp, siblingsIn } from '../../../cluster/client/node-connection.ts';
 import { placeIn, shardFor, snapshotFor } from '../../../cluster/client/cluster-view.ts';
-import { ReplabError, toReplabError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, toReplabError, hasErrorCode } from '../../../cluster/control/errors/errors.ts';
 import { regionOf } from '../../../model/regions.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import type { WriteOp } from '../../../replication/request.ts';
@@ -31,6 +31,7 @@ import { guaranteesIn, sessionOptions, showsEpoch, tokenIn, type SessionWords } 
 import type { Style } from '../style.ts';
 import { openClusterOf } from './with-cluster.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
+import { replicationModes } from '../../../replication/modes.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = withCompletion(
@@ -209,7 +210,10 @@ export async function writeKeys(
     const awaited = at ?? (rules.leader === null ? 'the replicas' : 'the leader');
     context.progress(`waiting for ${awaited} to acknowledge the write`);
     const parts = typeof input.w === 'string' ? { level: input.w } : {};
-    const write = () => session.write(op, { at, withinMs: context.timeoutMs, parts });
+    const write = () =>
+      session.write(op, { at, withinMs: context.timeoutMs, parts }).catch((error: unknown) => {
+        throw withNeededMode(error, op, cluster);
+      });
     const answered = await history.record(recorded, write, (done) => ({
       type: ended(done),
       value: historyValues(siblingsIn(done)) ?? recorded.value,
@@ -249,6 +253,18 @@ export async function writeKeys(
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };
   });
+}
+
+/** A node refuses an operation that its mode lacks, but does not know the other modes. */
+function withNeededMode(error: unknown, op: WriteOp, { kind }: ClusterConnection): unknown {
+  if (!hasErrorCode(error, 'unsupported') || kind.face.accepted.operations.includes(op.kind)) return error;
+  const able = replicationModes
+    .filter(({ accepted }) => accepted.operations.includes(op.kind))
+    .map(({ name }) => name);
+  const nodes = kind.engine.database === null ? '' : ' on the built-in nodes';
+  const why = kind.face.accepted.without?.[op.kind];
+  const detail = `\`${op.kind}\` needs the mode ${able.join(' or ')}${nodes}${why === undefined ? '' : `. In the mode ${kind.face.name}, ${why}`}`;
+  return new ReplabError('unsupported', { ...error.given, detail, neededMode: able[0] ?? null });
 }
 
 /** Null where answers have no position. */

@@ -8,7 +8,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import type { Option } from '../command.ts';
 import { ofPlaceholder, wordsOfPlaceholder, type Candidate, type Completes } from './completes.ts';
-import { engines } from '../../../engines/engines.ts';
+import { engines, findKind } from '../../../engines/engines.ts';
 import { builtInEngine } from '../../../model/spec.ts';
 
 /** The options of all modes, each name once. `up` has them as flags, and `set` accepts the live ones. */
@@ -79,12 +79,16 @@ function withPlaceholderCompletion<T>(option: Option<T>): Option<T> {
   return completes === undefined ? option : { ...option, completes };
 }
 
-/** Offers `sync=`, and also `sync=all` and so on for the values that are words. */
+/** Offers `sync=`, and also `sync=all` and so on for the values that are words. A known cluster narrows the list. */
 export const settingWords: Completes = {
   kind: 'words',
   separators: '',
   settings: modeOptions,
-  words: () => modeOptions.filter(({ live }) => live).flatMap(wordsOfSetting),
+  words(known) {
+    const spec = known.cluster()?.spec;
+    const options = (spec && findKind(spec)?.face.options) ?? modeOptions;
+    return options.filter(({ live }) => live).flatMap(wordsOfSetting);
+  },
 };
 
 function wordsOfSetting({ name, placeholder, summary }: OptionSpec): readonly Candidate[] {

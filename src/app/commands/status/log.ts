@@ -72,7 +72,7 @@ export const logCommand = defineCommand({
         if (options[name] && !engine.logsEntries)
           throw unsupportedByEngine(cluster, `--${name}`, `Leave out \`--${name}\`.`);
       const snapshot = await cluster.freshSnapshot();
-      if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'replication log');
+      if (rules.chooseLog === undefined) throw unsupportedWithoutLeader(snapshot, 'single log of all writes');
       const node = args.node === null ? null : selectNode(args.node, snapshot, context);
       const shard = face.hasShards
         ? chooseShard(options, snapshot)

@@ -1,5 +1,6 @@
+import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
 import { withCluster } from '../shared/with-cluster.ts';
-import { usageError } from '../../../cluster/control/errors/errors.ts';
+import { usageError, type ReplabError } from '../../../cluster/control/errors/errors.ts';
 import { exitCodes, type ExitCode } from '../../../cluster/control/errors/exit-codes.ts';
 import type { LostReport } from '../../../model/lost-report.ts';
 import { defineCommand } from '../command.ts';
@@ -12,7 +13,15 @@ import { unsupportedByEngine } from '../../../cluster/client/exchange-errors.ts'
 import { unsupportedWithoutLeader } from '../../../modes/single-leader/client/view.ts';
 import { describeBody } from '../shared/entry-line.ts';
 
-const lacked = 'log that shows lost writes; `replab check` finds them in a history';
+async function refuseWithoutLog(cluster: ClusterConnection): Promise<ReplabError> {
+  const { name, kind } = cluster;
+  const conflicts =
+    kind.rules.regional === undefined
+      ? ''
+      : `\`replab conflicts -c ${name}\` lists the writes that lost a conflict. `;
+  const advice = `${conflicts}A load counts the writes that get lost while it runs: \`replab load -c ${name} register --for 2s\`.`;
+  return unsupportedWithoutLeader(await cluster.freshSnapshot(), 'single log that shows lost writes', advice);
+}
 
 export const lostCommand = defineCommand({
   name: 'lost',
@@ -49,7 +58,7 @@ export const lostCommand = defineCommand({
       } = cluster.kind;
       if (options.restore && !engine.logsEntries)
         throw unsupportedByEngine(cluster, '--restore', 'Write the lost values again with `replab put`.');
-      if (losses === null) throw unsupportedWithoutLeader(await cluster.freshSnapshot(), lacked);
+      if (losses === null) throw await refuseWithoutLog(cluster);
       const find = () => losses.find(cluster, { progress: (line) => context.progress(line), describeBody });
       const report = await find();
       if (options.restore) return await restoreKept(context, report, find, options.force);

@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { lstatSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import * as v from 'valibot';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -21,6 +21,7 @@ import {
 import { describeLimit } from '../../control/errors/facts.ts';
 import { replaceJsonFile } from '../../control/cluster-record.ts';
 import { jsonInteger } from '../../control/json-schemas.ts';
+import { tryOr } from '../../../lib/try-or.ts';
 
 /** The record of a user that is kept between commands, in the cluster's directory. */
 export interface IdentityRecord {
@@ -95,6 +96,11 @@ export function readIdentity(options: Omit<HoldOptions, 'withinMs'>): IdentityRe
 }
 
 async function takeLock(path: string, { cluster, as, withinMs }: HoldOptions, end: number) {
+  // The file of a lock is always empty. Any bytes in it are damage, and would keep SQLite from locking it.
+  tryOr(() => {
+    const file = lstatSync(path);
+    if (file.isFile() && file.size > 0) truncateSync(path);
+  }, undefined);
   for (;;) {
     const lock = lockFile(path);
     if (lock !== null) return lock;

@@ -1,4 +1,4 @@
-import { c, row } from './error-row.ts';
+import { c, row, replaceCluster } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 import type { RowFacts } from './facts.ts';
 
@@ -16,7 +16,7 @@ export const changeErrors = {
     (f) => `A ${f.kind} log does not say which rows changed.`,
     (f) => `Its entries contain ${f.ships}. Only a database with the same data can turn them into rows.`,
     (f) =>
-      `Start a cluster whose log has rows: \`replab up -c rows --log logical\`. Or read the entries as they are: \`replab log${c(f)}\`.`,
+      `${replaceCluster(f, 'a cluster whose log has rows', { log: 'logical' })} Or read the entries as they are: \`replab log${c(f)}\`.`,
   ),
   'position-discarded': row<'position' | 'common' | 'fix'>(
     refused,

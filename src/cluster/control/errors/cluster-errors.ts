@@ -12,18 +12,29 @@ import {
   whetherDone,
   whyLate,
   type AbortFact,
+  replaceCluster,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
-import type { CauseFact, RequestFact } from './facts.ts';
+import type { CauseFact, RequestFact, RowFacts } from './facts.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
 
 const { usage, notFound, timeout, refused, unknown, internal } = exitCodes;
 
 type SettingFact = 'name' | 'value' | 'names' | 'mode' | 'engine' | 'nodes' | 'regions';
 
+/** The new cluster has the region that was asked for, if a region can have this name. */
+function offerRegions(facts: RowFacts<'region' | 'mode'>): string {
+  const { region, mode } = facts;
+  if (!region || !/^[a-z]{2,30}$/.test(region) || ['all', 'none', 'client'].includes(region)) return '';
+  const regions = [...new Set([region, 'eu', 'us', 'ap'])].slice(0, 3).join(',');
+  const advice = replaceCluster(facts, 'a cluster with regions', { mode: mode ?? false, regions });
+  return ` Or r${advice.slice(1)} Add the other options that you gave to it before.`;
+}
+
 /** Errors between a command, a cluster and its supervisor. Nodes are not involved. */
 export const clusterErrors = {
   // The command line.
-  usage: row<'message' | 'usage' | 'command'>(
+  usage: row<'message' | 'usage' | 'command' | 'isMalformed'>(
     usage,
     (f) => f.message ?? 'The command line cannot be run.',
     (f) => `The usage is \`replab ${f.usage ?? 'COMMAND [arguments] [options]'}\`.`,
@@ -45,20 +56,26 @@ export const clusterErrors = {
         : (f.advice ??
           'Check the URL, and that the server accepts this login from this machine. `replab help attaching` lists the rights that the user needs.'),
   ),
-  'bad-setting': row<SettingFact>(
+  'bad-setting': row<SettingFact | 'onlyIn' | 'meant' | 'advice'>(
     usage,
     (f) =>
       f.detail
         ? `${JSON.stringify(f.value)} is not a valid value for ${f.name}.`
-        : `There is no setting ${f.name}.`,
+        : f.advice
+          ? `${f.name} cannot change on a running cluster.`
+          : f.onlyIn
+            ? `The setting ${f.name} belongs to ${f.onlyIn}, and ${f.cluster} does not have it.`
+            : `There is no setting ${f.name}.${didYouMean(f.meant ?? null)}`,
     (f) =>
-      detail(
-        f,
-        f.names === ''
-          ? 'In the mode of this cluster, no setting can change while it runs.'
-          : `These settings can change on a running cluster: ${f.names}.`,
-      ),
-    'See `replab set --help`.',
+      f.advice
+        ? 'Only `up` chooses it.'
+        : detail(
+            f,
+            f.names === ''
+              ? 'In the mode of this cluster, no setting can change while it runs.'
+              : `These settings can change on a running cluster: ${f.names}.`,
+          ),
+    (f) => f.advice ?? 'See `replab set --help`.',
   ),
   'setting-fixed': row<SettingFact | 'keepsData' | 'needed'>(
     refused,
@@ -69,14 +86,16 @@ export const clusterErrors = {
         ? `Start the cluster again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)} --${f.name} ${f.value}\`.`
         : `Create the cluster again with this setting, which removes its data: \`replab down${c(f)}\`, then \`replab up${c(f)}${f.engine ? ` --engine ${f.engine}` : ''} --mode ${f.mode} ${f.regions ? `--regions ${f.regions}` : `--nodes ${f.nodes}`}${f.needed ? ` ${f.needed}` : ''} --${f.name} ${f.value}\`. Add the other options that you gave to it before.`,
   ),
-  'settings-conflict': row<'fitting'>(
+  'settings-conflict': row<'fitting' | 'alternative'>(
     refused,
     'These settings do not fit together.',
     (f) => detail(f, 'One of them needs another value of a second one.'),
     (f) =>
       f.fitting
         ? `Change them in one step: \`replab set${c(f)} ${f.fitting}\`.`
-        : 'Leave one of them out. See `replab set --help`.',
+        : f.alternative
+          ? `Use a value that fits: \`replab set${c(f)} ${f.alternative}\`.`
+          : `Choose another value. \`replab set${c(f)}\` lists the settings in force.`,
   ),
   'bad-fault': row<'text' | 'fault'>(
     usage,
@@ -152,10 +171,7 @@ export const clusterErrors = {
     notFound,
     (f) => `There is no region called ${f.region}.`,
     (f) => (f.regions ? `The cluster has ${f.regions}.` : 'The cluster has no regions.'),
-    (f) =>
-      f.regions
-        ? 'Name one of them.'
-        : `Leave out \`--region\`, or start a cluster that has regions: \`replab up -c regions${f.mode ? ` --mode ${f.mode}` : ''} --regions eu,us,ap\`.`,
+    (f) => (f.regions ? 'Name one of them.' : `Leave out \`--region\`.${offerRegions(f)}`),
   ),
   'selector-empty': row<CauseFact | 'selector' | 'roles'>(
     notFound,
@@ -166,8 +182,11 @@ export const clusterErrors = {
   'no-such-fault': row<'id' | 'ids'>(
     notFound,
     (f) => `There is no fault ${f.id}.`,
-    (f) => `Faults in force: ${f.ids || 'none'}.`,
-    (f) => `\`replab faults${c(f)}\` shows them; \`replab heal${c(f)}\` ends them all.`,
+    (f) => (f.ids ? `These faults are in force: ${f.ids}.` : 'No fault is in force.'),
+    (f) =>
+      f.ids
+        ? `\`replab faults${c(f)}\` shows them; \`replab heal${c(f)}\` ends them all.`
+        : `There is nothing to heal. A node that is down or paused is no fault: \`replab status${c(f)}\` shows such nodes.`,
   ),
 
   // Clusters and their supervisor.
@@ -179,7 +198,7 @@ export const clusterErrors = {
     (f) =>
       f.isOutdated === true
         ? `An earlier release runs it. Start it again with its data: \`replab down --keep${c(f)}\`, then \`replab up${c(f)}\`.`
-        : `Use it, or end it first: \`replab down${c(f)}\`. Or start another cluster: \`replab up -c ${f.cluster}-2\`.`,
+        : `Use it, or end it first: \`replab down${c(f)}\`. Or start a second one: add \`-c ${f.cluster}-2\`. Each command must then name its cluster.`,
   ),
   'kept-differs': row<'field' | 'kept' | 'asked'>(
     refused,

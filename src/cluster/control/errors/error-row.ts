@@ -107,6 +107,16 @@ export function endCause(facts: RowFacts<'remedy'>, otherwise: string, ...later:
   return `${namesSeveral ? verb.replace(' it', ' them') : verb}: ${line}.`;
 }
 
+/**
+ * The advice to use another kind of cluster. The new one takes the name of the old one: beside it, the command that
+ * failed would next fail for lack of `-c`. `kind` is a noun, such as `a cluster with regions`.
+ */
+export function replaceCluster(facts: RowFacts, kind: string, flags: Advice['flags'] = {}): string {
+  const { cluster = null } = facts;
+  const steps = [advise('down', cluster), advise('up', cluster, [], flags)];
+  return `Remove ${cluster ?? 'this cluster'} with its data, and start ${kind}: ${steps.map(quote).join(', then ')}.`;
+}
+
 export function seeStatus(facts: RowFacts): string {
   return `See \`replab status${c(facts)}\`.`;
 }

@@ -46,8 +46,7 @@ export const ReplabError = class extends Error {
   readonly #given: ErrorFacts;
 
   constructor(code: ErrorCode, given: ErrorFacts = {}, options: ErrorOptions = {}) {
-    const { what, why } = errorTable[code];
-    super(`${code}: ${what(given as AllFacts)} ${why(given as AllFacts)}`, options);
+    super(`${code}: ${summarizeError({ code, given })}`, options);
     this.code = code;
     this.facts = publishFacts(given);
     this.#given = given;
@@ -89,6 +88,24 @@ export function describeError({ code, given }: { code: ErrorCode; given: ErrorFa
   const { definite, what, why, fix } = errorTable[code];
   const facts = given as AllFacts;
   return { code, definite, what: what(facts), why: why(facts), fix: fix(facts) };
+}
+
+/** What happened and why, for readers who typed no command line, and so have no use for its usage. */
+export function summarizeError(error: { code: ErrorCode; given: ErrorFacts }): string {
+  const texts = errorTable[error.code];
+  const [what, why] = [texts.what(error.given as AllFacts), texts.why(error.given as AllFacts)];
+  return error.code === 'usage' || why === what ? what : `${what} ${why}`;
+}
+
+/** As `describeError`, but a part that would tell a person nothing new is empty. JSON always has all parts. */
+export function describeBriefly(error: ReplabError): ErrorDescription {
+  const full = describeError(error);
+  if (error.code !== 'usage') return full.why === full.what ? { ...full, why: '' } : full;
+  // Other messages say what was expected, or end with a guess.
+  const { isMalformed, command, usage } = error.given;
+  const needsHelp = (isMalformed === true || !command) && !full.what.endsWith('?');
+  const hasArguments = /[A-Z|]/.test(usage ?? '');
+  return { ...full, why: needsHelp && hasArguments ? full.why : '', fix: needsHelp ? full.fix : '' };
 }
 
 /** Optional facts. Without them, the texts of a row describe all its errors. */

@@ -10,6 +10,7 @@ import {
   seeStatus,
   whereWritten,
   wordOf,
+  replaceCluster,
 } from './error-row.ts';
 import { exitCodes } from './exit-codes.ts';
 import { advise, formatAdvice } from '../../../lib/advice.ts';
@@ -31,13 +32,19 @@ function sayServerError({ serverError }: RowFacts<'serverError'>): string | null
   return typeof serverError === 'string' ? `The error: ${serverError}.` : null;
 }
 
+/** The state comes from a snapshot before the request, so `running` is out of date. */
+function sayState({ state }: RowFacts<'state'>): string {
+  if (state === 'running') return 'It has just ended, or has stopped answering.';
+  return `It is ${state ?? 'not running, or a fault cuts it off'}.`;
+}
+
 /** Errors of nodes: refused operations, and operations with an unknown outcome. */
 export const nodeErrors = {
   // Nodes and leadership.
   'node-down': row<CauseFact | RequestFact | 'serverError' | 'isSlow'>(
     refused,
     (f) => `Node ${f.node} ${f.serverError ? 'gives an error' : 'cannot be reached'}.`,
-    (f) => sayServerError(f) ?? because(f, `It is ${f.state ?? 'not running, or a fault cuts it off'}.`),
+    (f) => sayServerError(f) ?? because(f, sayState(f)),
     (f) =>
       f.serverError
         ? 'Try again. If the error stays, remove its cause with a client of the database.'
@@ -147,15 +154,15 @@ export const nodeErrors = {
   ),
   unsupported: row<'neededMode' | 'database' | 'advice' | 'mode' | 'nodes'>(
     refused,
-    'This cluster cannot do that.',
+    (f) => detail(f, 'This cluster cannot do that.'),
     (f) => detail(f, 'Its mode has no such operation.'),
     (f) => {
       if (typeof f.neededMode === 'string')
-        return `Start a cluster of that mode: \`replab up -c ${f.neededMode} --mode ${f.neededMode}\`.`;
+        return replaceCluster(f, `a ${f.neededMode} cluster`, { mode: f.neededMode });
       if (f.database && /NOPERM|permission denied/.test(String(f.detail)))
         return 'Give the user this right. `replab help attaching` lists the rights that replab needs.';
       if (f.database && !f.advice) return '`replab help databases` says what real engines can do.';
-      return f.advice ?? '`replab modes` lists the modes; a cluster of another one may be able to.';
+      return f.advice ?? 'Change the request. `replab --help` marks the commands that need a certain mode.';
     },
   ),
   overloaded: row(

@@ -9,8 +9,9 @@ export function createLeaderlessOperator(dependencies: OperatorDependencies): Cl
   return {
     ...keepConfiguration(dependencies),
     promote() {
-      const detail = `The mode ${spec.mode} has no leaders: there is nothing to promote`;
-      return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail }));
+      const detail = `The mode ${spec.mode} has no leader, so there is none to replace`;
+      const advice = `Every node takes writes, also while others are down. \`replab status -c ${spec.name}\` shows whether enough of them answer.`;
+      return Promise.reject(new ReplabError('unsupported', { cluster: spec.name, detail, advice }));
     },
     repair: (nodes, call) => repairNodes(dependencies, nodes, call),
     members: new KeyMover(dependencies),

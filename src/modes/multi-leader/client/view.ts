@@ -13,6 +13,7 @@ import type { ModeOptions } from '../../../replication/protocol.ts';
 import type { VersionVector } from '../../../replication/version-vector.ts';
 import { ReplabError } from '../../../cluster/control/errors/errors.ts';
 import type { ClusterConnection } from '../../../cluster/client/cluster-connection.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
 
 export type RegionsSnapshot = Snapshot & RegionsReport;
 
@@ -39,7 +40,7 @@ export async function readRegionsWith(
   throw new ReplabError('unsupported', {
     cluster: snapshot.cluster,
     detail: `${engine.title} has no ${subject}; only the built-in nodes have them`,
-    advice: 'Start a cluster of those: `replab up -c regions --mode multi-leader`.',
+    advice: replaceCluster({ cluster: snapshot.cluster }, 'the built-in nodes', { mode: snapshot.mode }),
   });
 }
 

@@ -18,6 +18,7 @@ import { SerialQueue } from '../../../lib/serial-queue.ts';
 import { logsOf } from '../../single-leader/operator/logs.ts';
 import { promoteNode } from '../../single-leader/operator/promote.ts';
 import { findRunning } from '../../single-leader/operator/running-node.ts';
+import { replaceCluster } from '../../../cluster/control/errors/error-row.ts';
 
 type Promotion = Methods['promote']['params'];
 
@@ -99,7 +100,10 @@ function chooseGroup(
     throw unsupported(
       spec,
       'No region has a follower',
-      'Start a cluster that has one: `replab up -c regions --mode multi-leader --regions eu:n1,n2/us:n3`.',
+      replaceCluster({ cluster: spec.name }, 'a cluster that has one', {
+        mode: spec.mode,
+        regions: 'eu:n1,n2/us:n3',
+      }),
     );
   if (other === undefined) return group;
   throw new ReplabError('usage', {

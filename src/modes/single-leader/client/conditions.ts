@@ -109,5 +109,8 @@ function unmetBy(nodes: readonly { readonly id: NodeId }[], clause: string): Unm
 }
 
 function ofLeaders(judge: (snapshot: SingleLeaderSnapshot) => Unmet | null): Condition {
-  return (snapshot) => judge(withLeaders(snapshot, 'leader; use `wait converged`'));
+  return (snapshot) => {
+    const advice = `Wait until the nodes have the same data: \`replab wait -c ${snapshot.cluster} converged\`.`;
+    return judge(withLeaders(snapshot, 'single leader that the other nodes follow', advice));
+  };
 }

@@ -66,7 +66,7 @@ export function findMissingMajority(snapshot: Snapshot, node: string): Trouble |
   return nodes.length - absent.length >= votesNeeded ? null : findVoterTrouble(snapshot, node);
 }
 
-/** The advice for users who may expect a follower to take over. `flags` name the shard. */
+/** The advice for users who may expect a follower to take over. `status` gives the same. `flags` name the shard. */
 export function offerFailover(
   snapshot: Snapshot,
   candidate: string,
@@ -77,7 +77,7 @@ export function offerFailover(
     ({ id, member, keptOut }) => id === candidate && member === 'full' && keptOut !== true,
   );
   if (options['failover'] !== 'manual' || !mayLead) return {};
-  const line = formatAdvice(advise('failover', cluster, [], flags));
+  const line = formatAdvice(advise('promote', cluster, [candidate], flags));
   return {
     alternative: `Failover is manual, so no follower takes over until you run \`${line}\`, which loses writes that only the old leader has.`,
   };

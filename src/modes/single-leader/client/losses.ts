@@ -46,8 +46,8 @@ function earlierText(before: LostView, now: LostView): readonly string[] {
   if (earlier === 0 || all === 0) return [];
   return [
     earlier < all
-      ? `the count was ${earlier} before this command`
-      : 'the status showed this loss before this command too',
+      ? `${count(earlier, 'write')} ${before.perhaps ? 'may have' : 'had'} been lost before this command`
+      : 'the loss happened before this command',
   ];
 }
 

@@ -41,18 +41,21 @@ export function hasSingleLeader(snapshot: Snapshot): snapshot is SingleLeaderSna
  * Gives access to the fields that only clusters with a leader have. Throws `unsupported` for another cluster. `what`:
  * the thing that the cluster lacks, such as `log`.
  */
-export function withLeaders(snapshot: Snapshot, what: string): SingleLeaderSnapshot {
+export function withLeaders(snapshot: Snapshot, what: string, advice?: string): SingleLeaderSnapshot {
   if (hasSingleLeader(snapshot)) return snapshot;
-  throw unsupportedWithoutLeader(snapshot, what);
+  throw unsupportedWithoutLeader(snapshot, what, advice);
 }
 
-export function unsupportedWithoutLeader({ cluster, mode }: Snapshot, what: string): ReplabError {
-  if (mode === 'multi-leader')
-    return new ReplabError('unsupported', {
-      cluster,
-      detail:
-        'This command needs a single leader. With several, only `load` with `check` finds the writes that a disk has lost',
-      advice: `List the writes that lost a conflict: \`replab conflicts -c ${cluster}\`.`,
-    });
-  return new ReplabError('unsupported', { cluster, detail: `A cluster of the mode ${mode} has no ${what}` });
+/** `advice`: how this cluster reaches the same aim. Without it, the error advises a single-leader cluster. */
+export function unsupportedWithoutLeader(
+  { cluster, mode }: Snapshot,
+  what: string,
+  advice?: string,
+): ReplabError {
+  const detail = `The mode ${mode} has no ${what}`;
+  return new ReplabError('unsupported', {
+    cluster,
+    detail,
+    ...(advice === undefined ? { neededMode: 'single-leader' } : { advice }),
+  });
 }

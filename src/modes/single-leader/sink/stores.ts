@@ -3,6 +3,7 @@ import { ReplabError, usageError } from '../../../cluster/control/errors/errors.
 import { openFolderStore } from './folder-store.ts';
 import { type SinkStore, type StoreOpening } from './store.ts';
 import { hidePassword } from '../../../lib/url-password.ts';
+import { didYouMean } from '../../../lib/closest-word.ts';
 
 interface StoreRow {
   readonly form: string;
@@ -41,11 +42,21 @@ export const sinkStores: readonly StoreRow[] = [
   },
 ];
 
+/** The word names a kind of store, or a folder without its `./`. */
+function guessStore(word: string): string | null {
+  if (!/^\w[\w./-]*$/.test(word)) return null;
+  const named = sinkStores.find(({ pattern }) => pattern.test(`${word}:x`) || pattern.test(`${word}://`));
+  return named?.form ?? `./${word}`;
+}
+
 export async function openSinkStore(target: string, opening: StoreOpening): Promise<SinkStore> {
   const row = sinkStores.find(({ pattern }) => pattern.test(target));
   if (row === undefined) {
     const forms = sinkStores.map(({ form }) => form).join(', ');
-    throw usageError('sink', `${hidePassword(target)} is not a store: expected one of ${forms}.`);
+    throw usageError(
+      'sink',
+      `${hidePassword(target)} is not a store: expected one of ${forms}.${didYouMean(guessStore(target))}`,
+    );
   }
   try {
     return await row.open(target, opening);

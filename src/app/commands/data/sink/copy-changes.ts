@@ -43,7 +43,7 @@ export async function copyChanges(context: Context, target: string, asked: Asked
   let isStreaming = false;
   try {
     if (!cluster.kind.engine.logsEntries) throw unsupportedByEngine(cluster, '`sink`');
-    const snapshot = withLeaders(await cluster.freshSnapshot(), 'replication log');
+    const snapshot = withLeaders(await cluster.freshSnapshot(), 'single log of all writes');
     requireRows(cluster);
     const shard = checkedShard(asked.shard ?? 0, snapshot);
     const seen = ofShard(snapshot, shard);
