@@ -19,6 +19,7 @@ export interface MessageNotes {
 export interface MessageMeaning {
   /** The contents in a few words. */
   readonly text: string;
+  readonly gist?: MessageGist;
   readonly writes?: readonly CarriedWrite[];
   /** It acknowledges the writes that came the other way, up to these marks. */
   readonly confirms?: readonly WriteMark[];
@@ -27,6 +28,12 @@ export interface MessageMeaning {
   /** The sender asks about this key for a client that waits. `isForward`: the receiver takes the operation over. */
   readonly serves?: { readonly key: string; readonly isForward: boolean };
 }
+
+/** The job of a message that is no ordinary copy of a write. A page makes a label of it. `what` is such as `x = 1`. */
+export type MessageGist =
+  | { readonly kind: 'answer'; readonly values: readonly string[] }
+  | { readonly kind: 'hint'; readonly what: string; readonly home: string }
+  | { readonly kind: 'read repair' | 'hinted handoff' | 'anti-entropy'; readonly what: string };
 
 /** An index in a sequence of writes. */
 export type WriteMark = readonly [sequence: number, index: number];

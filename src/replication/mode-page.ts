@@ -7,6 +7,8 @@ export interface ModePage {
   isLeading?(replica: ShownReplica): boolean;
   /** True if two nodes that lead the same shard at the same time are a split brain. */
   readonly hasOneLead?: true;
+  /** The acknowledged writes that a snapshot calls lost, also those of clients without a history. */
+  countLost?(snapshot: object): number;
   /**
    * `events` are those between two resets. The returned function takes the position of a write as a history has it,
    * and says in a few words how the write was lost. Null: the events do not show that it was.

@@ -1,21 +1,25 @@
 import type { LoggedCommand } from '../../cluster/control/command-log.ts';
+import { requireKind } from '../../engines/engines.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import type { PageRun, Timeline } from '../page/page-data.ts';
+import type { PageRun } from '../page/page-data.ts';
 import { formatWallTime, listFacts } from './facts.ts';
 import { writeRepeatScript } from './script.ts';
-import type { TimelineRequest } from './timeline.ts';
+import type { CountedTimeline, TimelineRequest } from './timeline.ts';
 
 /** The run of a cluster, or of one of its loads. `lab-page.ts` has the run of a lab. */
 export function describeClusterRun(
   { recording, load, fromMs, toMs }: Omit<TimelineRequest, 'most' | 'check'>,
   log: { readonly commands: readonly LoggedCommand[]; readonly isComplete: boolean },
-  timelines: readonly Timeline[],
+  timelines: readonly CountedTimeline[],
 ): PageRun {
   const { spec, originMs, version, events } = recording;
   const commands = log.commands.filter(({ beganMs }) => beganMs <= originMs + toMs);
   const started = events.find(({ name, fields }) => name === 'load-started' && fields['id'] === load)?.fields;
+  const { database } = requireKind(spec).engine;
+  const name = database === null ? spec.name : `${spec.name} (${database.title})`;
   return {
-    title: load === null ? `Cluster ${spec.name}` : `Load ${load} on ${spec.name}`,
+    title: load === null ? `Cluster ${name}` : `Load ${load} on ${name}`,
+    ...(timelines[0] && { result: timelines[0].result }),
     verdict: null,
     facts: listFacts({
       began: formatWallTime(originMs + fromMs),

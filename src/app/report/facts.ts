@@ -1,7 +1,9 @@
-import type { MessageFate, RecordedMessage } from '../../cluster/recording/recording.ts';
+import type { MessageFate, RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
+import { requireKind } from '../../engines/engines.ts';
+import { count } from '../../lib/text.ts';
 import { formatRegions } from '../../model/regions.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
-import type { PageFact } from '../page/page-data.ts';
+import type { PageFact, TimeRange } from '../page/page-data.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import type { TimedOperation } from './operations.ts';
 
@@ -26,6 +28,27 @@ export function listSettings(spec: ClusterSpec): readonly PageFact[] {
       Object.entries(options).map(([name, value]) => [name, value === '' ? null : value]),
     ),
   });
+}
+
+/** The cluster in one line, with the settings that held for all operations of this time. */
+export function describeSetupLine(
+  { spec, snapshots }: Recording,
+  operations: readonly TimedOperation[],
+  range: TimeRange,
+): string {
+  const { engine, face } = requireKind(spec);
+  const own = operations.filter(({ fromMs }) => fromMs >= range.fromMs && fromMs <= range.toMs);
+  const [fromMs, toMs] = [own[0]?.toMs ?? own[0]?.fromMs ?? range.toMs, own.at(-1)?.toMs ?? range.toMs];
+  const valid = snapshots.filter(({ tMs }, i) => tMs <= toMs && (snapshots[i + 1]?.tMs ?? Infinity) > fromMs);
+  const shown = valid.length > 0 ? valid : [spec];
+  const [first, ...others] = shown.map(({ nodes, options }) => [
+    count(nodes.length, 'node'),
+    ...(spec.shards > 1 ? [count(spec.shards, 'shard')] : []),
+    ...(face.fields.briefOptions?.(options) ??
+      Object.keys(spec.options).map((name) => `${name} ${options[name] ?? spec.options[name]}`)),
+  ]);
+  const lasting = first!.filter((part) => !part.endsWith('?') && others.every((parts) => parts.includes(part)));
+  return [...(engine.database === null ? [] : [engine.title]), spec.mode, ...lasting].join(', ');
 }
 
 /** The numbers of a timeline, as `report --json` has them. Only `finalReads` counts the final reads of loads. */
@@ -72,7 +95,7 @@ export function countRun(
   };
 }
 
-function knowsAllLosses({ claims, isWhole }: JudgedHistory): boolean {
+export function knowsAllLosses({ claims, isWhole }: JudgedHistory): boolean {
   const { verdict = 'unknown', figures } = claims.find(({ name }) => name === 'lost-writes') ?? {};
   return isWhole && verdict !== 'unknown' && !figures?.['undecided'] && !figures?.['neverRead'];
 }

@@ -6,9 +6,11 @@ import { reasonNotApplicable } from '../../verify/checkers/judge.ts';
 import { partsOf } from '../../verify/checkers/parts.ts';
 import { isStaleForClient, judgeReads, staleness } from '../../verify/checkers/staleness.ts';
 import { kinds } from '../../verify/checkers/subject.ts';
-import type { History } from '../../verify/history/operation.ts';
+import type { History, Operation } from '../../verify/history/operation.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { someOf } from '../../lib/text.ts';
+import { findConflictParts, type ConflictPart } from './conflicts.ts';
+import { createStaleSorter, type StaleRead } from './stale-reads.ts';
 import { removeForeignKeys } from './foreign-keys.ts';
 
 /** Checks a history as `replab check` does. A string is the reason why it cannot be checked. */
@@ -20,7 +22,9 @@ export interface JudgedHistory {
   /** The acknowledged writes that are gone, each with the reason. */
   readonly losses: ReadonlyMap<number, string>;
   /** Null: stale reads have no meaning for this history, or there was no time to find them. */
-  readonly stale: ReadonlySet<number> | null;
+  readonly stale: ReadonlyMap<number, StaleRead> | null;
+  readonly conflicts: ReadonlyMap<number, ConflictPart>;
+  readonly byLine: ReadonlyMap<number, Operation>;
   /** True if all its keys were checked. */
   readonly isWhole: boolean;
   readonly notes: readonly string[];
@@ -49,17 +53,24 @@ export async function judgeRecorded(
   const resets = events.filter((event) => event.name === 'reset').map(({ tMs }) => tMs);
   const lifeFromMs = resets.findLast((tMs) => tMs <= firstMs) ?? -Infinity;
   const lifeToMs = resets.find((tMs) => tMs > firstMs) ?? Infinity;
-  const findLoss = mode.createLossFinder?.(events.filter(({ tMs }) => tMs >= lifeFromMs && tMs < lifeToMs));
+  const ofLife = events.filter(({ tMs }) => tMs >= lifeFromMs && tMs < lifeToMs);
+  const findLoss = mode.createLossFinder?.(ofLife);
+  // Nodes report only a few conflicts a second, so the losses of a load come from its check alone.
+  const conflicts = findConflictParts(ofLife, name === manualHistory ? history.operations : []);
+  const byLine = new Map(history.operations.map((one) => [one.line, one]));
   for (const { at, line, outcome } of history.operations) {
     const loss = at === undefined || outcome !== 'ok' ? null : (findLoss?.(at) ?? null);
     if (loss !== null) losses.set(line, loss);
+    else if (outcome === 'ok' && conflicts.get(line)?.isDiscarded === true) losses.set(line, 'discarded in a conflict');
   }
   const isUnfinished =
     name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
   return {
     claims,
     losses,
-    stale: isChecked ? findStaleReads(own.history) : null,
+    conflicts,
+    byLine,
+    stale: isChecked ? findStaleReads(own.history, byLine) : null,
     isWhole: isChecked && keys.length === 0,
     notes: [
       ...(isChecked ? [] : [`The history ${name} is not checked: ${report}`]),
@@ -71,12 +82,14 @@ export async function judgeRecorded(
   };
 }
 
-function findStaleReads(history: History): ReadonlySet<number> | null {
+function findStaleReads(history: History, byLine: JudgedHistory['byLine']): JudgedHistory['stale'] {
   const kind = kinds.find((one) => one === history.header.model);
   const outOfTime = deadline(() => performance.now(), staleBudgetMs);
   const reads = partsOf(history, kind === undefined ? {} : { kind })
     .parts.filter(({ subject }) => reasonNotApplicable(staleness, subject) === null)
     .map(({ subject }) => judgeReads(subject, outOfTime));
   if (reads.length === 0 || reads.includes(null)) return null;
-  return new Set(reads.flatMap((part) => part!.filter(isStaleForClient).map(({ read }) => read.line)));
+  const stale = reads.flatMap((part) => part!.filter(isStaleForClient));
+  const sort = createStaleSorter(stale.length === 0 ? [] : [...byLine.values()]);
+  return new Map(stale.map(({ read, first }) => [read.line, sort(byLine.get(read.line)!, byLine.get(first!.line)!)]));
 }

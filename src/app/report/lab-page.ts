@@ -1,5 +1,7 @@
 import { parseOrNull } from '../../cluster/recording/files.ts';
 import type { PageRun, StoryCommand, StoryPart, TimeRange, Timeline } from '../page/page-data.ts';
+import { chooseWorstResult } from './result.ts';
+import type { CountedTimeline } from './timeline.ts';
 
 /** The file in the folder of a lab's run that has its `LabPage`. */
 export const labPageFile = 'lab-page.json';
@@ -23,7 +25,7 @@ export function parseLabPage(text: string): LabPage | null {
 /** Puts the lab on the time axes of its clusters. `origins` has the wall clock at the start of each axis. */
 export function addLabPage(
   lab: LabPage,
-  timelines: readonly Timeline[],
+  timelines: readonly CountedTimeline[],
   origins: readonly number[],
 ): PageRun {
   const place = (range: TimeRange, timeline: number): (TimeRange & { readonly timeline: number })[] => {
@@ -42,7 +44,10 @@ export function addLabPage(
     const own = lab.scenes.flatMap(({ title, ...range }) =>
       place(range, i).map(({ fromMs, toMs }) => ({ title, fromMs, toMs })),
     );
-    const scenes = own.flatMap((scene) => trimScene(scene, timeline) ?? []);
+    const scenes = own
+      .flatMap((scene) => trimScene(scene, timeline) ?? [])
+      .map((scene, at) => (at === 0 ? includeOpening(scene, timeline) : scene))
+      .map((scene) => ({ ...scene, ...timeline.tell(scene) }));
     const title =
       timelines.length === 1
         ? 'The cluster'
@@ -50,7 +55,8 @@ export function addLabPage(
     return { ...timeline, title, scenes: scenes.length > 1 ? scenes : timeline.scenes };
   });
   const { title, verdict, facts, again } = lab;
-  return { title, verdict, facts, again, story, timelines: withScenes };
+  const result = chooseWorstResult(timelines.map((one) => one.result));
+  return { title, ...(result && { result }), verdict, facts, again, story, timelines: withScenes };
 }
 
 type LabScene = Timeline['scenes'][number];
@@ -61,4 +67,11 @@ function trimScene(scene: LabScene, { operations, events }: Timeline): LabScene 
   if (first === undefined) return null;
   const reset = events.findLast(({ name, atMs }) => name === 'reset' && atMs <= first.fromMs);
   return { ...scene, fromMs: Math.max(scene.fromMs, reset?.atMs ?? 0) };
+}
+
+/** The operations before the first section belong to no scene, but the first one builds on them. */
+function includeOpening(scene: LabScene, { operations: [first], events }: Timeline): LabScene {
+  if (first === undefined || first.fromMs >= scene.fromMs) return scene;
+  const isReset = events.some(({ name, atMs }) => name === 'reset' && atMs <= scene.fromMs);
+  return isReset ? scene : { ...scene, fromMs: first.fromMs - 1 };
 }

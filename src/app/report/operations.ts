@@ -4,7 +4,10 @@ import { labelOf } from '../../verify/checkers/words.ts';
 import type { Operation } from '../../verify/history/operation.ts';
 import { stepsOf } from '../../verify/history/steps.ts';
 import { isList } from '../../verify/history/value.ts';
-import { finalReadsLane, type PageOperation } from '../page/page-data.ts';
+import { finalReadsLane, type PageOperation, type PageResult } from '../page/page-data.ts';
+import { sayTimestamp, type ConflictPart } from './conflicts.ts';
+import { sayValue } from './plain-words.ts';
+import { staleLabels, type StaleRead } from './stale-reads.ts';
 import type { JudgedHistory } from './judge-histories.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 
@@ -15,15 +18,19 @@ export interface TimedOperation extends Pick<PageOperation, 'fromMs' | 'toMs' | 
   readonly history: number;
   readonly historyName: string;
   readonly isStale: boolean;
+  /** Null also if the write that it misses is lost: then the loss is the news. */
+  readonly stale: StaleRead | null;
+  readonly conflict: ConflictPart | null;
 }
 
 export function timeOperations(
   { name, history, beganMs }: RecordedHistory,
   index: number,
-  { losses, stale }: JudgedHistory,
+  { losses, stale, conflicts }: JudgedHistory,
 ): readonly TimedOperation[] {
   return history.operations.map((operation) => {
     const { startMs, endMs, line } = operation;
+    const found = stale?.get(line);
     return {
       operation,
       history: index,
@@ -32,7 +39,9 @@ export function timeOperations(
       toMs: endMs === null ? null : beganMs + endMs,
       kind: isRead(operation) ? 'read' : 'write',
       loss: losses.get(line) ?? null,
-      isStale: stale?.has(line) ?? false,
+      isStale: found !== undefined,
+      stale: found === undefined || losses.has(found.missed.line) ? null : found,
+      conflict: conflicts.get(line) ?? null,
     };
   });
 }
@@ -84,11 +93,26 @@ export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane'
     toMs,
     kind,
     keys: listKeys(operation),
-    text: labelOf({ ...operation, node: null }).slice(0, mostLetters),
+    text: labelOperation(operation).slice(0, mostLetters),
+    remark: remarkOn(timed),
     outcome: outcomeWords[outcome],
     loss,
     detail: details.join('; '),
   };
+}
+
+/** The page adds the outcome of all but an answered read. */
+function labelOperation(operation: Operation): string {
+  const { f, key, input, output, outcome } = operation;
+  if (key !== null && f === 'read') return outcome === 'ok' ? `read ${key} → ${sayValue(output)}` : `read ${key}`;
+  if (key !== null && f === 'write') return input === null ? `delete ${key}` : `write ${key}=${sayValue(input)}`;
+  return labelOf({ ...operation, node: null });
+}
+
+function remarkOn({ stale, conflict }: TimedOperation): PageResult | null {
+  if (stale !== null) return { text: staleLabels[stale.kind], tone: stale.kind === 'plain' ? 'warn' : 'bad' };
+  if (conflict === null || conflict.timestamp === null) return null;
+  return { text: `timestamp ${sayTimestamp(conflict.timestamp, conflict.rivalTimestamp)}`, tone: 'plain' };
 }
 
 function listKeys({ key, input }: Operation): readonly string[] {

@@ -4,12 +4,16 @@ import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
+import { sayTime } from './plain-words.ts';
 
 export type NamedRange = TimeRange & { readonly text: string };
 
 /** `shard`: the shard that the node leads; 0 for other kinds. */
 export type NodeSpan = NamedRange &
   Pick<LaneSpan, 'kind'> & { readonly node: string; readonly shard: number };
+
+/** A time without a leader. `shard` is null in a cluster with one shard, and `next` if no node took over. */
+export type Outage = NamedRange & { readonly shard: number | null; readonly next: string | null };
 
 /** Ranges of time by name, which begin and end one by one. */
 class OpenRanges<T extends object> {
@@ -145,4 +149,24 @@ export function listSplitBrains(spans: readonly NodeSpan[], shards: number): rea
       return nodes.length > 1 ? [{ fromMs, toMs: times[i + 1]!, text }] : [];
     });
   });
+}
+
+/** The times between two leaders of a shard. `reset`, `down` and `up` end such a time, and begin none. */
+export function listOutages(
+  spans: readonly NodeSpan[],
+  { events, endMs }: Pick<Recording, 'events' | 'endMs'>,
+  shards: number,
+): readonly Outage[] {
+  const breaks = events.filter(({ name }) => ['reset', 'down', 'up'].includes(name));
+  const leads = spans.filter(({ kind }) => kind === 'leads');
+  return [...Map.groupBy(leads, ({ shard }) => shard)].flatMap(([shard, own]) =>
+    [...new Set(own.map(({ toMs }) => toMs))].flatMap((fromMs) => {
+      if (breaks.findLast(({ tMs }) => tMs <= fromMs)?.name === 'down') return [];
+      const next = own.find(({ toMs }) => toMs > fromMs);
+      const toMs = Math.min(next?.fromMs ?? endMs, breaks.find(({ tMs }) => tMs >= fromMs)?.tMs ?? endMs);
+      if (toMs <= fromMs) return [];
+      const text = `no leader${shards > 1 ? ` of shard ${shard}` : ''} for ${sayTime(toMs - fromMs)}`;
+      return [{ fromMs, toMs, text, shard: shards > 1 ? shard : null, next: next?.fromMs === toMs ? next.node : null }];
+    }),
+  );
 }

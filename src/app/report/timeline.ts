@@ -1,17 +1,18 @@
 import { requireKind } from '../../engines/engines.ts';
-import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
+import type { Recording } from '../../cluster/recording/recording.ts';
 import { manualHistory } from '../../cluster/control/state-dir.ts';
 import { messageClasses } from '../../replication/message-class.ts';
-import type { ModePage } from '../../replication/mode-page.ts';
-import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
+import type { PageEvent, PageResult, TimeRange, Timeline } from '../page/page-data.ts';
 import { chooseNearest } from './choose-drawn.ts';
 import { describeUndecided, listWitnessed } from './contradictions.ts';
 import { describePageEvent, listScenes } from './events.ts';
-import { countRun, listSettings, listTotals, type RunCounts } from './facts.ts';
+import { gatherEvidence, type TimelineContents } from './evidence.ts';
+import { countRun, describeSetupLine, listSettings, listTotals, type RunCounts } from './facts.ts';
 import { judgeRecorded, type CheckRecorded, type JudgedHistory } from './judge-histories.ts';
 import { describeTimed, listClientLanes, timeOperations, type TimedOperation } from './operations.ts';
 import { plotGauge, plotOperations } from './plots.ts';
-import { listFaultRanges, listNodeSpans, listSplitBrains } from './spans.ts';
+import { tellResult, type RunEvidence } from './result.ts';
+import { listFaultRanges, listNodeSpans } from './spans.ts';
 import { messageMeanings } from './message-words.ts';
 
 export interface TimelineRequest extends TimeRange {
@@ -25,6 +26,9 @@ export interface TimelineRequest extends TimeRange {
 
 export interface CountedTimeline extends Timeline {
   readonly counts: RunCounts;
+  readonly result: PageResult;
+  /** Describes a part of the time, such as a scene. */
+  readonly tell: (range: TimeRange) => { readonly result: PageResult; readonly setup: string };
 }
 
 export async function buildTimeline(request: TimelineRequest): Promise<CountedTimeline> {
@@ -42,7 +46,13 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     .filter((one) => one.fromMs >= fromMs && one.fromMs <= toMs)
     .toSorted((a, b) => a.fromMs - b.fromMs);
   const messages = recording.readMessages(fromMs, toMs);
-  const diagram = listDiagramParts(request, mode, { judged, operations, messages });
+  const contents = { judged, operations, messages, spans: listNodeSpans(recording, mode) };
+  const evidence = gatherEvidence(recording, mode, contents);
+  const diagram = listDiagramParts(request, contents, evidence);
+  const tell: CountedTimeline['tell'] = (part) => ({
+    result: tellResult(evidence, part),
+    setup: describeSetupLine(recording, operations, part),
+  });
   const notes = [...judged].flatMap(([index, one]) => [
     ...one.notes,
     ...describeUndecided(histories[index]!.name, one.claims),
@@ -52,6 +62,9 @@ export async function buildTimeline(request: TimelineRequest): Promise<CountedTi
     ...range,
     counts,
     ...diagram,
+    ...tell(range),
+    tell,
+    scenes: diagram.scenes.map((scene) => ({ ...scene, ...tell(scene) })),
     title: spec.name,
     settings: listSettings(spec),
     totals: listTotals(counts),
@@ -79,16 +92,8 @@ function describeEnd({ recording, load, toMs }: TimelineRequest): readonly strin
   return recording.histories.length === 0 ? [onlyOwn] : [];
 }
 
-interface Contents {
-  /** By the index of the history. */
-  readonly judged: ReadonlyMap<number, JudgedHistory>;
-  readonly operations: readonly TimedOperation[];
-  readonly messages: readonly RecordedMessage[];
-}
-
-function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Contents) {
+function listDiagramParts(request: TimelineRequest, contents: TimelineContents, evidence: RunEvidence) {
   const { recording, fromMs, toMs } = request;
-  const { spec } = recording;
   const events = recording.events.filter(({ tMs }) => tMs >= fromMs && tMs <= toMs);
   const drawn = chooseDrawn(
     request,
@@ -102,13 +107,10 @@ function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Co
   const byId = new Map(
     drawn.operations.map(({ history, operation }, i) => [`${history} ${operation.id}`, i]),
   );
-  const byLine = new Map(
-    drawn.operations.map(({ history, operation }, i) => [`${history} ${operation.line}`, i]),
-  );
+  const telling = new Map(evidence.telling);
   const classes = [...new Set(drawn.messages.map((one) => one.class))].toSorted(
     (a, b) => messageClasses[a].number - messageClasses[b].number,
   );
-  const spans = listNodeSpans(recording, mode);
   return {
     notes: drawn.notes,
     lanes: [
@@ -116,7 +118,7 @@ function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Co
       ...nodes.map((name) => ({ name, kind: 'node' as const })),
     ],
     scenes: listScenes(events, request),
-    states: clip(spans, request).map(({ node, kind, text, ...span }) => ({
+    states: clip(contents.spans, request).map(({ node, kind, text, ...span }) => ({
       lane: findNodeLane(node)!,
       kind,
       text,
@@ -124,7 +126,7 @@ function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Co
       toMs: span.toMs,
     })),
     faults: clip(listFaultRanges(recording), request),
-    alarms: mode.hasOneLead === true ? clip(listSplitBrains(spans, spec.shards), request) : [],
+    alarms: clip([...evidence.splitBrains, ...evidence.outages], request).toSorted((a, b) => a.fromMs - b.fromMs),
     events: drawn.events.map(({ node, ...event }) => ({ ...event, lane: findNodeLane(node) })),
     operations: drawn.operations.map((one) => ({
       ...describeTimed(one),
@@ -137,7 +139,11 @@ function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Co
       isRoutine: 'isRoutine' in messageClasses[name],
     })),
     messages: drawn.messages.map((one) => ({
-      ...one,
+      sentMs: one.sentMs,
+      arrivedMs: one.arrivedMs,
+      fate: one.fate,
+      text: one.text,
+      label: telling.get(one)?.label ?? null,
       from: findNodeLane(one.from)!,
       to: findNodeLane(one.to)!,
       class: classes.indexOf(one.class),
@@ -145,15 +151,22 @@ function listDiagramParts(request: TimelineRequest, mode: ModePage, contents: Co
         ({ history, operation }) => byId.get(`${history} ${operation}`) ?? [],
       ),
     })),
-    contradictions: [...contents.judged].flatMap(([history, { claims }]) =>
-      listWitnessed(claims)
-        .map(({ lines, ...rest }) => ({
-          ...rest,
-          operations: lines.flatMap((line) => byLine.get(`${history} ${line}`) ?? []),
-        }))
-        .filter(({ operations }) => operations.length > 0),
-    ),
+    contradictions: listContradictions(contents, drawn.operations),
   };
+}
+
+function listContradictions({ judged }: TimelineContents, drawn: readonly TimedOperation[]): Timeline['contradictions'] {
+  const byLine = new Map(drawn.map(({ history, operation }, i) => [`${history} ${operation.line}`, i]));
+  const isMarked = (i: number): boolean => {
+    const { historyName, isStale, loss } = drawn[i]!;
+    return historyName === manualHistory && (isStale || loss !== null);
+  };
+  return [...judged].flatMap(([history, findings]) =>
+    listWitnessed(findings).flatMap(({ lines, isPromised, ...rest }) => {
+      const operations = lines.flatMap((line) => byLine.get(`${history} ${line}`) ?? []);
+      return operations.length === 0 ? [] : { ...rest, operations, isQuiet: !isPromised && operations.some(isMarked) };
+    }),
+  );
 }
 
 /** Also the nodes that were added or removed on the way. */
@@ -171,10 +184,10 @@ function clip<T extends TimeRange>(ranges: readonly T[], { fromMs, toMs }: TimeR
 type NodeEvent = Omit<PageEvent, 'lane'> & { readonly node: string | null };
 
 /** If there is too much, keeps the operations of findings, and all that is near to a finding, a fault or an election. */
-function chooseDrawn({ most, fromMs }: TimelineRequest, all: Contents, events: readonly NodeEvent[]) {
+function chooseDrawn({ most, fromMs }: TimelineRequest, all: TimelineContents, events: readonly NodeEvent[]) {
   const witnesses = new Set(
-    [...all.judged].flatMap(([history, { claims }]) =>
-      listWitnessed(claims).flatMap(({ lines }) => lines.map((line) => `${history} ${line}`)),
+    [...all.judged].flatMap(([history, findings]) =>
+      listWitnessed(findings).flatMap(({ lines }) => lines.map((line) => `${history} ${line}`)),
     ),
   );
   const isWitness = ({ history, operation }: TimedOperation): boolean =>

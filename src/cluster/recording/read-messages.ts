@@ -118,6 +118,7 @@ function explainMessages(
         arrivedMs,
         fate,
         text,
+        gist: meaning.gist,
         operations,
       });
     }

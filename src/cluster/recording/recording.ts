@@ -2,6 +2,7 @@ import type { ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ClusterSpec } from '../../model/spec.ts';
 import type { MessageClass } from '../../replication/message-class.ts';
+import type { MessageGist } from '../../replication/message-notes.ts';
 import type { NodeId } from '../../replication/node-id.ts';
 import type { History } from '../../verify/history/operation.ts';
 
@@ -59,6 +60,7 @@ export interface RecordedMessage {
   readonly fate: MessageFate;
   /** The contents in a few words, such as `1@n1/5 to 1@n1/7`; may be empty. */
   readonly text: string;
+  readonly gist?: MessageGist | undefined;
   /** The operations of clients that it carries, acknowledges or answers. */
   readonly operations: readonly OperationRef[];
 }

@@ -4,6 +4,7 @@ import type { MessageClass } from '../message-class.ts';
 import {
   describeKeyWrite,
   fewWrites,
+  type MessageGist,
   type MessageMeaning,
   type MessageNote,
   type MessageNotes,
@@ -18,6 +19,9 @@ import type { KeyVersions, Sibling } from './siblings.ts';
 type VersionNote = readonly [key: string, value: string | null, actor: number, counter: number];
 /** `words` is a key for `fetch` and `forward`, and else a text for people, or the parts of one. */
 type Note = readonly [id?: string, words?: string | readonly string[], versions?: readonly VersionNote[]];
+
+const noValue = 'no value';
+const tombstone = 'deleted';
 
 export const leaderlessNotes: MessageNotes = { take: takeNote, explain: explainNote };
 
@@ -59,6 +63,10 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
   if (id === undefined) return { text: '' };
   if (messageClass === 'fetch' || messageClass === 'forward')
     return { text: words, id, serves: { key: words, isForward: messageClass === 'forward' } };
+  if (messageClass === 'fetched' && (parts === noValue || typeof parts !== 'string')) {
+    const values = parts === noValue ? [] : parts.filter((one) => one !== tombstone);
+    return { text: words, id, gist: { kind: 'answer', values } };
+  }
   if (versions.length === 0) return { text: words, id };
   const writes = versions.map(([key, value, actor, counter]) => {
     return { at: formatPosition(positionOfDot({ actor, counter })), key, value };
@@ -67,7 +75,15 @@ function explainNote(messageClass: MessageClass, note: MessageNote): MessageMean
     writes.length === 1
       ? describeKeyWrite(writes[0]!.key, writes[0]!.value)
       : count(writes.length, 'version');
-  return { text: words === '' ? what : `${what} (${words})`, id, writes };
+  const gist = findGist(messageClass, words, what);
+  return { text: words === '' ? what : `${what} (${words})`, id, writes, ...(gist !== null && { gist }) };
+}
+
+function findGist(messageClass: MessageClass, words: string, what: string): MessageGist | null {
+  if (messageClass === 'hint') return { kind: 'hint', what, home: words.replace('for ', '') };
+  if (messageClass === 'handoff') return { kind: 'hinted handoff', what };
+  if (messageClass === 'repaired') return { kind: 'anti-entropy', what };
+  return words === 'read repair' ? { kind: words, what } : null;
 }
 
 /** The message has all versions of the key, but its reason is the last version that the sender has made. */
@@ -90,6 +106,6 @@ function noteVersion(key: string, { value, actor, counter }: Sibling): VersionNo
 
 function describeValues(siblings: readonly Sibling[]): string | readonly string[] {
   if (siblings.length > fewWrites) return `${siblings.length} versions`;
-  if (siblings.length === 0) return 'no value';
-  return siblings.map(({ value }) => value ?? 'deleted');
+  if (siblings.length === 0) return noValue;
+  return siblings.map(({ value }) => value ?? tombstone);
 }

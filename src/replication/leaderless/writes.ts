@@ -6,6 +6,7 @@ import { zeroPosition } from '../position.ts';
 import type { Result } from '../request.ts';
 import {
   counterIn,
+  formatDot,
   covers,
   includesClock,
   joinClocks,
@@ -31,12 +32,15 @@ import type { Task } from './task.ts';
 
 /** A context moves the counter of a partition at most this far, so that the other keys never run out of numbers. */
 const maxSkip = 2 ** 40;
+/** With a wrong clock, every write of a load can lose. */
+const conflictEventsPerSecond = 5;
 
 /** Makes the versions that clients ask for. */
 export class Writes {
   readonly #parts: LeaderlessParts;
   readonly #copies: WriteCopies;
   #made = 0;
+  #overruled = { sinceMs: -Infinity, count: 0 };
 
   constructor(parts: LeaderlessParts, copies: WriteCopies) {
     this.#parts = parts;
@@ -154,9 +158,25 @@ export class Writes {
       ...(request.seq === undefined ? {} : { seq: request.seq }),
     };
     const written = writeVersion(old, version, context, rule);
+    if (rule === 'lww') this.#reportOverruled(key, version, written.siblings[0]!);
     this.#made += 1;
     if (isHome) keys.set(key, written);
     this.#copies.begin(this.#describe(task, version, written), isHome ? [core.self] : []);
+  }
+
+  /** The client gets "ok" and no message has the version, so only this event shows that a write lost at once. */
+  #reportOverruled(key: string, version: Sibling, winner: Sibling): void {
+    const { core } = this.#parts;
+    if (winner === version) return;
+    if (core.now - this.#overruled.sinceMs >= 1000) this.#overruled = { sinceMs: core.now, count: 0 };
+    if ((this.#overruled.count += 1) > conflictEventsPerSecond) return;
+    core.trace('conflict', {
+      key: key.slice(0, 100),
+      versions: `${formatDot(version)} ${formatDot(winner)}`,
+      resolution: 'the last write by the wall clock wins',
+      losers: formatDot(version),
+      timestamps: `${version.wall} ${winner.wall}`,
+    });
   }
 
   /** `isChange` is false for a deletion that had nothing to remove, and copies the versions that it found. */

@@ -11,8 +11,9 @@ const eventPriorities = {
   crash: 'crash',
 } as const;
 
-export function styleOperation({ loss, outcome, kind }: PageOperation): string {
+export function styleOperation({ loss, outcome, kind, remark }: PageOperation): string {
   if (loss !== null) return 'gone';
+  if (remark && remark.tone !== 'plain') return `${kind} is-${remark.tone}`;
   return outcome === 'ok' ? kind : outcome;
 }
 
@@ -31,53 +32,61 @@ export function collectFlags(view: FigureView, viewport: Viewport, visible: Visi
   const flags = Array.from({ length: timeline.lanes.length + 1 }, (): LaneFlag[] => []);
   const room = viewport.right - viewport.left - 8;
   const add = (lane: number, flag: LaneFlag): void => {
-    const remark = fitLabel(flag.remark, Math.min(260, room / 2));
-    const text = fitLabel(flag.text, Math.min(270, room - measureLabel(remark)));
+    const remark = fitLabel(flag.remark, Math.min(360, room / 2));
+    const text = fitLabel(flag.text, Math.min(360, room - measureLabel(remark)));
     flags[lane]!.push({ ...flag, x: clampToViewport(viewport, flag.x), text, remark });
   };
 
   for (const index of visible.operations.single) {
     const operation = timeline.operations[index]!;
-    const { text, loss, outcome, node, kind } = operation;
+    const { text, loss, lane, node, kind, remark } = operation;
     const isFollowed = visible.followedOperations.has(index);
-    const contradiction = visible.contradicting.get(index);
-    const isNotable = loss !== null || contradiction !== undefined;
+    const contradictions = visible.contradicting.get(index) ?? [];
+    const isNotable = loss !== null || contradictions.length > 0 || Boolean(remark);
+    const numbers = contradictions.slice(0, 3).map((i) => i + 1);
     const flag = {
+      x: viewport.toX(operation.fromMs),
       text,
-      style: `${styleOperation(operation)}${isFollowed ? ' followed' : ''}`,
+      remark: wordAnswer(operation) + (numbers.length > 0 ? ` #${numbers.join(',')}` : ''),
+      style: `${styleOperation(operation)}${isFollowed ? ' followed' : ''}${numbers.length > 0 ? ' contradicts' : ''}`,
       priority: flagPriorities[isFollowed ? 'selected' : isNotable ? 'finding' : kind],
       subject: { list: 'operations', index },
     } as const;
-    // A write also stands at the node that took it: that shows at a glance which node has which value.
-    const isAtNode = node !== null && kind === 'write' && (outcome === 'ok' || loss !== null);
-    const remarks = [
-      outcome === 'ok' ? '' : ` ${outcome}`,
-      loss === null ? '' : ` ${isAtNode ? 'lost' : loss}`,
-      contradiction === undefined
-        ? ''
-        : ` #${contradiction
-            .slice(0, 3)
-            .map((i) => i + 1)
-            .join(',')}`,
-    ];
-    // In a crowd, labels would cover the bars.
-    const hasLabel = visible.operations.crowd.length === 0 || isFollowed || visible.isOnQuietLane(index);
-    if (hasLabel)
-      add(operation.lane, {
-        ...flag,
-        x: viewport.toX(operation.fromMs),
-        remark: remarks.join(''),
-        style: `${flag.style}${contradiction === undefined ? '' : ' contradicts'}`,
-      });
-    if (isAtNode && (hasLabel || loss !== null))
-      add(node, { ...flag, x: findTurn(operation, viewport)[0], remark: loss ? ` ${loss}` : '' });
+    // In a crowd, labels would cover the bars of a client. So a lost write has its label at its node.
+    if (visible.operations.crowd.length === 0 || isFollowed || visible.isOnQuietLane(index)) add(lane, flag);
+    else if (loss !== null && node !== null) add(node, { ...flag, x: findTurn(operation, viewport)[0] });
   }
 
+  for (const [lane, flag] of listMessageFlags(view, viewport, visible)) add(lane, flag);
   for (const [lane, flag] of listEventFlags(view, viewport, visible)) add(lane, flag);
   return flags;
 }
 
-/** An event shows only its name, so that the values of the operations stand out. The pointer shows the rest. */
+/** The answer that the client got, and what is remarkable about it. The text of a read already has its value. */
+function wordAnswer({ kind, outcome, loss, remark }: PageOperation): string {
+  const answer = kind === 'read' && outcome === 'ok' ? '' : ` → ${outcome}`;
+  return `${answer}${loss === null ? '' : ', but lost'}${remark ? ` (${remark.text})` : ''}`;
+}
+
+function listMessageFlags({ timeline }: FigureView, viewport: Viewport, visible: VisibleItems): [number, LaneFlag][] {
+  return visible.messages.single.flatMap((index): [number, LaneFlag][] => {
+    const { label, from, to, sentMs, arrivedMs } = timeline.messages[index]!;
+    if (!label) return [];
+    const [lane, ms] = label.at === 'end' && arrivedMs !== null ? [to, arrivedMs] : [from, sentMs];
+    if (!viewport.shows(ms, null)) return [];
+    const flag: LaneFlag = {
+      x: viewport.toX(ms),
+      text: label.text,
+      remark: '',
+      style: `telling is-${label.tone}${visible.followedMessages.has(index) ? ' followed' : ''}`,
+      priority: flagPriorities[label.tone === 'plain' ? 'read' : 'finding'],
+      subject: { list: 'messages', index },
+    };
+    return [[lane, flag]];
+  });
+}
+
+/** An event shows only its name, and a loss its key, so that the values of the operations stand out. The pointer shows the rest. */
 function listEventFlags(
   { timeline, selected }: FigureView,
   viewport: Viewport,
@@ -92,12 +101,12 @@ function listEventFlags(
   });
   return [...groups.values()].flatMap((group): [number, LaneFlag][] => {
     const index = group[0]!;
-    const { lane, atMs, kind, name } = timeline.events[index]!;
+    const { lane, atMs, kind, name, text } = timeline.events[index]!;
     const isSelected = isChosen(index);
     if (kind === 'detail' && !isSelected && !hasRoomForDetails) return [];
     const flag: LaneFlag = {
       x: viewport.toX(atMs),
-      text: name,
+      text: kind === 'loss' && group.length === 1 ? text.split(': ')[0]! : name,
       remark: group.length > 1 ? ` ×${group.length}` : '',
       style: `event ${kind}${isSelected ? ' followed' : ''}`,
       priority: flagPriorities[isSelected ? 'selected' : eventPriorities[kind]],

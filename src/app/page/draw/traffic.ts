@@ -24,7 +24,8 @@ export function drawMessageLines({ timeline, viewport, visible, laneYs, pen, fro
     const from: PixelPoint = [viewport.toX(message.sentMs), laneYs[message.from]!];
     // Messages that carry an operation matter most, so the others are paler.
     const isPale = message.operations.length === 0 && message.fate !== 'lost';
-    const style = `message ${message.fate}${isPale ? ' pale' : ''}`;
+    const telling = message.label ? ` telling is-${message.label.tone}` : '';
+    const style = `message ${message.fate}${isPale ? ' pale' : ''}${telling}`;
     const subject = { list: 'messages', index } as const;
     const own = visible.followedMessages.has(index) ? frontPen : pen;
     const toY = laneYs[message.to]!;

@@ -31,9 +31,9 @@ export function chooseVisible(
   const followedOperations = new Set(findHighlightedOperations(timeline, selected));
   const followedMessages = new Set<number>();
   const contradicting = new Map<number, number[]>();
-  for (const [i, { operations }] of timeline.contradictions.entries()) {
+  for (const [i, { operations, isQuiet }] of timeline.contradictions.entries()) {
     const isSelected = selected?.list === 'contradictions' && selected.index === i;
-    if (operations.length > contradictionSizeMax && !isSelected) continue;
+    if ((operations.length > contradictionSizeMax || isQuiet === true) && !isSelected) continue;
     for (const one of operations) contradicting.set(one, [...(contradicting.get(one) ?? []), i]);
   }
   const hasKey = (operation: PageOperation): boolean => operation.keys.some((key) => keys?.has(key));
@@ -70,7 +70,7 @@ export function chooseVisible(
       (i) => timeline.operations[i]!.loss !== null,
       isOnQuietLane,
     ]),
-    messages: divide(messages, singleMax.messages, [(i) => followedMessages.has(i)]),
+    messages: divide(messages, singleMax.messages, [(i) => followedMessages.has(i), (i) => Boolean(timeline.messages[i]!.label)]),
     events: divide(events, singleMax.events, [(i) => timeline.events[i]!.kind !== 'detail']),
     followedOperations,
     followedMessages,

@@ -15,6 +15,8 @@ interface ConflictPolicy {
   readonly summary: string;
   /** The last version in this order wins. Dots decide a tie. */
   order?(a: KeyVersion, b: KeyVersion, rules: ConflictRules): number;
+  /** The timestamp that the order compares, in milliseconds since 1970. */
+  timeOf?(version: KeyVersion): number;
   /** The order also decides against a write that has seen the other one. */
   readonly ignoresCauses?: true;
   /** In this order, each write comes after all its causes. */
@@ -40,11 +42,13 @@ export const conflictPolicies = {
   'lww-hlc': {
     summary: 'the last write by the hybrid clock wins',
     order: (a, b) => a.stamp - b.stamp,
+    timeOf: ({ stamp }) => stamp / 1000,
     followsCauses: true,
   },
   'lww-wall': {
     summary: 'the last write by the wall clock wins',
     order: (a, b) => a.wall - b.wall,
+    timeOf: ({ wall }) => wall,
     ignoresCauses: true,
   },
   priority: {

@@ -14,6 +14,7 @@ import {
 import type { Assignment } from '../../write-plan.ts';
 import type { Change, KeyVersion } from '../data/change.ts';
 import { findRivals, keptConflicts, recordConflict, findMergeRivals } from '../data/conflicts.ts';
+import { rowOfPolicy } from '../data/policies.ts';
 import { readStoredKey, readTotals, rowNames, scanRows, type RegionTotals } from '../data/rows.ts';
 import {
   applyToKey,
@@ -204,10 +205,13 @@ export class Ledger {
       value: JSON.stringify(record),
     });
     this.#totals.conflicts += 1;
+    const { timeOf } = rowOfPolicy(this.#core.settings.policy);
     this.#core.traceSome('conflict', {
       key: key.slice(0, 100),
       versions: record.versions.map(formatDot).join(' '),
       resolution: record.resolution,
+      losers: record.losers.join(' '),
+      ...(timeOf !== undefined && { timestamps: record.versions.map(timeOf).join(' ') }),
     });
   }
 

@@ -21,6 +21,8 @@ export function createLeaderPage(unit: string): ModePage {
     ],
     isLeading: ({ role }) => role === 'leader',
     hasOneLead: true,
+    countLost: ({ lost }: { readonly lost?: { readonly acknowledged: number | null } }) =>
+      lost?.acknowledged ?? 0,
     createLossFinder,
   };
 }

@@ -1,0 +1,41 @@
+import type { RecordedMessage, Recording } from '../../cluster/recording/recording.ts';
+import type { ModePage } from '../../replication/mode-page.ts';
+import { listWitnessed } from './contradictions.ts';
+import { knowsAllLosses } from './facts.ts';
+import type { JudgedHistory } from './judge-histories.ts';
+import { findTellingMessages } from './message-labels.ts';
+import type { TimedOperation } from './operations.ts';
+import type { RunEvidence } from './result.ts';
+import { listOutages, listSplitBrains, type NodeSpan } from './spans.ts';
+
+/** All that happened in the time of a page, also what its diagram leaves out. */
+export interface TimelineContents {
+  /** By the index of the history. */
+  readonly judged: ReadonlyMap<number, JudgedHistory>;
+  readonly operations: readonly TimedOperation[];
+  readonly messages: readonly RecordedMessage[];
+  readonly spans: readonly NodeSpan[];
+}
+
+export function gatherEvidence(recording: Recording, mode: ModePage, contents: TimelineContents): RunEvidence {
+  const { judged, operations, messages, spans } = contents;
+  const { spec, snapshots, histories } = recording;
+  const lost = snapshots.map((one) => mode.countLost?.(one) ?? 0);
+  return {
+    operations,
+    settled: new Set([...judged].flatMap(([index, one]) => (knowsAllLosses(one) ? index : []))),
+    telling: [...findTellingMessages(operations, messages)],
+    splitBrains: mode.hasOneLead === true ? listSplitBrains(spans, spec.shards) : [],
+    outages: mode.hasOneLead === true ? listOutages(spans, recording, spec.shards) : [],
+    violations: [...judged].flatMap(([index, one]) =>
+      listWitnessed(one).map(({ lines, why, isPromised }) => ({
+        atMs: histories[index]!.beganMs + (one.byLine.get(lines.at(-1)!)?.startMs ?? 0),
+        text: why[0]!,
+        isPromised,
+      })),
+    ),
+    countedLosses: snapshots
+      .map(({ tMs }, i) => ({ atMs: tMs, more: lost[i]! - (lost[i - 1] ?? 0) }))
+      .filter(({ more }) => more > 0),
+  };
+}

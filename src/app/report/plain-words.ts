@@ -1,0 +1,91 @@
+import { formatDuration } from '../../lib/duration.ts';
+import type { Operation } from '../../verify/history/operation.ts';
+import { stepsOf, type KeyStep } from '../../verify/history/steps.ts';
+import { isList, isSiblings, printValue, type Value } from '../../verify/history/value.ts';
+import { clipText } from '../page/wording.ts';
+
+const mostLetters = 40;
+const mostElements = 4;
+
+/** `Alice` for `--as alice`, and `u3` for a user of a load. Null: the client has no name. */
+export function namePerson({ session, process, final }: Operation): string | null {
+  if (final || session === String(process)) return null;
+  return clipText(/^\p{Ll}+$/u.test(session) ? beginSentence(session) : session, mostLetters);
+}
+
+/** Names such as `n1` and `u3` keep their case. */
+export function beginSentence(text: string): string {
+  return text.replace(/^\p{Ll}(?=\p{Ll}*(?: |$))/u, (letter) => letter.toUpperCase());
+}
+
+export function sayValue(value: Value): string {
+  if (value === null) return 'nothing';
+  if (value === 'nothing') return '"nothing"';
+  // Commands store numbers as texts, and a reader does not care.
+  if (typeof value === 'string') return /^\d{1,20}$/.test(value) ? value : printValue(clipText(value, mostLetters));
+  const parts = isSiblings(value) ? value.siblings : isList(value) ? value : null;
+  if (parts === null) return clipText(printValue(value), mostLetters);
+  const last = [...(parts.length > mostElements ? ['…'] : []), ...parts.slice(-mostElements).map(sayValue)];
+  return isList(value) ? `[${last.join(' ')}]` : last.join(' and ');
+}
+
+export function sayKey({ key }: { readonly key: string | null }): string {
+  return clipText(key ?? 'several keys', mostLetters);
+}
+
+/** `740 ms`, `1.5 s` or `45 min`. */
+export function sayTime(ms: number): string {
+  if (ms < 1) return 'less than 1 ms';
+  return formatDuration(ms).replaceAll(/(?<=\d)[a-z]+/g, (unit) => (unit === 'm' ? ' min' : ` ${unit}`));
+}
+
+/** ` at n1`; empty if the node is not known. */
+export function sayPlace({ node }: Operation): string {
+  return node === null ? '' : ` at ${node}`;
+}
+
+/** `Bob's write seat-12 = Bob`, or `the deletion of seat-12`. */
+export function sayWrite(write: Operation): string {
+  const person = namePerson(write);
+  const steps = stepsOf(write).filter(({ kind }) => kind !== 'read');
+  const what = steps.length === 1 ? nameChange(steps[0]!) : 'transaction';
+  return `${person === null ? 'the' : `${person}'s`} ${what}`;
+}
+
+function nameChange(step: KeyStep): string {
+  const [key, value] = [sayKey(step), sayValue(step.value)];
+  if (step.kind === 'add' || step.kind === 'append') return `addition of ${value} to ${key}`;
+  if (step.kind !== 'write' && step.kind !== 'cas') return `change of ${key}`;
+  return step.value === null ? `deletion of ${key}` : `write ${key} = ${value}`;
+}
+
+/** `Bob's read at n1`, or `a read at n1`. */
+export function sayRead(read: Operation): string {
+  const person = namePerson(read);
+  return `${person === null ? 'a' : `${person}'s`} ${read.final ? 'final ' : ''}read${sayPlace(read)}`;
+}
+
+/** `Bob read x = 1 and wrote y = 2 at n1`. */
+export function sayDeed(operation: Operation): string {
+  const who = namePerson(operation) ?? (operation.final ? 'the final check' : 'a client');
+  const steps = stepsOf(operation).map(sayStep).join(' and ') || 'tried to read';
+  const end = { ok: '', fail: ' (refused)', info: ' (outcome unknown)' }[operation.outcome];
+  return `${who} ${steps}${sayPlace(operation)}${end}`;
+}
+
+function sayStep(step: KeyStep): string {
+  const [key, value] = [sayKey(step), sayValue(step.value)];
+  switch (step.kind) {
+    case 'read':
+      return step.value === null ? `found no ${key}` : `read ${key} = ${value}`;
+    case 'write':
+      return step.value === null ? `deleted ${key}` : `wrote ${key} = ${value}`;
+    case 'cas':
+      return `changed ${key} from ${sayValue(step.from)} to ${value}`;
+    case 'add':
+    case 'append':
+      return `added ${value} to ${key}`;
+    default:
+      return `${{ edit: 'edited', acquire: 'locked', release: 'unlocked' }[step.kind]} ${key}`;
+  }
+}

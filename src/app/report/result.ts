@@ -1,0 +1,244 @@
+import { manualHistory } from '../../cluster/control/state-dir.ts';
+import type { RecordedMessage } from '../../cluster/recording/recording.ts';
+import { precedes } from '../../verify/history/operation.ts';
+import { isSiblings } from '../../verify/history/value.ts';
+import type { PageResult, TimeRange, Tone } from '../page/page-data.ts';
+import { printAmount, printCount } from '../page/wording.ts';
+import { sayTimestamp } from './conflicts.ts';
+import type { TellingMessage } from './message-labels.ts';
+import type { TimedOperation } from './operations.ts';
+import { beginSentence, namePerson, sayDeed, sayKey, sayRead, sayTime, sayValue, sayWrite } from './plain-words.ts';
+import type { NamedRange, Outage } from './spans.ts';
+import { sayStaleRead, staleLabels } from './stale-reads.ts';
+
+/** All that a result can speak of. */
+export interface RunEvidence {
+  readonly operations: readonly TimedOperation[];
+  /** The indexes of the histories in which every lost write is known. */
+  readonly settled: ReadonlySet<number>;
+  readonly telling: readonly (readonly [RecordedMessage, TellingMessage])[];
+  readonly splitBrains: readonly NamedRange[];
+  readonly outages: readonly Outage[];
+  /** The findings of checkers, each at the time of its last operation. */
+  readonly violations: readonly { readonly atMs: number; readonly text: string; readonly isPromised: boolean }[];
+  /** The moments at which the supervisor counted more lost writes. It also knows those of other clients. */
+  readonly countedLosses: readonly { readonly atMs: number; readonly more: number }[];
+}
+
+/** A sentence without its capital letter and full stop; null if there is nothing to say. */
+type News = readonly [tone: Tone, text: string] | null;
+
+const tonesWorstFirst: readonly Tone[] = ['bad', 'warn', 'good', 'plain'];
+/** A further sentence has to fit into this, so that a slide has two lines at most. */
+const mostLetters = 230;
+
+/** The first of the results with the worst tone. */
+export function chooseWorstResult(results: readonly PageResult[]): PageResult | undefined {
+  return tonesWorstFirst.flatMap((tone) => results.filter((one) => one.tone === tone))[0];
+}
+
+/** Says what happened in a time, the worst news first. */
+export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
+  const part = narrowEvidence(whole, range);
+  const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
+  const isNoticed = stale?.[0] === 'bad';
+  const waiting = tellMessages(part, 'waiting', 'good');
+  const findings = [
+    loss,
+    tellViolation(part, true),
+    tellOutages(part),
+    isNoticed ? stale : null,
+    loss === null ? tellSplitBrains(part) : null,
+    tellFailures(part),
+    loss === null && part.outages.length > 0 ? tellSafety(part) : null,
+    tellMessages(part, 'overtaking', 'warn'),
+    waiting,
+    loss === null ? tellConflict(part) : null,
+    tellMessages(part, 'repair', 'good'),
+    isNoticed || loss !== null ? null : stale,
+    tellMessages(part, 'hint', 'plain'),
+    loss === null && stale === null ? tellViolation(part, false) : null,
+  ].filter((one) => one !== null);
+  const calm = [
+    findings.length === 0 ? tellTraffic(part) : null,
+    loss === null && part.outages.length === 0 ? tellSafety(part) : null,
+  ].filter((one) => one !== null);
+  const news = [...findings, ...calm].map(([tone, text]) => ({ tone, text: `${beginSentence(text)}.` }));
+  let text = '';
+  for (const sentence of new Set(news.map((one) => one.text))) {
+    // A shorter sentence must not take the place of worse news.
+    if (text !== '' && text.length + sentence.length > mostLetters) break;
+    text = `${text} ${sentence}`.trim();
+  }
+  return { text, tone: chooseWorstResult(news)!.tone };
+}
+
+function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvidence {
+  const has = (ms: number): boolean => ms >= fromMs && ms <= toMs;
+  const overlaps = (one: TimeRange): boolean => one.toMs > fromMs && one.fromMs < toMs;
+  return {
+    settled: whole.settled,
+    operations: whole.operations.filter((one) => has(one.fromMs) && !one.operation.final),
+    telling: whole.telling.filter(([{ arrivedMs, sentMs }]) => has(arrivedMs ?? sentMs)),
+    splitBrains: whole.splitBrains.filter(overlaps),
+    outages: whole.outages.filter(overlaps),
+    violations: whole.violations.filter(({ atMs }) => has(atMs)),
+    countedLosses: whole.countedLosses.filter(({ atMs }) => has(atMs)),
+  };
+}
+
+function isTyped({ historyName }: TimedOperation): boolean {
+  return historyName === manualHistory;
+}
+
+function isConfirmed({ kind, operation }: TimedOperation): boolean {
+  return kind === 'write' && operation.outcome === 'ok';
+}
+
+/** The confirmed writes of the same key at other nodes. */
+function listRivals({ operations }: RunEvidence, { history, operation }: TimedOperation): readonly TimedOperation[] {
+  return operations.filter((one) => {
+    const { key, node } = one.operation;
+    return isConfirmed(one) && one.history === history && key === operation.key && node !== operation.node;
+  });
+}
+
+function tellLosses(part: RunEvidence, whole: RunEvidence): News {
+  const lost = part.operations.filter(({ loss }) => loss !== null);
+  const areLost = (amount: number): string => `${amount === 1 ? 'is' : 'are'} lost`;
+  if (lost.length === 0) {
+    const counted = part.countedLosses.reduce((sum, { more }) => sum + more, 0);
+    if (counted === 0 || whole.operations.some(({ loss }) => loss !== null)) return null;
+    return ['bad', `the cluster reported that ${printCount(counted, 'confirmed write')} ${areLost(counted)}`];
+  }
+  const first = lost.find(isTyped);
+  if (first !== undefined) {
+    const more = lost.length - 1;
+    return ['bad', sayLoss(part, first) + (more === 0 ? '' : `. ${printCount(more, 'more write')} ${areLost(more)}`)];
+  }
+  const confirmed = part.operations.filter(isConfirmed);
+  const least = confirmed.every(({ history }) => part.settled.has(history)) ? '' : 'at least ';
+  const share = `${printAmount(lost.length)} of ${printCount(confirmed.length, 'confirmed write')}`;
+  return ['bad', `${least}${share} ${areLost(lost.length)}`];
+}
+
+function sayLoss(part: RunEvidence, lost: TimedOperation): string {
+  const { operation, conflict, loss } = lost;
+  const write = sayWrite(operation);
+  if (conflict?.isDiscarded === true) {
+    const { rival, timestamp, rivalTimestamp, resolution } = conflict;
+    const winner = rival === null ? 'another write' : sayWrite(rival);
+    if (timestamp === null || rivalTimestamp === null || rivalTimestamp <= timestamp)
+      return `${write} was confirmed, but discarded in a conflict with ${winner}: ${resolution}`;
+    const order = rival !== null && precedes(rival, operation) ? 'came first, yet has' : 'has';
+    const times = `${sayTimestamp(rivalTimestamp, timestamp)} against ${sayTimestamp(timestamp, rivalTimestamp)}`;
+    return `${write} was confirmed, but discarded: ${winner} ${order} the later timestamp (${times})`;
+  }
+  const split = part.splitBrains.find((one) => isDuring(lost, one));
+  const rival = split && listRivals(part, lost).find((one) => isDuring(one, split))?.operation;
+  if (rival === undefined) return `${write} was confirmed, but is lost: ${loss}`;
+  const names = new Set([operation, rival].flatMap((one) => namePerson(one) ?? []));
+  const both = names.size === 2 ? `${[...names].join(' and ')} were both told` : 'both answered';
+  return `two nodes led at once, and ${both} "ok" for ${sayKey(operation)}. ${beginSentence(write)} is lost: ${loss}`;
+}
+
+function isDuring({ fromMs, toMs }: TimedOperation, range: TimeRange): boolean {
+  return fromMs <= range.toMs && (toMs ?? fromMs) >= range.fromMs;
+}
+
+/** Only a load ends with the reads that can prove that nothing is lost. */
+function tellSafety({ operations, settled, outages }: RunEvidence): News {
+  const confirmed = operations.filter(isConfirmed);
+  const known = confirmed.filter(({ history }) => settled.has(history)).length;
+  if (known === 0)
+    return outages.length === 0 || confirmed.every(isTyped)
+      ? null
+      : ['plain', 'the recording does not show whether writes are lost'];
+  const which = known < confirmed.length ? 'checked write' : 'confirmed write';
+  return ['good', `0 of ${printCount(known, which)} are lost`];
+}
+
+function tellViolation({ violations }: RunEvidence, isPromised: boolean): News {
+  const found = violations.find((one) => one.isPromised === isPromised)?.text.replace(/\.$/, '');
+  if (found === undefined) return null;
+  return isPromised ? ['bad', `the cluster broke a promise. ${found}`] : ['warn', found];
+}
+
+function findLongest<T extends TimeRange>(ranges: readonly T[]): T | undefined {
+  return ranges.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs))[0];
+}
+
+function tellOutages({ outages }: RunEvidence): News {
+  const longest = findLongest(outages);
+  if (longest === undefined) return null;
+  const { shard, next, fromMs, toMs } = longest;
+  const who = shard === null ? 'the cluster' : `shard ${shard}`;
+  const until = next === null ? '' : `, until ${next} took over`;
+  const among = outages.length > 1 ? ` (the longest of ${outages.length} such times)` : '';
+  return ['warn', `${who} had no leader for ${sayTime(toMs - fromMs)}${until}${among}`];
+}
+
+function tellSplitBrains({ splitBrains }: RunEvidence): News {
+  const longest = findLongest(splitBrains);
+  if (longest === undefined) return null;
+  return ['warn', `more than one node had the role of leader for ${sayTime(longest.toMs - longest.fromMs)}`];
+}
+
+function tellStaleReads({ operations }: RunEvidence): News {
+  const all = operations.filter(({ stale }) => stale !== null);
+  const pool = all.some(isTyped) ? all.filter(isTyped) : all;
+  const [worst] = Object.keys(staleLabels).flatMap(
+    (kind) => pool.find(({ stale }) => stale!.kind === kind)?.stale ?? [],
+  );
+  if (worst === undefined) return null;
+  const tone = worst.kind === 'plain' ? 'warn' : 'bad';
+  if (all.every(isTyped)) return [tone, sayStaleRead(worst)];
+  const reads = operations.filter(({ kind, operation }) => kind === 'read' && operation.outcome === 'ok');
+  const share = `${printAmount(all.length)} of ${printCount(reads.length, 'read')}`;
+  return [tone, `${sayStaleRead(worst)}. The check found ${share} stale`];
+}
+
+function tellFailures(part: RunEvidence): News {
+  const failed = part.operations.filter(({ operation }) => operation.outcome !== 'ok');
+  if (failed.length === 0) return null;
+  const first = failed.find(({ kind }) => kind === 'write') ?? failed[0]!;
+  if (failed.length > 3 || !isTyped(first))
+    return ['warn', `${printAmount(failed.length)} of ${printCount(part.operations.length, 'operation')} got no "ok"`];
+  const { operation, kind } = first;
+  const what = kind === 'read' ? sayRead(operation) : sayWrite(operation);
+  const rival = kind === 'read' ? undefined : listRivals(part, first).findLast(({ loss }) => loss === null);
+  const end = operation.outcome === 'fail' ? 'was refused' : 'got no "ok", so its outcome is unknown';
+  const other = rival === undefined ? null : namePerson(rival.operation);
+  return ['warn', `${what} ${end}${other === null || other === namePerson(operation) ? '' : `; ${other} was told "ok"`}`];
+}
+
+function tellConflict({ operations }: RunEvidence): News {
+  const write = operations.find(({ conflict }) => conflict?.rival);
+  if (write !== undefined) {
+    const { rival, resolution } = write.conflict!;
+    return ['plain', `${sayWrite(write.operation)} was in conflict with ${sayWrite(rival!)}: ${resolution}`];
+  }
+  const read = operations.find((one) => isTyped(one) && isSiblings(one.operation.output))?.operation;
+  if (read === undefined) return null;
+  return ['plain', `${sayRead(read)} returned concurrent values of ${sayKey(read)}: ${sayValue(read.output)}`];
+}
+
+function tellMessages({ telling }: RunEvidence, topic: NonNullable<TellingMessage['news']>['topic'], tone: Tone): News {
+  const [first, ...others] = new Set(telling.flatMap(([, { news }]) => (news?.topic === topic ? news.text : [])));
+  if (first === undefined) return null;
+  return [tone, others.length === 0 ? first : `${first} (and ${others.length} more)`];
+}
+
+/** For a time in which every operation succeeded. */
+function tellTraffic({ operations }: RunEvidence): News {
+  if (operations.length === 0) return ['plain', 'no read or write is recorded in this time'];
+  if (operations.length <= 2) return ['plain', operations.map(({ operation }) => sayDeed(operation)).join('; ')];
+  const writes = operations.filter(isConfirmed).length;
+  const done = [
+    ...(writes > 0 ? [`confirmed ${printCount(writes, 'write')}`] : []),
+    ...(writes < operations.length ? [`answered ${printCount(operations.length - writes, 'read')}`] : []),
+  ];
+  const last = operations.at(-1)!;
+  const end = isTyped(last) ? `; in the end ${sayDeed(last.operation)}` : '';
+  return ['plain', `the cluster ${done.join(' and ')}${end}`];
+}
