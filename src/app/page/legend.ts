@@ -33,8 +33,16 @@ export function writeLegend(timeline: Timeline): Markup {
     [operations.some(({ kind }) => kind === 'write'), 'write', mark('mark write', 'square')],
     [operations.some(({ kind }) => kind === 'read'), 'read', mark('mark read', 'dot')],
     [operations.some(({ loss }) => loss !== null), 'lost write', mark('mark gone', 'bigCross')],
-    [operations.some(({ remark }) => remark?.tone === 'warn'), 'stale read', mark('mark read is-warn', 'dot')],
-    [operations.some(({ remark }) => remark?.tone === 'bad'), 'stale read that its client can notice', mark('mark read is-bad', 'dot')],
+    [
+      operations.some(({ remark }) => remark?.tone === 'warn'),
+      'stale read',
+      mark('mark read is-warn', 'dot'),
+    ],
+    [
+      operations.some(({ remark }) => remark?.tone === 'bad'),
+      'stale read that its client can notice',
+      mark('mark read is-bad', 'dot'),
+    ],
     [ends('refused'), 'refused', mark('mark refused', 'square')],
     [ends('unknown'), 'outcome unknown', mark('mark unknown', 'square')],
     [operations.length > 0, 'request or reply (timed at the client)', arrow('request write')],
@@ -50,7 +58,11 @@ export function writeLegend(timeline: Timeline): Markup {
     ),
     [timeline.faults.length > 0, 'fault', band('faults')],
     [timeline.alarms.length > 0, '! alarm', band('alarms')],
-    [timeline.contradictions.some(({ isQuiet }) => isQuiet !== true), '# contradiction', mark('contradiction', 'ring')],
+    [
+      timeline.contradictions.some(({ isQuiet }) => isQuiet !== true),
+      '# contradiction',
+      mark('contradiction', 'ring'),
+    ],
   ];
   const items = entries.map(([isUsed, name, draw]) => {
     const pen = new Pen({ left: 0, right: 30 });

@@ -75,6 +75,8 @@ export interface TimeRange {
 export interface PageScene extends TimeRange {
   readonly title: string;
   readonly result?: PageResult;
+  /** As that of the timeline, with the settings of this scene. */
+  readonly setup?: string;
 }
 
 export interface Timeline extends TimeRange {
@@ -153,8 +155,15 @@ export interface PageOperation {
   readonly outcome: 'ok' | 'refused' | 'unknown';
   /** For a write that is gone, the reason in a few words, such as `discarded by n1`; else null. */
   readonly loss: string | null;
+  /** A few words for its label, such as `stale`. All operations of a timeline have this field, or none. */
+  readonly remark?: PageResult | null;
   /** More for a reader who selects it, such as its position in the log; may be empty. */
   readonly detail: string;
+}
+
+/** A few words at one end of a message that explains the run, such as `read repair: x = 1`. */
+export interface MessageLabel extends PageResult {
+  readonly at: 'start' | 'end';
 }
 
 export interface PageMessage {
@@ -168,6 +177,8 @@ export interface PageMessage {
   /** A `held` message without an arrival still waited at the end. `unknown`: the recording cannot tell. */
   readonly fate: 'delivered' | 'delayed' | 'held' | 'lost' | 'unknown';
   readonly text: string;
+  /** All messages of a timeline have this field, or none. */
+  readonly label?: MessageLabel | null;
   /** The operations that it carries or answers, as indexes into `Timeline.operations`. They give it its keys. */
   readonly operations: readonly number[];
 }
@@ -178,7 +189,10 @@ export interface Contradiction {
   readonly claim: string;
   /** For example `the cluster promised this` or `allowed: …`; may be empty. */
   readonly standing: string;
+  /** The first is a sentence about people and values. Others are the reasoning of the checker. */
   readonly why: readonly string[];
+  /** The labels of its operations already show it, so it is drawn only while it is selected. */
+  readonly isQuiet?: boolean;
   /** Indexes into `Timeline.operations`. */
   readonly operations: readonly number[];
 }

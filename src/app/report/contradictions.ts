@@ -67,7 +67,11 @@ export function listWitnessed(findings: Findings): readonly Witnessed[] {
 }
 
 /** Null unless one lost write or one stale read of the witness is enough to violate the claim. */
-function tellBriefly({ name, lost }: CheckedClaim, operations: readonly Operation[], { stale }: Findings): string | null {
+function tellBriefly(
+  { name, lost }: CheckedClaim,
+  operations: readonly Operation[],
+  { stale }: Findings,
+): string | null {
   const gone = operations.find(({ line }) => lost?.some((one) => one.line === line));
   if (gone !== undefined) return `${sayWrite(gone)} was confirmed, but in the end it is gone`;
   for (const { line } of operations) {
@@ -86,7 +90,9 @@ function tellBriefly({ name, lost }: CheckedClaim, operations: readonly Operatio
 function tellInOrder(operations: readonly Operation[]): string {
   const told = operations.slice(-mostTold);
   const left = operations.length - told.length;
-  const deeds = told.map((one, i) => (i === 0 ? sayDeed(one) : `${sayGap(told[i - 1]!, one)} ${sayDeed(one)}`));
+  const deeds = told.map((one, i) =>
+    i === 0 ? sayDeed(one) : `${sayGap(told[i - 1]!, one)} ${sayDeed(one)}`,
+  );
   return `${left === 0 ? '' : `after ${count(left, 'other operation')}, `}${deeds.join('; ')}`;
 }
 

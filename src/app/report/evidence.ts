@@ -17,7 +17,11 @@ export interface TimelineContents {
   readonly spans: readonly NodeSpan[];
 }
 
-export function gatherEvidence(recording: Recording, mode: ModePage, contents: TimelineContents): RunEvidence {
+export function gatherEvidence(
+  recording: Recording,
+  mode: ModePage,
+  contents: TimelineContents,
+): RunEvidence {
   const { judged, operations, messages, spans } = contents;
   const { spec, snapshots, histories } = recording;
   const lost = snapshots.map((one) => mode.countLost?.(one) ?? 0);

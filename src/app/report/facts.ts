@@ -47,7 +47,9 @@ export function describeSetupLine(
     ...(face.fields.briefOptions?.(options) ??
       Object.keys(spec.options).map((name) => `${name} ${options[name] ?? spec.options[name]}`)),
   ]);
-  const lasting = first!.filter((part) => !part.endsWith('?') && others.every((parts) => parts.includes(part)));
+  const lasting = first!.filter(
+    (part) => !part.endsWith('?') && others.every((parts) => parts.includes(part)),
+  );
   return [...(engine.database === null ? [] : [engine.title]), spec.mode, ...lasting].join(', ');
 }
 

@@ -61,7 +61,8 @@ export async function judgeRecorded(
   for (const { at, line, outcome } of history.operations) {
     const loss = at === undefined || outcome !== 'ok' ? null : (findLoss?.(at) ?? null);
     if (loss !== null) losses.set(line, loss);
-    else if (outcome === 'ok' && conflicts.get(line)?.isDiscarded === true) losses.set(line, 'discarded in a conflict');
+    else if (outcome === 'ok' && conflicts.get(line)?.isDiscarded === true)
+      losses.set(line, 'discarded in a conflict');
   }
   const isUnfinished =
     name !== manualHistory && !events.some((one) => one.name === 'load-stopped' && one.fields['id'] === name);
@@ -91,5 +92,7 @@ function findStaleReads(history: History, byLine: JudgedHistory['byLine']): Judg
   if (reads.length === 0 || reads.includes(null)) return null;
   const stale = reads.flatMap((part) => part!.filter(isStaleForClient));
   const sort = createStaleSorter(stale.length === 0 ? [] : [...byLine.values()]);
-  return new Map(stale.map(({ read, first }) => [read.line, sort(byLine.get(read.line)!, byLine.get(first!.line)!)]));
+  return new Map(
+    stale.map(({ read, first }) => [read.line, sort(byLine.get(read.line)!, byLine.get(first!.line)!)]),
+  );
 }

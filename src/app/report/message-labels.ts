@@ -109,7 +109,8 @@ function labelOvertaking(effect: TimedOperation, messagesOf: MessagesOf): readon
   const ofCause = groupCopies(messagesOf.get(cause)!);
   return [...groupCopies(messagesOf.get(effect)!)].flatMap(([to, copies]): Told[] => {
     const late = ofCause.get(to);
-    if (late === undefined || to === cause.operation.node || late.some(({ fate }) => fate === 'unknown')) return [];
+    if (late === undefined || to === cause.operation.node || late.some(({ fate }) => fate === 'unknown'))
+      return [];
     const [effectMs, causeMs] = [findArrival(copies), findArrival(late)];
     const first = copies.find(({ arrivedMs }) => arrivedMs === effectMs);
     if (first === undefined || first.class === 'store' || causeMs <= effectMs) return [];

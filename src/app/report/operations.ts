@@ -104,8 +104,10 @@ export function describeTimed(timed: TimedOperation): Omit<PageOperation, 'lane'
 /** The page adds the outcome of all but an answered read. */
 function labelOperation(operation: Operation): string {
   const { f, key, input, output, outcome } = operation;
-  if (key !== null && f === 'read') return outcome === 'ok' ? `read ${key} → ${sayValue(output)}` : `read ${key}`;
-  if (key !== null && f === 'write') return input === null ? `delete ${key}` : `write ${key}=${sayValue(input)}`;
+  if (key !== null && f === 'read')
+    return outcome === 'ok' ? `read ${key} → ${sayValue(output)}` : `read ${key}`;
+  if (key !== null && f === 'write')
+    return input === null ? `delete ${key}` : `write ${key}=${sayValue(input)}`;
   return labelOf({ ...operation, node: null });
 }
 

@@ -22,7 +22,8 @@ export function sayValue(value: Value): string {
   if (value === null) return 'nothing';
   if (value === 'nothing') return '"nothing"';
   // Commands store numbers as texts, and a reader does not care.
-  if (typeof value === 'string') return /^\d{1,20}$/.test(value) ? value : printValue(clipText(value, mostLetters));
+  if (typeof value === 'string')
+    return /^\d{1,20}$/.test(value) ? value : printValue(clipText(value, mostLetters));
   const parts = isSiblings(value) ? value.siblings : isList(value) ? value : null;
   if (parts === null) return clipText(printValue(value), mostLetters);
   const last = [...(parts.length > mostElements ? ['…'] : []), ...parts.slice(-mostElements).map(sayValue)];

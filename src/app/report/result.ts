@@ -7,7 +7,16 @@ import { printAmount, printCount } from '../page/wording.ts';
 import { sayTimestamp } from './conflicts.ts';
 import type { TellingMessage } from './message-labels.ts';
 import type { TimedOperation } from './operations.ts';
-import { beginSentence, namePerson, sayDeed, sayKey, sayRead, sayTime, sayValue, sayWrite } from './plain-words.ts';
+import {
+  beginSentence,
+  namePerson,
+  sayDeed,
+  sayKey,
+  sayRead,
+  sayTime,
+  sayValue,
+  sayWrite,
+} from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
 import { sayStaleRead, staleLabels } from './stale-reads.ts';
 
@@ -20,7 +29,11 @@ export interface RunEvidence {
   readonly splitBrains: readonly NamedRange[];
   readonly outages: readonly Outage[];
   /** The findings of checkers, each at the time of its last operation. */
-  readonly violations: readonly { readonly atMs: number; readonly text: string; readonly isPromised: boolean }[];
+  readonly violations: readonly {
+    readonly atMs: number;
+    readonly text: string;
+    readonly isPromised: boolean;
+  }[];
   /** The moments at which the supervisor counted more lost writes. It also knows those of other clients. */
   readonly countedLosses: readonly { readonly atMs: number; readonly more: number }[];
 }
@@ -96,7 +109,10 @@ function isConfirmed({ kind, operation }: TimedOperation): boolean {
 }
 
 /** The confirmed writes of the same key at other nodes. */
-function listRivals({ operations }: RunEvidence, { history, operation }: TimedOperation): readonly TimedOperation[] {
+function listRivals(
+  { operations }: RunEvidence,
+  { history, operation }: TimedOperation,
+): readonly TimedOperation[] {
   return operations.filter((one) => {
     const { key, node } = one.operation;
     return isConfirmed(one) && one.history === history && key === operation.key && node !== operation.node;
@@ -114,7 +130,10 @@ function tellLosses(part: RunEvidence, whole: RunEvidence): News {
   const first = lost.find(isTyped);
   if (first !== undefined) {
     const more = lost.length - 1;
-    return ['bad', sayLoss(part, first) + (more === 0 ? '' : `. ${printCount(more, 'more write')} ${areLost(more)}`)];
+    return [
+      'bad',
+      sayLoss(part, first) + (more === 0 ? '' : `. ${printCount(more, 'more write')} ${areLost(more)}`),
+    ];
   }
   const confirmed = part.operations.filter(isConfirmed);
   const least = confirmed.every(({ history }) => part.settled.has(history)) ? '' : 'at least ';
@@ -203,13 +222,19 @@ function tellFailures(part: RunEvidence): News {
   if (failed.length === 0) return null;
   const first = failed.find(({ kind }) => kind === 'write') ?? failed[0]!;
   if (failed.length > 3 || !isTyped(first))
-    return ['warn', `${printAmount(failed.length)} of ${printCount(part.operations.length, 'operation')} got no "ok"`];
+    return [
+      'warn',
+      `${printAmount(failed.length)} of ${printCount(part.operations.length, 'operation')} got no "ok"`,
+    ];
   const { operation, kind } = first;
   const what = kind === 'read' ? sayRead(operation) : sayWrite(operation);
   const rival = kind === 'read' ? undefined : listRivals(part, first).findLast(({ loss }) => loss === null);
   const end = operation.outcome === 'fail' ? 'was refused' : 'got no "ok", so its outcome is unknown';
   const other = rival === undefined ? null : namePerson(rival.operation);
-  return ['warn', `${what} ${end}${other === null || other === namePerson(operation) ? '' : `; ${other} was told "ok"`}`];
+  return [
+    'warn',
+    `${what} ${end}${other === null || other === namePerson(operation) ? '' : `; ${other} was told "ok"`}`,
+  ];
 }
 
 function tellConflict({ operations }: RunEvidence): News {
@@ -220,11 +245,20 @@ function tellConflict({ operations }: RunEvidence): News {
   }
   const read = operations.find((one) => isTyped(one) && isSiblings(one.operation.output))?.operation;
   if (read === undefined) return null;
-  return ['plain', `${sayRead(read)} returned concurrent values of ${sayKey(read)}: ${sayValue(read.output)}`];
+  return [
+    'plain',
+    `${sayRead(read)} returned concurrent values of ${sayKey(read)}: ${sayValue(read.output)}`,
+  ];
 }
 
-function tellMessages({ telling }: RunEvidence, topic: NonNullable<TellingMessage['news']>['topic'], tone: Tone): News {
-  const [first, ...others] = new Set(telling.flatMap(([, { news }]) => (news?.topic === topic ? news.text : [])));
+function tellMessages(
+  { telling }: RunEvidence,
+  topic: NonNullable<TellingMessage['news']>['topic'],
+  tone: Tone,
+): News {
+  const [first, ...others] = new Set(
+    telling.flatMap(([, { news }]) => (news?.topic === topic ? news.text : [])),
+  );
   if (first === undefined) return null;
   return [tone, others.length === 0 ? first : `${first} (and ${others.length} more)`];
 }
@@ -232,7 +266,8 @@ function tellMessages({ telling }: RunEvidence, topic: NonNullable<TellingMessag
 /** For a time in which every operation succeeded. */
 function tellTraffic({ operations }: RunEvidence): News {
   if (operations.length === 0) return ['plain', 'no read or write is recorded in this time'];
-  if (operations.length <= 2) return ['plain', operations.map(({ operation }) => sayDeed(operation)).join('; ')];
+  if (operations.length <= 2)
+    return ['plain', operations.map(({ operation }) => sayDeed(operation)).join('; ')];
   const writes = operations.filter(isConfirmed).length;
   const done = [
     ...(writes > 0 ? [`confirmed ${printCount(writes, 'write')}`] : []),

@@ -166,7 +166,15 @@ export function listOutages(
       const toMs = Math.min(next?.fromMs ?? endMs, breaks.find(({ tMs }) => tMs >= fromMs)?.tMs ?? endMs);
       if (toMs <= fromMs) return [];
       const text = `no leader${shards > 1 ? ` of shard ${shard}` : ''} for ${sayTime(toMs - fromMs)}`;
-      return [{ fromMs, toMs, text, shard: shards > 1 ? shard : null, next: next?.fromMs === toMs ? next.node : null }];
+      return [
+        {
+          fromMs,
+          toMs,
+          text,
+          shard: shards > 1 ? shard : null,
+          next: next?.fromMs === toMs ? next.node : null,
+        },
+      ];
     }),
   );
 }

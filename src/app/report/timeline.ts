@@ -126,7 +126,9 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
       toMs: span.toMs,
     })),
     faults: clip(listFaultRanges(recording), request),
-    alarms: clip([...evidence.splitBrains, ...evidence.outages], request).toSorted((a, b) => a.fromMs - b.fromMs),
+    alarms: clip([...evidence.splitBrains, ...evidence.outages], request).toSorted(
+      (a, b) => a.fromMs - b.fromMs,
+    ),
     events: drawn.events.map(({ node, ...event }) => ({ ...event, lane: findNodeLane(node) })),
     operations: drawn.operations.map((one) => ({
       ...describeTimed(one),
@@ -155,7 +157,10 @@ function listDiagramParts(request: TimelineRequest, contents: TimelineContents, 
   };
 }
 
-function listContradictions({ judged }: TimelineContents, drawn: readonly TimedOperation[]): Timeline['contradictions'] {
+function listContradictions(
+  { judged }: TimelineContents,
+  drawn: readonly TimedOperation[],
+): Timeline['contradictions'] {
   const byLine = new Map(drawn.map(({ history, operation }, i) => [`${history} ${operation.line}`, i]));
   const isMarked = (i: number): boolean => {
     const { historyName, isStale, loss } = drawn[i]!;
@@ -164,7 +169,9 @@ function listContradictions({ judged }: TimelineContents, drawn: readonly TimedO
   return [...judged].flatMap(([history, findings]) =>
     listWitnessed(findings).flatMap(({ lines, isPromised, ...rest }) => {
       const operations = lines.flatMap((line) => byLine.get(`${history} ${line}`) ?? []);
-      return operations.length === 0 ? [] : { ...rest, operations, isQuiet: !isPromised && operations.some(isMarked) };
+      return operations.length === 0
+        ? []
+        : { ...rest, operations, isQuiet: !isPromised && operations.some(isMarked) };
     }),
   );
 }

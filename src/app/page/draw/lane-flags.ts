@@ -68,7 +68,11 @@ function wordAnswer({ kind, outcome, loss, remark }: PageOperation): string {
   return `${answer}${loss === null ? '' : ', but lost'}${remark ? ` (${remark.text})` : ''}`;
 }
 
-function listMessageFlags({ timeline }: FigureView, viewport: Viewport, visible: VisibleItems): [number, LaneFlag][] {
+function listMessageFlags(
+  { timeline }: FigureView,
+  viewport: Viewport,
+  visible: VisibleItems,
+): [number, LaneFlag][] {
   return visible.messages.single.flatMap((index): [number, LaneFlag][] => {
     const { label, from, to, sentMs, arrivedMs } = timeline.messages[index]!;
     if (!label) return [];

@@ -70,7 +70,10 @@ export function chooseVisible(
       (i) => timeline.operations[i]!.loss !== null,
       isOnQuietLane,
     ]),
-    messages: divide(messages, singleMax.messages, [(i) => followedMessages.has(i), (i) => Boolean(timeline.messages[i]!.label)]),
+    messages: divide(messages, singleMax.messages, [
+      (i) => followedMessages.has(i),
+      (i) => Boolean(timeline.messages[i]!.label),
+    ]),
     events: divide(events, singleMax.events, [(i) => timeline.events[i]!.kind !== 'detail']),
     followedOperations,
     followedMessages,
