@@ -13,6 +13,7 @@ const inks: Readonly<Record<Paint, Ink>> = {
   bad: { fill: '#ff8e86' },
   dim: { fill: '#8b949e' },
   bold: { fill: '#ffffff', bold: true },
+  point: { fill: '#d2a8ff', bold: true },
   alarm: { fill: '#ffffff', bold: true, ground: '#b62324' },
 };
 
