@@ -201,7 +201,7 @@ export interface ScreenColumn {
   readonly right?: true;
   /** True if the column is left out first when there is no room for all columns. */
   readonly isExtra?: true;
-  cell(replica: ShownReplica): Cell;
+  cell(replica: ShownReplica, leader?: ShownReplica): Cell;
 }
 
 /** The fields of one replica in a snapshot. All are null if the node did not answer. */

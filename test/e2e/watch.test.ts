@@ -28,13 +28,15 @@ describe('watch, in a terminal', () => {
     terminal.type('h');
     await terminal.shows(`$ replab heal  healed f1 (isolate n3)`);
     await terminal.shows('no key differs');
+    await terminal.shows('equal on n1 n2 n3');
+    await terminal.shows(/^x +one two *$/);
     terminal.type('4/isol');
     await terminal.shows(' / isol');
-    await until('only what passes', () => !terminal.lines().some((line) => line.includes('healed ids')));
+    await until('only what passes', () => !terminal.lines().some((line) => line.includes('f1 ended')));
     terminal.type('\r');
     await terminal.shows(/\/isol +$|\/isol/);
     terminal.type('\u001B');
-    await terminal.shows('healed ids=f1');
+    await terminal.shows('The cut f1 ended');
     terminal.type('?');
     await terminal.shows('keys of this screen');
     terminal.type('q1');
@@ -42,6 +44,30 @@ describe('watch, in a terminal', () => {
     terminal.type('q');
     await expectEnd(watching, 0, /The cluster c1 goes on[^]* status -c c1`[^]* down -c c1`/);
     expect(await own.ok('get', 'x')).toBe('one two\n');
+  });
+
+  test('keys alone make a stale read and a split brain', async () => {
+    const own = await cluster('--nodes', '3');
+    const watching = watch(own);
+    const { terminal } = watching;
+    const press = async (keys: string, shown: string): Promise<void> => {
+      terminal.type(keys);
+      await terminal.shows(shown);
+    };
+    await terminal.shows('n1 leads epoch');
+    await press('w\r', 'put color red --at n1 --as alice  ok');
+    await own.ok('wait', 'caught-up');
+    await press('i', 'cut into');
+    await press('w\r', 'put color blue --at n1 --as alice  ok');
+    await press('jv', 'get color --at n2 --as bob  red');
+    await press('m', 'y / n');
+    await press('y', '2 leaders');
+    await press('w\r', 'put color green --at n2 --as bob  ok');
+    await press('kv', 'get color --at n1 --as alice  blue');
+    await press('h4', 'n1 discarded an acknowledged write of color');
+    await terminal.shows(/^ . 1 acknowledged write is lost/);
+    terminal.type('q');
+    await expectEnd(watching, 0, /The cluster c1 goes on/);
   });
 
   test('a leader dies before your eyes, and another is promoted; what would lose something asks', async () => {

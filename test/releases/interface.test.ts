@@ -42,7 +42,10 @@ test('the source declares every released field of results, errors and events', (
 });
 
 test('every event that the source declares has a sentence', () => {
-  const names = [...readDeclared().sections.keys()].flatMap((one) => /^event (.+)/.exec(one)?.[1] ?? []);
+  // `error` is an event of Node.js, which the client of PostgreSQL emits.
+  const names = [...readDeclared().sections.keys()].flatMap(
+    (one) => /^event (?!error$)(.+)/.exec(one)?.[1] ?? [],
+  );
   expect(names.length).toBeGreaterThan(80);
   const words: Readonly<Record<PropertyKey, string>> = {
     text: 'cut n1:n2 1',

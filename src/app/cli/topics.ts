@@ -13,6 +13,7 @@ export interface Topic {
 const summaries: Readonly<Record<string, string>> = {
   install: 'the ways to install replab, and what it needs',
   'by-hand': 'a first cluster: a stale read, two leaders and a lost write',
+  watching: 'the live screen and its keys',
   terms: 'the words and signs that replab prints',
   'fault-kinds': 'break the network, processes, disks and clocks',
   failovers: 'test your application while the leader is replaced',

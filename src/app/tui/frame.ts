@@ -1,8 +1,10 @@
 import { screenColumnsOf } from '../commands/shared/replica-columns.ts';
 import { viewNames } from '../commands/status/watch.ts';
+import { describeBytes } from '../../lib/size.ts';
 import { count } from '../../lib/text.ts';
+import { listClientOptions } from './client-keys.ts';
 import { headline } from './headline.ts';
-import { writesPerSecond } from './history.ts';
+import { countsBytes, writesPerSecond } from './history.ts';
 import type { Key } from './keys.ts';
 import {
   clipLine,
@@ -46,7 +48,7 @@ export function isSmall({ columns, rows }: Size): boolean {
 export function frameOf(scene: Scene, size: Size): ScreenFrame {
   const { columns, rows } = size;
   const { small, replay } = scene;
-  const top = small ? [headline(scene)] : [headline(scene), about(scene, columns)];
+  const top = [headline(scene, columns), ...(small ? [] : [about(scene, columns)])];
   const bottom = [
     ...(replay === undefined ? [] : drawPlayback(scene, replay, columns)),
     ...(small ? [smallFoot(scene, columns)] : [...saidLines(scene, columns), footer(scene, columns)]),
@@ -86,22 +88,23 @@ function about(scene: Scene, columns: number): Line {
   const options = scene.kind.face.fields.briefOptions?.(snapshot.options) ?? [];
   const { failovers } = snapshot.health.facts;
   const writes = writesPerSecond(history, nowMs);
-  const isCounted = !('unit' in snapshot && snapshot.unit === 'byte');
   const facts = [
     ...listDatabase(scene.kind.engine),
     count(snapshot.nodes.length, 'node'),
     ...(scene.others.length === 0 ? [] : [`shard 0 of ${scene.others.length + 1}`]),
     ...(columns < 100 ? options.slice(0, 2) : options),
-    // An engine whose positions are bytes does not count its writes.
-    ...(isCounted ? [`${Math.round(writes)} writes/s`] : []),
+    countsBytes(snapshot)
+      ? `log grows ${describeBytes(Math.round(writes))}/s`
+      : `${Math.round(writes)} writes/s`,
     ...(failovers === undefined ? [] : [count(Number(failovers), 'failover')]),
     // The first line already names the nodes that are behind.
     ...(snapshot.divergence.state === 'behind' ? [] : [`contents ${snapshot.divergence.state}`]),
     snapshot.mode,
   ];
   const name = scene.replay === undefined ? snapshot.cluster : `REPLAY of ${snapshot.cluster}`;
-  const left: Line = [' ', ['bold', name], ['dim', `  ${facts.join(` ${glyphs.dot} `)}`]];
-  return justify(left, [['dim', `event ${snapshot.events} `]], columns, glyphs.more);
+  const draw = (): Line => [' ', ['bold', name], ['dim', `  ${facts.join(` ${glyphs.dot} `)}`]];
+  while (facts.length > 1 && widthOfLine(draw()) > columns) facts.pop();
+  return draw();
 }
 
 function tabLine({ state, glyphs }: Scene, columns: number, note: string): Line {
@@ -135,13 +138,23 @@ function tabLine({ state, glyphs }: Scene, columns: number, note: string): Line 
 function saidLine(scene: Scene, columns: number): Line {
   const { state, ascii, glyphs } = scene;
   const { input, said } = state;
-  const typing = (prompt: string, text: string): Line => {
-    const room = columns - widthOf(prompt) - 1;
-    return [['bold', prompt], clipStart(safe(text, ascii), room, glyphs.more), ascii ? '_' : '█'];
+  const typing = (prompt: string, text: string, options: readonly string[] = []): Line => {
+    const after = options.map((word) => ` ${word}`).join('');
+    const room = columns - widthOf(prompt) - 1 - (scene.small ? 0 : after.length);
+    return [
+      ['bold', prompt],
+      clipStart(safe(text, ascii), room, glyphs.more),
+      ascii ? '_' : '█',
+      ...(after === '' ? [] : [['dim', after] as const]),
+    ];
   };
   switch (input.kind) {
     case 'command':
-      return typing(` : ${scene.called} `, input.text);
+      return typing(
+        ` : ${scene.called} `,
+        input.text,
+        listClientOptions(input.text.trim().split(' '), input.at),
+      );
     case 'filter':
       return typing(' / ', state.filter);
     case 'ask':
@@ -189,7 +202,7 @@ function adviceOf({ snapshot, health, state, called }: Scene): Line {
  * Shows as many keys as fit, in the order of their table. The keys for help and for leaving are always at the right.
  */
 function footer(scene: Scene, columns: number): Line {
-  const { state, glyphs } = scene;
+  const { state } = scene;
   const { main, last } = findKeys(scene);
   const label = (key: Key): readonly Span[] => [
     ['bold', key.label ?? keyLabel(key.keys[0]!)],
@@ -199,7 +212,7 @@ function footer(scene: Scene, columns: number): Line {
   const hints: Readonly<Partial<Record<typeof state.input.kind, string>>> = {
     ask: 'y yes   n no',
     help: 'Up Down PgUp PgDn scroll   Home: beginning   End: end   Esc goes back',
-    command: 'Enter runs it   Esc cancels',
+    command: 'Enter runs it   Esc cancels   Ctrl-W deletes a word',
     filter: 'Enter keeps it   Esc cancels',
   };
   const hint = hints[state.input.kind];
@@ -208,10 +221,10 @@ function footer(scene: Scene, columns: number): Line {
   for (const key of main) {
     if (key.footer === undefined) continue;
     const more = label(key);
-    if (widthOfLine([...left, ...more, ...right]) > columns - 2) break;
+    if (widthOfLine([...left, ...more, ...right]) > columns) break;
     left.push(...more);
   }
-  return justify(left, right, columns, glyphs.more);
+  return [...left, ' '.repeat(Math.max(0, columns - widthOfLine([...left, ...right]))), ...right];
 }
 
 const nodeLines: View = (scene, { rows }) => {

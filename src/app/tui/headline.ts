@@ -1,49 +1,55 @@
 import type { ClusterDiff } from '../../cluster/client/diff-cluster.ts';
 import { fewFindings } from '../../model/findings.ts';
 import { count } from '../../lib/text.ts';
-import type { HealthFinding } from '../../replication/observer.ts';
 import { shortDuration } from '../../lib/duration.ts';
 import { isSlow } from './node-words.ts';
-import { safe, type Line, type Paint } from './line.ts';
+import { fitFindings, sortByHarm, type News } from './worst-news.ts';
+import { safe, widthOf, type Line, type Paint } from './line.ts';
 import type { Scene } from './scene.ts';
 
-type Said = Pick<HealthFinding, 'level' | 'text'>;
+const levels = ['bad', 'caution', 'good'] as const;
 
 /**
  * The first line of every frame: the findings of the supervisor, and findings that only the screen has, such as the
  * keys that differ. The worst findings come first.
  */
-export function headline(scene: Scene): Line {
+export function headline(scene: Scene, columns: number): Line {
+  const { glyphs } = scene;
   const findings = findingsOf(scene);
-  const { level } = findings[0]!;
-  const text = findings.map((one) => one.text).join(` ${scene.glyphs.dot} `);
+  const level = levels.find((one) => findings.some((finding) => finding.level === one))!;
   const paint: Paint = level === 'bad' ? 'alarm' : level;
-  const mark = { good: scene.glyphs.ok, caution: scene.glyphs.warn, bad: scene.glyphs.down }[level];
-  return [[paint, ` ${mark} ${text} `]];
+  const mark = { good: glyphs.ok, caution: glyphs.warn, bad: glyphs.down }[level];
+  return [[paint, ` ${mark} ${fitFindings(findings, columns - widthOf(mark) - 3, ` ${glyphs.dot} `)} `]];
 }
 
 /** The findings for the first line. There is always at least one. */
-export function findingsOf(scene: Scene): readonly Said[] {
+export function findingsOf(scene: Scene): readonly News[] {
   const { snapshot, health } = scene;
   if (scene.silentMs !== null) {
     const silentS = Math.round(scene.silentMs / 1000);
     return [{ level: 'bad', text: `NO ANSWER from the supervisor for ${silentS}s: this screen is old` }];
   }
   if (snapshot.phase !== 'ready') return [{ level: 'caution', text: health.summary }];
-  // With several shards, the summary names the shard of each finding, because the views show only the first shard.
-  const own =
-    health.shards.length > 1
-      ? [{ level: health.level, text: health.summary }]
-      : fewFindings(health.shards[0]!.findings, 2).map((one): Said => {
-          const text = one.text === 'diverged' ? (divergedText(scene) ?? one.text) : one.text;
-          return { level: one.level, text };
-        });
-  const more = [slowText(scene), waitingText(scene), ...health.notes].flatMap((text): readonly Said[] =>
+  const more = [slowText(scene), waitingText(scene), ...health.notes].flatMap((text): readonly News[] =>
     text === null ? [] : [{ level: 'caution', text }],
   );
-  const all = [...own, ...more];
+  const all = [...listShardFindings(scene), ...more];
   if (all.every(({ level }) => level === 'good')) return [{ level: 'good', text: health.summary }];
-  return (['bad', 'caution', 'good'] as const).flatMap((level) => all.filter((one) => one.level === level));
+  return sortByHarm(all);
+}
+
+/** The views show only the first shard, so a finding names its shard unless all shards have it. */
+function listShardFindings(scene: Scene): readonly News[] {
+  const { shards } = scene.health;
+  const all = shards.map(({ findings }) => fewFindings(sortByHarm(findings), 2));
+  return all.flatMap((findings, shard) =>
+    findings.flatMap(({ level, text }) => {
+      const isCommon = all.every((others) => others.some((one) => one.text === text));
+      if (isCommon && shard > 0) return [];
+      const told = (text === 'diverged' && shard === 0 ? divergedText(scene) : null) ?? safe(text, false);
+      return { level, text: isCommon ? told : `shard ${shard}: ${told}` };
+    }),
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { NodeView, Snapshot } from '../../model/snapshot.ts';
 import type { NodeId } from '../../replication/node-id.ts';
+import type { PositionView } from '../../replication/position-view.ts';
 
 /**
  * Data from earlier snapshots, because a snapshot has no history: lag over time, the rate of writes, and the last
@@ -71,7 +72,17 @@ export function advance(history: ScreenHistory, tMs: number): ScreenHistory {
   return { ...history, bucket, lag };
 }
 
-/** The recent rate of writes. */
+/** True for an engine whose positions are bytes. It does not count its writes. */
+export function countsBytes(snapshot: Snapshot): boolean {
+  return 'unit' in snapshot && snapshot.unit === 'byte';
+}
+
+function findLogEnd({ nodes, health }: Snapshot): number | null {
+  const leader = nodes.find(({ id }) => id === health.shards[0]?.writers[0]);
+  return (leader as { readonly received?: PositionView | null } | undefined)?.received?.index ?? null;
+}
+
+/** The recent rate of writes, or of the bytes of the log if the engine `countsBytes`. */
 export function writesPerSecond({ writes }: ScreenHistory, nowMs: number): number {
   const last = writes.at(-1);
   if (last === undefined) return 0;
@@ -108,8 +119,9 @@ function seenOf(node: NodeView, tMs: number): readonly (readonly [NodeId, SeenNo
  * Adds the number of writes. If the number has fallen, there is a new leader or the cluster was reset, so the older
  * ones are dropped.
  */
-function withWrite(writes: readonly Written[], { health, tMs }: Snapshot): readonly Written[] {
-  const count = health.shards[0]?.writes ?? null;
+function withWrite(writes: readonly Written[], snapshot: Snapshot): readonly Written[] {
+  const { health, tMs } = snapshot;
+  const count = countsBytes(snapshot) ? findLogEnd(snapshot) : (health.shards[0]?.writes ?? null);
   if (count === null) return [];
   const isSame = count >= (writes.at(-1)?.count ?? 0);
   return [...(isSame ? writes.filter((one) => one.tMs > tMs - 2 * rateMs) : []), { tMs, count }];

@@ -1,3 +1,4 @@
+import { runAtNode } from './client-keys.ts';
 import type { Key } from './keys.ts';
 import { findKeys } from './replay/keys.ts';
 import type { Scene } from './scene.ts';
@@ -48,8 +49,8 @@ function pressedAnywhere(scene: Scene, name: string): Pressed {
       });
     case 'command':
       return typed(state, name, input.text, {
-        change: (text) => ({ state: { ...state, input: { kind: 'command', text } } }),
-        done: () => submitted(scene, input.text),
+        change: (text) => ({ state: { ...state, input: { ...input, text } } }),
+        done: () => submitted(scene, input.text, input.at),
         cancel: () => ({ state: { ...state, input: { kind: 'keys' } } }),
       });
     case 'keys':
@@ -65,7 +66,7 @@ export function paste(scene: Scene, text: string): ViewState {
     return withSelection(scene, { ...state, filter: state.filter + line, scroll: 0 });
   }
   if (state.input.kind !== 'command') return state;
-  return { ...state, input: { kind: 'command', text: state.input.text + line } };
+  return { ...state, input: { ...state.input, text: state.input.text + line } };
 }
 
 interface Typing {
@@ -79,11 +80,12 @@ function typed(state: ViewState, name: string, text: string, { change, done, can
   if (name === 'esc') return cancel();
   if (name === 'backspace') return change([...text].slice(0, -1).join(''));
   if (name === 'ctrl-u') return change('');
+  if (name === 'ctrl-w') return change(text.slice(0, text.trimEnd().lastIndexOf(' ') + 1));
   if (name === 'space') return change(`${text} `);
   return [...name].length === 1 ? change(text + name) : { state };
 }
 
-function submitted(scene: Scene, text: string): Pressed {
+function submitted(scene: Scene, text: string, at: string | undefined): Pressed {
   const { state } = scene;
   const after: ViewState = { ...state, input: { kind: 'keys' } };
   const words = splitTypedWords(text);
@@ -92,7 +94,7 @@ function submitted(scene: Scene, text: string): Pressed {
   const line = withoutHabits(words);
   if (line.length === 0) return { state: after };
   if (line.length === 1 && line[0] === 'help') return findKey(scene, '?')!.press({ ...scene, state: after });
-  return { state: after, effect: { kind: 'run', words: line } };
+  return runAtNode(after, line, at);
 }
 
 /** Removes `npx replab` from the start, which users type out of habit or paste. */

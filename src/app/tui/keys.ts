@@ -1,4 +1,5 @@
 import { viewNames, type ViewName } from '../commands/status/watch.ts';
+import { offerRead, offerWrite, readAgain } from './client-keys.ts';
 import type { Scene } from './scene.ts';
 import { isSelectionHidden, selectedView, visibleNodes } from './selection.ts';
 import type { Pressed, ViewState } from './view-state.ts';
@@ -22,8 +23,9 @@ export interface Key {
 
 export const keyGroups = {
   time: 'The replay',
-  node: 'The selected node',
+  client: 'Write and read (the arrow keys select a node)',
   network: 'The network',
+  node: 'The selected node',
   look: 'Views',
   screen: 'The screen',
 } as const;
@@ -83,7 +85,7 @@ const move = (scene: Scene, by: number): Pressed => {
 const viewWords: Readonly<Record<ViewName, string>> = {
   overview: 'overview: a line for each node, then faults and events',
   links: 'links: which nodes reach each other, and what faults hold back',
-  keys: 'keys: which keys differ between the nodes',
+  keys: 'keys: their values, first those that differ between the nodes',
   events: 'events, with a column for each node',
   map: 'map: the nodes, and the cuts between them',
 };
@@ -92,6 +94,47 @@ const pageRows = 10;
 const farRows = 1_000_000;
 
 export const keyBindings: readonly Key[] = [
+  {
+    keys: ['w'],
+    group: 'client',
+    does: 'write at the selected node: Enter takes the suggestion',
+    footer: 'write',
+    press: seen(offerWrite),
+  },
+  {
+    keys: ['v'],
+    group: 'client',
+    does: 'read the value of the last key at the selected node',
+    footer: 'read',
+    press: seen(readAgain),
+  },
+  {
+    keys: ['V'],
+    group: 'client',
+    does: 'read there, but first edit the key or add options',
+    press: seen(offerRead),
+  },
+  {
+    keys: ['i'],
+    group: 'network',
+    does: 'isolate: cut the selected node off from the others',
+    footer: 'cut off',
+    press: onNode('isolate'),
+  },
+  {
+    keys: ['h'],
+    group: 'network',
+    does: 'heal all faults',
+    footer: 'heal',
+    press: ({ state }) => run(state, 'heal'),
+  },
+  {
+    keys: [':'],
+    group: 'client',
+    does: 'run any replab command, such as `put x 1`',
+    footer: 'command',
+    press: ({ state }) => prompt(state, ''),
+  },
   {
     keys: ['x'],
     group: 'node',
@@ -102,20 +145,6 @@ export const keyBindings: readonly Key[] = [
     ),
   },
   { keys: ['s'], group: 'node', does: 'start it', footer: 'start', press: onNode('start') },
-  {
-    keys: ['i'],
-    group: 'network',
-    does: 'isolate the selected node',
-    footer: 'isolate',
-    press: onNode('isolate'),
-  },
-  {
-    keys: ['h'],
-    group: 'network',
-    does: 'heal all faults',
-    footer: 'heal',
-    press: ({ state }) => run(state, 'heal'),
-  },
   {
     keys: ['m'],
     group: 'node',
@@ -166,13 +195,6 @@ export const keyBindings: readonly Key[] = [
     does: 'show only the lines that contain a text',
     footer: 'filter',
     press: ({ state }) => ({ state: { ...state, input: { kind: 'filter', before: state.filter } } }),
-  },
-  {
-    keys: [':'],
-    group: 'screen',
-    does: 'run any replab command, such as `put x 1`',
-    footer: 'command',
-    press: ({ state }) => prompt(state, ''),
   },
   {
     keys: ['space'],

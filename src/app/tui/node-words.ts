@@ -31,8 +31,11 @@ export function signOf(node: NodeView, scene: Scene): Span {
  * A cell of a column that the replication mode defines. If the node does not answer, some columns show its last value
  * in brackets.
  */
-export function cellOf(column: ReplicaColumn, node: NodeView, { history }: Scene): Span {
-  if (node.role !== null) return spanOf(column.cell(node));
+export function cellOf(column: ReplicaColumn, node: NodeView, { history, snapshot }: Scene): Span {
+  const leader = snapshot.nodes.find(
+    ({ id, role }) => role !== null && id === snapshot.health.shards[0]?.writers[0],
+  );
+  if (node.role !== null) return spanOf(column.cell(node, leader));
   const last = column.lasts ? history.seen.get(node.id)?.node : undefined;
   return ['dim', last === undefined ? '?' : `(${textOfCell(column.cell(last))})`];
 }

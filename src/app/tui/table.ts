@@ -9,10 +9,7 @@ export interface Column<T> {
   cell(row: T): Span;
 }
 
-/**
- * Formats a line of titles and a line for each row. Columns are separated by one blank, or by two before a column that
- * is aligned to the right.
- */
+/** Formats a line of titles and a line for each row. Two blanks separate columns, because a title can contain one. */
 export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[], mark: string): Line[] {
   const cells = rows.map((row) => columns.map((column) => column.cell(row)));
   const widths = columns.map(
@@ -27,7 +24,7 @@ export function tableLines<T>(columns: readonly Column<T>[], rows: readonly T[],
         i === columns.length - 1 && !right
           ? clip(spanText(span), widths[i]!, mark)
           : fit(spanText(span), widths[i]!, mark, right);
-      const gap = i === 0 ? '' : right ? '  ' : ' ';
+      const gap = i === 0 ? '' : columns[i - 1]!.title === ' ' ? ' ' : '  ';
       return [gap, typeof span === 'string' ? fitted : [span[0], fitted]];
     });
   return [line(columns.map(({ title }): Span => ['dim', title])), ...cells.map(line)];

@@ -15,6 +15,8 @@ export interface ViewState {
   /** The view is held; the cluster still runs. */
   readonly paused: boolean;
   readonly said: Said | null;
+  /** The last key of a command on this screen, and all values that were written. */
+  readonly used: { readonly key: string | null; readonly values: readonly string[] };
 }
 
 /** The use of the keys at the moment. */
@@ -23,7 +25,8 @@ export type InputMode =
   | { readonly kind: 'help' }
   /** `before`: the filter that Esc restores. */
   | { readonly kind: 'filter'; readonly before: string }
-  | { readonly kind: 'command'; readonly text: string }
+  /** `at`: the node that gets the command if it reads or writes a key. */
+  | { readonly kind: 'command'; readonly text: string; readonly at?: NodeId }
   | { readonly kind: 'ask'; readonly question: string; readonly words: readonly string[] };
 
 /** The message above the keys: a command as users type it, and its result. */
@@ -57,5 +60,6 @@ export function initialState(view: ViewName, selected: NodeId): ViewState {
     input: { kind: 'keys' },
     paused: false,
     said: null,
+    used: { key: null, values: [] },
   };
 }

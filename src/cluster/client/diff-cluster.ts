@@ -1,3 +1,4 @@
+import { compareText } from '../../lib/text.ts';
 import { eachShard, ofShard } from '../../model/shard-view.ts';
 import type { Snapshot, NodeView } from '../../model/snapshot.ts';
 import type { Row } from '../../replication/entry.ts';
@@ -16,6 +17,29 @@ export interface ClusterDiff {
   readonly placed?: readonly PlacedKey[];
   /** In a mode that lists them, the newest first. */
   readonly conflicts?: readonly ListedConflict[];
+  /** Keys of the reference with their values, also equal ones: see `sampleKeys`. */
+  readonly sample?: readonly KeyWithValues[];
+}
+
+/** Null: the key does not exist. A list: it has siblings. */
+export type KeyValues = string | readonly string[] | null;
+
+type KeyWithValues = readonly [key: string, values: KeyValues];
+
+const mostSampled = 1000;
+
+/** The first thousand keys that exist, sorted. */
+export function sampleKeys<T>(
+  pairs: Iterable<readonly [string, T]>,
+  show: (stored: T) => KeyValues,
+): readonly KeyWithValues[] {
+  const sample: KeyWithValues[] = [];
+  for (const [key, stored] of pairs) {
+    const values = show(stored);
+    if (values !== null) sample.push([key, values]);
+    if (sample.length === mostSampled) break;
+  }
+  return sample.toSorted(([a], [b]) => compareText(a, b));
 }
 
 /** A key, and its versions on the nodes that keep it. */
@@ -139,13 +163,14 @@ interface DiffSteps<Read> {
   /** Sorts the node with the newest data first. */
   byNewest(a: Read, b: Read): number;
   compare(reference: Read, node: Read): NodeResult | Promise<NodeResult>;
+  listPairs(reference: Read): Iterable<KeyWithValues>;
   describe(reference: Read, leads: boolean): Omit<Reference, 'name' | 'node' | 'leads'>;
 }
 
 /** Compares each node with the leader, or with the newest node if no leader can be read. */
 export async function diffWithLeader<Read extends { readonly view: NodeView }>(
   { nodes: views }: Snapshot,
-  { leader, read, byNewest, compare, describe }: DiffSteps<Read>,
+  { leader, read, byNewest, compare, listPairs, describe }: DiffSteps<Read>,
 ): Promise<ClusterDiff> {
   const all: (Read | string)[] = [];
   // The leader is read last, so that no node without a fork is ahead of it.
@@ -166,5 +191,9 @@ export async function diffWithLeader<Read extends { readonly view: NodeView }>(
   if (best === undefined) return { reference: null, nodes };
   const { id } = best.view;
   const { about, ...contents } = describe(best, id === leader);
-  return { reference: { name: id, about, node: id, ...contents, leads: id === leader }, nodes };
+  return {
+    reference: { name: id, about, node: id, ...contents, leads: id === leader },
+    nodes,
+    sample: sampleKeys(listPairs(best), (values) => values),
+  };
 }

@@ -68,8 +68,8 @@ describe('the first line', () => {
   test('the worst first', () => {
     expect(said(twoLeaders(3, 10, 0))).toEqual([
       '2 leaders: n1 (1@n1) has not heard of n2 (2@n2)',
-      'cut into {n2 n3}, {n1}',
       'n1 has entries that the leader lacks',
+      'cut into {n2 n3}, {n1}',
       '3 writes wait for other replicas',
       'n1 has 7 entries that n2 lacks, and will discard them when it follows n2',
       'n2 leads epoch 2@n2',

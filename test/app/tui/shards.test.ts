@@ -12,12 +12,10 @@ test('the screen shows the first shard, who leads which, and what is wrong in th
   const [first, about, , head, ...rows] = frameOf(sharded());
   expect(first).toContain('n1 leads shard 0, n2 leads shard 1; all followers are up to date');
   expect(about).toContain('3 nodes · shard 0 of 2 · ');
-  const column = head!.indexOf('writer of');
+  const column = head!.indexOf('leader of');
   expect(rows.slice(0, 3).map((row) => row.slice(column, column + 5).trim())).toEqual(['0', '1', '-']);
 
-  expect(frameOf(sharded({ n3: lagging }))[0]).toContain(
-    'shard 1: n2 leads epoch 2@n2; n3 is 2 entries behind',
-  );
+  expect(frameOf(sharded({ n3: lagging }))[0]).toContain('shard 1: n3 is 2 entries behind');
   const [headless] = frameOf(sharded({ n2: { role: 'follower' } }));
   expect(headless).toContain('shard 1: no leader: writes are refused');
 });

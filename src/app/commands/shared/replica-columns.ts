@@ -4,7 +4,7 @@ import type { ModeFace } from '../../../replication/mode.ts';
 
 export interface ReplicaColumn extends Omit<ScreenColumn, 'cell'>, Pick<ReplicaField, 'lasts'> {
   /** `?` while the node does not answer. */
-  cell(node: NodeView): Cell;
+  cell(node: NodeView, leader?: NodeView): Cell;
 }
 
 /** The columns that tables of a mode's replicas have. */
@@ -35,9 +35,9 @@ function inTables(field: ReplicaField): readonly ReplicaColumn[] {
 }
 
 function columnOf({ lasts }: ReplicaField, column: ScreenColumn): ReplicaColumn {
-  const cell = (node: NodeView): Cell => {
+  const cell = (node: NodeView, leader?: NodeView): Cell => {
     const facts: ShownReplica = { ...node };
-    return node.role === null ? '?' : column.cell(facts);
+    return node.role === null ? '?' : column.cell(facts, leader && { ...leader });
   };
   return { ...column, ...(lasts && { lasts }), cell };
 }

@@ -27,9 +27,9 @@ const atOption: Option<number | null> = parsedOption(
 
 export const watchCommand = defineCommand({
   name: 'watch',
-  summary: 'show the cluster live on a screen, with keys that kill, isolate and heal nodes',
+  summary: 'show the cluster live on a screen, with keys that write, read, cut and heal',
   notes: [
-    'On the screen, `?` lists the keys, and `q` leaves the screen while the cluster goes on. A key that changes something also shows the command that does the same.',
+    'On the screen, `?` lists the keys, and `q` leaves the screen while the cluster goes on. A key that changes something also shows the command that does the same. `w` writes and `v` reads at the selected node: see `replab help watching`.',
     'If there is no terminal, or with `--plain`, the command prints lines: each event, and the state of the cluster when it changes. With `--json` it prints a snapshot per line when something changes.',
     '`--replay` plays a recorded run in the same views, and changes no cluster. Space pauses, `b` reverses, `-` and `+` set the speed, and `n` goes to the next event. Long times in which nothing happens are skipped. The contents of nodes are not recorded, so the view `keys` lists the operations of clients.',
     'A replay prints its lines or snapshots without waiting. With `--once` it shows the time of `--at`, or else the end.',

@@ -1,5 +1,6 @@
 import { fold } from '../../../lib/fold.ts';
 import { screenColumnsOf } from '../../commands/shared/replica-columns.ts';
+import { findingsOf } from '../headline.ts';
 import { keyGroups } from '../keys.ts';
 import { safe, type Line } from '../line.ts';
 import { findKeys } from '../replay/keys.ts';
@@ -23,6 +24,11 @@ export const helpView: View = (scene, { columns, rows }) => {
     ...listGaps(scene, columns),
     ...lines,
     ...explainMarks(scene, columns),
+    [['bold', 'All findings of the first line']],
+    ...findingsOf(scene).flatMap(({ level, text }) =>
+      fold(text, Math.max(columns, 30), 2).map((line): Line => [[level, line]]),
+    ),
+    [],
     [['bold', 'The columns']],
     ...titles,
   ];
@@ -47,14 +53,14 @@ function explainMarks({ kind, replay, glyphs }: Scene, columns: number): readonl
 }
 
 const linkMeans =
-  'the link to the node that takes the writes: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';
+  'the link to the leader: ok; cut in: nothing arrives from there; cut out: nothing gets there; cut: both';
 
 function columnWords({
   kind: { face },
   glyphs: { leader },
 }: Scene): readonly (readonly [title: string, means: string])[] {
   return [
-    ...(face.leaderPer === 'shard' ? [[leader, 'the node takes the writes'] as const] : []),
+    ...(face.leaderPer === 'shard' ? [[leader, 'the leader'] as const] : []),
     ...screenColumnsOf(face).flatMap(({ title, means }) =>
       means === undefined ? [] : [[title.toLowerCase(), means] as const],
     ),

@@ -3,13 +3,14 @@ import { compareText, count, someOf } from '../../../lib/text.ts';
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { countDifferences, describeReference } from '../../commands/status/diff-text.ts';
-import { clip, safe, type Line, type Span } from '../line.ts';
+import { safe, type Line, type Span } from '../line.ts';
 import { listOperations } from '../replay/operations.ts';
 import type { Scene } from '../scene.ts';
 import { passes } from '../selection.ts';
 import { tableLines, type Column } from '../table.ts';
 import { body, scrolled, type View, type ViewBody } from '../view.ts';
 import { conflictLines } from './conflicts.ts';
+import { formatSiblings, listEqualKeys } from './equal-keys.ts';
 import { placedLines } from './placed-keys.ts';
 import { rule } from './rule.ts';
 
@@ -28,7 +29,7 @@ const mostConflicts = 200;
 
 const tablesDiffer: Line = [['caution', 'tables differ: the command diff shows the rows']];
 
-/** The keys that differ between nodes, and whether the difference will disappear by itself. */
+/** The keys that differ between nodes, and whether the difference will disappear by itself. Equal keys follow. */
 const differencesView: View = (scene, { columns, rows }) => {
   const { diff, glyphs, state } = scene;
   if (diff.kind === 'none') return body([[['dim', 'reading the data of the nodes …']]]);
@@ -45,7 +46,15 @@ const differencesView: View = (scene, { columns, rows }) => {
   ];
   const all = rowsOf(nodes).filter(({ key }) => passes(state.filter, key));
   const table = (lines: readonly Line[]): ViewBody => {
-    const { lines: shown, scrollMax, note } = scrolled(lines.slice(1), rows - head.length - 1, state.scroll);
+    const {
+      lines: shown,
+      scrollMax,
+      note,
+    } = scrolled(
+      [...lines.slice(1), ...listEqualKeys(diff.diff, scene, columns)],
+      rows - head.length - 1,
+      state.scroll,
+    );
     return body([...head, lines[0]!, ...shown].slice(0, rows), note, scrollMax);
   };
   const placedKeys = (placed ?? []).filter(({ key }) => passes(state.filter, key));
@@ -55,11 +64,10 @@ const differencesView: View = (scene, { columns, rows }) => {
       state.filter === ''
         ? 'no key differs between the nodes that answer'
         : 'no key that differs contains this text';
-    const line: Line = [['dim', why]];
-    return body([...head, line].slice(0, rows));
+    return table([[['dim', why]]]);
   }
   const alike = alikeOf(nodes);
-  const shown = alike.slice(0, Math.max(1, Math.floor((columns - 40) / (leastCell + 1)) - 1));
+  const shown = alike.slice(0, Math.max(1, Math.floor((columns - 40) / (leastCell + 2)) - 1));
   const hidden = alike.slice(shown.length).flat();
   if (hidden.length > 0) {
     head.splice(-1, 0, [['caution', `no space for the values of ${someOf(hidden)}`]]);
@@ -121,20 +129,19 @@ function alikeOf(nodes: readonly NodeResult[]): readonly (readonly NodeId[])[] {
 }
 
 function columnsFor(
-  { ascii, glyphs }: Scene,
+  scene: Scene,
   nodes: readonly (readonly NodeId[])[],
   reference: string,
   width: number,
 ): readonly Column<Row>[] {
   const cells = nodes.length + 2;
-  const each = Math.max(leastCell, Math.min(28, Math.floor((width - 30) / cells)));
-  const value = (text: KeyDiff['node']): string =>
-    text === null ? '(none)' : clip(safe(text === '' ? '""' : String(text), ascii), each, glyphs.more);
+  const each = Math.max(leastCell, Math.min(28, Math.floor((width - 26) / cells) - 2));
+  const value = (text: KeyDiff['node']): string => formatSiblings(text, each, scene);
   return [
     {
       title: 'key',
       width: each + 6,
-      cell: ({ key }): Span => ['bold', safe(key === '' ? '""' : key, ascii)],
+      cell: ({ key }): Span => ['bold', safe(key === '' ? '""' : key, scene.ascii)],
     },
     { title: reference, width: each, cell: (row): Span => value(row.reference) },
     ...nodes.map((ids): Column<Row> => ({

@@ -85,7 +85,9 @@ function cellOf(
     const reverse = snapshot.links.find((one) => one.from === to.id && one.to === from);
     const held = (link?.held.forward ?? 0) + (reverse?.held.back ?? 0);
     const how = link?.state === 'reset' ? ['reset'] : held > 0 ? [shortBytes(held)] : [];
-    return ['bad', glyphs.cut, ...how, by[0]!];
+    // Only the view `links` has the legend that explains the number.
+    const long = scene.state.view === 'links' ? how.map((word) => `${by[0]} ${word}`) : [];
+    return ['bad', glyphs.cut, ...long, by[0]!];
   }
   if (isDown(to.id) || (!isClientPlace(from) && isDown(from))) return ['dim', '-'];
   if (link === undefined || !isSlow(link, scene)) {
@@ -102,6 +104,6 @@ function legend({ glyphs }: Scene): Line {
     ['caution', `${glyphs.busy} slow`],
     ['dim', '  '],
     ['bad', `${glyphs.cut} cut`],
-    ['dim', ' (bytes held back, or fault)  - down'],
+    ['dim', ' (its fault, bytes held back)  - down'],
   ];
 }

@@ -80,14 +80,14 @@ function fields(node: NodeView, scene: Scene): readonly (readonly [string, ...Sp
       ...(fact.lasts ? seen : []),
     ]),
     ...(scene.kind.face.leaderPer === 'shard'
-      ? [['link', wireOf(node, scene), ['dim', '  to the node that takes the writes']] as const]
+      ? [['link', wireOf(node, scene), ['dim', '  to the leader']] as const]
       : []),
     ['keys', plain(node.keys)],
     ['waiting', plain(node.pending), ['dim', '  writes that wait for other replicas']],
     ...(facts.some(({ title }) => title === 'suspects') ? [] : [['suspects', suspectsOf(node)] as const]),
     ...(node.stopped === null ? [] : [['problem', ['bad', safe(node.stopped, scene.ascii)]] as const]),
     ['process', `pid ${node.pid ?? '-'}`, ['dim', `  boot ${node.boot ?? '?'}  disk ${node.disk}`]],
-    ['memory', node.memory === null ? ['dim', '?'] : shortBytes(Math.round(node.memory / 1e6) * 1e6)],
+    ...(node.memory === null ? [] : [['memory', shortBytes(Math.round(node.memory / 1e6) * 1e6)] as const]),
     ['clients', plain(node.address.client), ['dim', '  for any Redis client; network faults apply']],
     ['direct', plain(node.address.direct), ['dim', '  without the proxy: network faults do not apply']],
     ...(node.busyMs > 0 && node.state === 'running'

@@ -38,8 +38,8 @@ function nodeTable(
 ): Pick<ViewBody, 'lines' | 'buckets'> {
   const { glyphs, history, state } = scene;
   const columns = columnsFor(scene, all, width);
-  // The mark of the selected node and the gaps take three characters.
-  const left = width - widthOfColumns(columns, all, glyphs.more) - 3;
+  // The mark of the selected node and the gaps take four characters.
+  const left = width - widthOfColumns(columns, all, glyphs.more) - 4;
   const buckets = Math.min(120, left);
   const lags = (id: string): readonly (number | null)[] => (history.lag.get(id) ?? []).slice(-buckets);
   const peak = peakOf(all.map(({ id }) => lags(id)));
@@ -98,7 +98,7 @@ function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): re
   const isPlaced = nodes.some(({ region }) => region !== null);
   const more: Column<NodeView>[] = [
     ...(others.length > 0
-      ? [{ title: 'writer of', cell: (node: NodeView): Span => shardsWrittenAt(node, scene) }]
+      ? [{ title: 'leader of', cell: (node: NodeView): Span => shardsWrittenAt(node, scene) }]
       : []),
     ...(isPlaced ? [{ title: 'region', cell: ({ region }: NodeView): Span => region ?? ['dim', '-'] }] : []),
     ...(scene.kind.face.leaderPer === 'shard'
@@ -111,17 +111,7 @@ function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): re
       right: true,
       cell: ({ pending }): Span => (pending === 0 ? ['dim', '-'] : text(pending)),
     },
-    {
-      title: 'memory',
-      right: true,
-      cell: ({ memory }): Span =>
-        memory === null ? ['dim', '?'] : ['dim', shortBytes(Math.round(memory / 1e7) * 1e7)],
-    },
-    {
-      title: 'pid',
-      right: true,
-      cell: ({ pid }): Span => (pid === null ? ['dim', '-'] : ['dim', String(pid)]),
-    },
+    ...listProcessColumns(scene),
   ];
   const chosen = [...always];
   for (const column of more) {
@@ -129,6 +119,17 @@ function columnsFor(scene: Scene, nodes: readonly NodeView[], width: number): re
     if (needs <= width) chosen.push(column);
   }
   return chosen;
+}
+
+/** Real servers do not report their memory, and replab does not know the processes of attached ones. */
+function listProcessColumns({ snapshot: { nodes } }: Scene): readonly Column<NodeView>[] {
+  const cells = {
+    memory: ({ memory }: NodeView) => (memory === null ? '?' : shortBytes(Math.round(memory / 1e7) * 1e7)),
+    pid: ({ pid }: NodeView) => String(pid ?? '-'),
+  };
+  return (['memory', 'pid'] as const)
+    .filter((title) => nodes.some((node) => node[title] !== null))
+    .map((title) => ({ title, right: true, cell: (node) => ['dim', cells[title](node)] }));
 }
 
 /**

@@ -68,6 +68,7 @@ function diffOnce(rules: ClientRules, snapshot: Snapshot, read: ReadServer): Pro
         ? (b.point?.offset ?? 0) - (a.point?.offset ?? 0)
         : (a.view.behind ?? Infinity) - (b.view.behind ?? Infinity) || 0,
     compare: (best, one) => compare(rules, snapshot, best, one),
+    listPairs: ({ pairs }) => pairs,
     describe({ view, point, pairs, tables, scope }, leads) {
       const at = rules.points?.locate(snapshot, point) ?? null;
       const rows = tables.reduce((sum, table) => sum + table.rows.length, 0);

@@ -11,12 +11,13 @@ import {
 import type { NodeId } from '../../../replication/node-id.ts';
 import { formatPosition } from '../../../replication/position.ts';
 import { covers, positionOfDot } from '../../../replication/version-vector.ts';
-import type {
-  ClusterDiff,
-  Holding,
-  KeyDiff,
-  NodeResult,
-  PlacedKey,
+import {
+  sampleKeys,
+  type ClusterDiff,
+  type Holding,
+  type KeyDiff,
+  type NodeResult,
+  type PlacedKey,
 } from '../../../cluster/client/diff-cluster.ts';
 import { showValues } from '../../../cluster/client/node-connection.ts';
 import { findVersions, type NodeVersions } from './read-versions.ts';
@@ -69,7 +70,13 @@ export function compareVersions(
     leads: false,
   };
   const isAnswered = nodes.some(({ state }) => state !== 'unknown');
-  return { reference: isAnswered ? reference : null, nodes, placed: placedIn(known, nodes, read, rule) };
+  const sample = sampleKeys(known, ({ all }) => showValues(valuesOf(all)));
+  return {
+    reference: isAnswered ? reference : null,
+    nodes,
+    sample,
+    placed: placedIn(known, nodes, read, rule),
+  };
 }
 
 /** Keys that were deleted do not count. */

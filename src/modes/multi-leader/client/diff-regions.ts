@@ -15,7 +15,12 @@ import {
   includesClock,
   joinClocks,
 } from '../../../replication/version-vector.ts';
-import type { ClusterDiff, KeyDiff, NodeResult } from '../../../cluster/client/diff-cluster.ts';
+import {
+  sampleKeys,
+  type ClusterDiff,
+  type KeyDiff,
+  type NodeResult,
+} from '../../../cluster/client/diff-cluster.ts';
 import { showValues } from '../../../cluster/client/node-connection.ts';
 import { listConflicts } from './list-conflicts.ts';
 import { readClusterRows, type NodeRows } from './read-rows.ts';
@@ -45,7 +50,8 @@ export async function diffRegions(snapshot: Snapshot): Promise<ClusterDiff> {
     keys: best.totals.keys,
     leads: false,
   };
-  return { reference: reference ?? null, nodes, conflicts: listConflicts(read, settings) };
+  const sample = sampleKeys(best?.keys ?? [], (stored) => showValues(showKey(stored, settings)));
+  return { reference: reference ?? null, nodes, sample, conflicts: listConflicts(read, settings) };
 }
 
 function diffKeys(own: NodeRows, best: NodeRows, rules: ConflictRules): readonly KeyDiff[] {

@@ -67,6 +67,7 @@ export async function diffLogs(snapshot: Snapshot, { shard }: DiffContext): Prom
     },
     byNewest: (a, b) => comparePositions(b.contents.at, a.contents.at),
     compare,
+    listPairs: ({ contents }) => contents.pairs,
     describe: ({ view, contents: { at, pairs }, tables }, leads) => ({
       about: `${view.id}${leads ? ', the leader,' : leader === undefined ? ' (there is no leader)' : ' (the leader could not be read)'} at ${formatPosition(at)}`,
       at,

@@ -142,12 +142,16 @@ function positionField(name: PositionName, title?: string): ReplicaField {
 
 /** `1310`, or `1@n1/1310` if the position belongs to another epoch than the replica. */
 function indexColumn(name: PositionName): ScreenColumn {
-  const cell = ({ epoch: own, ...replica }: LogReplicaReport): Cell => {
-    const logPosition = replica[name];
-    const isOfEpoch = own.number === logPosition.number && own.disk === logPosition.disk;
-    return isOfEpoch || logPosition.index === 0 ? String(logPosition.index) : logPosition.text;
+  const cell: ScreenColumn['cell'] = (replica, leader) => {
+    const { epoch, lag, [name]: own } = replica as unknown as LogReplicaReport;
+    const isOfEpoch = ({ number, disk }: typeof own): boolean =>
+      epoch.number === number && epoch.disk === disk;
+    if (!isOfEpoch(own) && own.index > 0) return own.text;
+    // A follower that answered a moment after the leader can report entries that the leader had not yet written.
+    const end = (leader as unknown as LogReplicaReport | undefined)?.received;
+    return String(end && lag.forked === false && isOfEpoch(end) ? Math.min(own.index, end.index) : own.index);
   };
-  return { title: name, right: true, cell: onReplica(cell) };
+  return { title: name, right: true, cell };
 }
 
 /**

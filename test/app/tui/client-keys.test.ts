@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { healthy, told } from './story.ts';
+
+/** The words of the last command that these keys run. A string is typed, and a list names special keys. */
+function runKeys(...keys: readonly (string | readonly string[])[]): string {
+  const model = told([healthy(12, 10, 0)], { view: 'map' });
+  const effect = keys.flatMap((some) => [...some].map((key) => model.press(key))).at(-1);
+  return effect?.kind === 'run' ? effect.words.join(' ') : 'nothing';
+}
+
+const enter = ['enter'];
+
+test.for([
+  ['put color red --at n1 --as alice', ['w', enter]],
+  ['put color blue --at n2 --as bob', ['w', enter, ['right'], 'w', enter]],
+  ['get color --at n11 --as alice2', [['end', 'left'], 'v']],
+  ['get seat --at n1 --as alice', ['w', ['ctrl-w', 'ctrl-w'], 'seat 1', enter, 'v']],
+  ["put it's mine blue --at n1 --as alice", [`:put "it's mine" red`, enter, 'w', enter]],
+  ['get --at n1 --as alice -- -x', [':put -- -x 1', enter, 'v']],
+  ['get color --as eve --r 1 --at n1', ['V --as eve --r 1', enter]],
+  ['status', ['w', ['ctrl-u'], 'status', enter]],
+  ['put x 1', [':put x 1', enter]],
+] as const)('keys run `%s`', ([line, keys]) => {
+  expect(runKeys(...keys)).toBe(line);
+});
+
+test('at 80×24, the footer and the first page of help have the keys of an experiment', () => {
+  const model = told([healthy(3, 10, 0)]);
+  expect(model.frame().at(-1)).toMatch(/w write +v read +i cut off +h heal +: command .*\? help +q leave$/);
+  model.press('?');
+  expect(model.frame().map((line) => line.slice(2, 4))).toEqual(
+    expect.arrayContaining(['w ', 'v ', 'i ', 'h ', ': ', 'm ']),
+  );
+});

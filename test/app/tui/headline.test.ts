@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { findingsOf } from '../../../src/app/tui/headline.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { lossLines, type LossFacts } from '../../../src/replication/single-leader/observer/loss-lines.ts';
+import { lagging, sharded } from '../../cluster/client/sample.ts';
+import { halved, noLeader, told, twoLeaders } from './story.ts';
+
+function addLoss(snapshot: Snapshot, loss: Partial<LossFacts['lost']>): Snapshot {
+  const facts = snapshot as unknown as LossFacts;
+  const notes = lossLines({ ...facts, lost: { ...facts.lost, complete: true, ...loss } });
+  return { ...snapshot, health: { ...snapshot.health, notes } };
+}
+
+test.for([
+  [/^ ✕ 1 acknowledged write is lost · 2 leaders/, addLoss(twoLeaders(3, 10, 0), { acknowledged: 1 })],
+  [
+    /^ ✕ 3 acknowledged writes are lost.* · no leader/,
+    addLoss(noLeader(5, 10, 0), { acknowledged: 3, perhaps: 2 }),
+  ],
+  [
+    /^ . at least 12345 acknowledged writes are lost/,
+    addLoss(halved(50, 900, 0), { acknowledged: 12_345, complete: false }),
+  ],
+  [/^ . 200 writes are lost that may have been acknowledged/, addLoss(halved(5, 900, 0), { perhaps: 200 })],
+  [/^ ✕ shard 1: no leader/, sharded({ n2: { role: 'follower' }, n3: lagging })],
+  [/^ . (the network is cut|cut into)/, halved(50, 900, 0)],
+] as const)('at every width the first line has %s, and cuts no finding', ([worst, snapshot]) => {
+  const model = told([snapshot], { view: 'events' });
+  const problems = findingsOf(model.scene()).filter(({ level }) => level !== 'good').length;
+  for (let columns = 60; columns <= 240; columns += 1) {
+    model.resize({ columns, rows: 15 });
+    const line = model.frame()[0]!;
+    expect(line).toMatch(worst);
+    expect(line).not.toContain('…');
+    const shown = line.split(' · ').filter((part) => !/^\+|leads epoch/.test(part)).length;
+    // On the narrowest screens, a long finding leaves no room for the count.
+    if (columns >= 70) expect(shown + Number(/\+(\d+) more$/.exec(line)?.[1] ?? 0)).toBe(problems);
+  }
+});
