@@ -26,7 +26,7 @@ describe('replab without arguments', () => {
     writeFileSync(file, '');
     expect(await shell().run([], { env: { XDG_STATE_HOME: file } })).toEqual({
       exit: 0,
-      stdout: expect.stringMatching(/cannot be listed: `replab ls` says why[^]*replab lab run/),
+      stdout: expect.stringMatching(/cannot be listed: `replab ls` says why[^]*replab lab next/),
       stderr: '',
     });
   });
@@ -37,10 +37,13 @@ describe('replab without arguments', () => {
   });
 });
 
-test('`lab list` begins with the lab that it suggests, which is the one that `replab` suggests', async () => {
+test('`replab`, `lab`, `lab list` and `lab next` name the same lab, and without a terminal none runs it', async () => {
   const own = shell();
-  const { stdout, stderr } = await own.say(['lab', 'list']);
-  const [first] = stdout.split('\n')[1]!.split(' ');
-  expect(stderr).toContain(`lab run ${first}`);
-  expect(await own.ok()).toContain(`lab run ${first} `);
+  expect(await own.ok()).toMatch(/lab next\s.*lab 1 of \d+, leader-follower/s);
+  expect(await own.ok('lab')).toMatch(/Lab 1 of \d+ is next: leader-follower/);
+  expect(await own.ok('lab', 'list')).toMatch(/^> +1 +leader-follower/m);
+  expect(await own.json('lab', 'next')).toMatchObject({
+    done: 0,
+    next: { number: 1, name: 'leader-follower' },
+  });
 });

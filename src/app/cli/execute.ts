@@ -96,9 +96,8 @@ class Line {
   }
 
   async welcome(): Promise<number> {
-    const { findClusters, welcomeText } = await import('./welcome.ts');
-    const clusters = findClusters(() => this.host.root ?? stateRoot());
-    this.host.out(`${welcomeText(clusters, await this.helpLayout())}\n`);
+    const { readWelcome } = await import('./welcome.ts');
+    this.host.out(`${readWelcome(() => this.host.root ?? stateRoot(), await this.helpLayout())}\n`);
     return exitCodes.ok;
   }
 
@@ -232,10 +231,14 @@ class Line {
   }
 
   private async lab(result: LabRequest, signal: AbortSignal): Promise<number> {
-    const { showLab } = this.host;
-    const shown =
-      this.output.json || showLab === undefined ? null : await showLab(result, this.output, signal);
-    return shown ?? (await this.print(await labResult(result, this.output), signal));
+    const { followCourse } = await import('./follow-course.ts');
+    const { output, host } = this;
+    return await followCourse(result, {
+      output,
+      signal,
+      showLab: host.showLab,
+      print: (one) => this.print(one, signal),
+    });
   }
 
   /** Logs the line and saves the result before it is printed, so that a script which reads the output finds the files. */
@@ -327,14 +330,6 @@ class Line {
 }
 
 /** Imports the code of labs only when it is needed. */
-async function labResult({ context, asked }: LabRequest, output: Output): Promise<CommandResult> {
-  const [{ runLabAction }, { labAid }] = await Promise.all([
-    import('../lab/labs.ts'),
-    import('./lab-aid.ts'),
-  ]);
-  return await runLabAction(asked, context, labAid(context.signal, output));
-}
-
 function refuseEndless(command: Command, input: AnyInput, { unattended }: Host): void {
   if (unattended !== true || command.endless?.(input) !== true) return;
   throw usageError(command.name, 'This command does not end by itself, so run it in another terminal.');

@@ -28,7 +28,12 @@ export interface Host extends OutputStreams {
     | ((screen: ScreenResult | ReplayResult, output: Output, signal: AbortSignal) => Promise<boolean>)
     | null;
   /** Shows a lab on a screen and returns the exit code; null if the lab has to be printed as lines. */
-  readonly showLab?: (result: LabRequest, output: Output, signal: AbortSignal) => Promise<number | null>;
+  readonly showLab?: (
+    result: LabRequest,
+    output: Output,
+    signal: AbortSignal,
+    onGoOn: () => void,
+  ) => Promise<number | null>;
   /** Runs lines from a terminal or standard input; null inside another shell or command. */
   readonly shell: ((asked: ShellResult, inherited: Globals, output: Output) => Promise<number>) | null;
   /** Commands that never end are refused, because no user is there to interrupt them. */

@@ -30,6 +30,8 @@ export function labAid(
     called: calledAs?.() || 'replab',
     calledElsewhere: calledAs?.('in another terminal') ?? 'replab',
     columns: columns > 0 ? columns : null,
+    rows: process.stdout.rows || null,
+    isInteractive: process.stdout.isTTY && process.stdin.isTTY && process.env['CI'] !== 'true',
     width,
     readable: (markdown) => readable(markdown, width, wantsColour(process.stdout, process.env)),
   };

@@ -89,8 +89,8 @@ async function executeLine(): Promise<number> {
     progress: (enabled) => createProgress(process.stderr, enabled),
     show: (screen, output, signal) =>
       show(screen, { output, signal, onOpen: (close) => (closeScreen = close) }),
-    showLab: (result, output, signal) =>
-      showLab(result, { output, signal, onOpen: (close) => (closeScreen = close) }),
+    showLab: (result, output, signal, onGoOn) =>
+      showLab(result, { output, signal, onGoOn, onOpen: (close) => (closeScreen = close) }),
     shell: async (asked, inherited, output) => {
       const { runShell } = await import('./shell/shell.ts');
       return runShell(asked, { host: { ...host, inherited }, output, interrupts });

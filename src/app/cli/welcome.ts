@@ -1,9 +1,10 @@
-import { firstLab } from '../commands/shared/lab-names.ts';
 import { table } from '../commands/shared/table.ts';
 import { summarizeClusters, type ClusterSummary } from '../../cluster/control/attach.ts';
 import { labRoots } from '../../cluster/control/lab-cluster.ts';
 import { fold } from '../../lib/fold.ts';
 import { count } from '../../lib/text.ts';
+import { tryOr } from '../../lib/try-or.ts';
+import { findStanding, type CourseStanding } from '../lab/place.ts';
 import { typedAs } from './called-as.ts';
 import type { HelpLayout } from './help.ts';
 
@@ -16,11 +17,19 @@ const mostRows = 23;
 /** Longer names are cut, so that a cluster takes one row of 80 columns. */
 const nameWidth = 34;
 
+export function readWelcome(findRoot: () => string, page: HelpLayout): string {
+  return welcomeText(
+    findClusters(findRoot),
+    page,
+    tryOr(() => findStanding(findRoot(), false), null),
+  );
+}
+
 /**
  * The clusters of the user and of running labs; null if the state directory cannot be read. It asks no supervisor, so one
  * that hangs cannot delay the answer.
  */
-export function findClusters(findRoot: () => string): readonly ClusterSummary[] | null {
+function findClusters(findRoot: () => string): readonly ClusterSummary[] | null {
   try {
     const root = findRoot();
     return [root, ...labRoots(root)].flatMap(summarizeClusters);
@@ -30,14 +39,18 @@ export function findClusters(findRoot: () => string): readonly ClusterSummary[] 
 }
 
 /** The text of `replab` without arguments: what it is, the clusters that run, and three things to try. */
-export function welcomeText(clusters: readonly ClusterSummary[] | null, page: HelpLayout): string {
+export function welcomeText(
+  clusters: readonly ClusterSummary[] | null,
+  page: HelpLayout,
+  standing: CourseStanding | null = null,
+): string {
   const { style, width, called } = page;
   const running = clusters?.filter(({ pid }) => pid !== null) ?? [];
   const before = [...fold(introduction, width), ''];
   const after = [
     '',
     'Try',
-    ...suggestions(running, page),
+    ...suggestions(running, standing, page),
     '',
     ...fold(typedAs('`replab help` lists all commands and topics.', called), width),
   ];
@@ -82,9 +95,13 @@ function cellsOf({ name, spec }: ClusterSummary): readonly string[] {
 }
 
 /** A command stays on one line, so that it can be copied. Its purpose stands beside it if all fit, and else below it. */
-function suggestions(running: readonly ClusterSummary[], { width, called }: HelpLayout): readonly string[] {
+function suggestions(
+  running: readonly ClusterSummary[],
+  standing: CourseStanding | null,
+  { width, called }: HelpLayout,
+): readonly string[] {
   const rows = [
-    [`replab lab run ${firstLab}`, 'start the course'] as const,
+    courseSuggestion(standing),
     clusterSuggestion(running),
     ['replab help by-hand', 'break a cluster, step by step'] as const,
   ].map(([line, does]) => ({ line: `  ${typedAs(line, called)}`, does }));
@@ -92,6 +109,14 @@ function suggestions(running: readonly ClusterSummary[], { width, called }: Help
   return rows.every(({ does }) => column + does.length <= width)
     ? rows.map(({ line, does }) => `${line.padEnd(column)}${does}`)
     : rows.flatMap(({ line, does }) => [line, ...fold(does, width, 6)]);
+}
+
+function courseSuggestion(standing: CourseStanding | null): readonly [string, string] {
+  if (standing === null) return ['replab lab next', 'start the course'];
+  const { done, total, next } = standing;
+  if (next === null) return ['replab lab list', `you have done all ${total} labs of the course`];
+  const place = `lab ${next.number} of ${total}, ${next.name}`;
+  return ['replab lab next', done === 0 ? `start the course: ${place}` : `go on with ${place}`];
 }
 
 function clusterSuggestion([first]: readonly ClusterSummary[]): readonly [string, string] {

@@ -291,7 +291,7 @@ export interface LabAsked {
   readonly csv: boolean;
 }
 
-export const labActions = ['list', 'show', 'run', 'step', 'solve', 'grade', 'new'] as const;
+export const labActions = ['status', 'next', 'list', 'show', 'run', 'step', 'solve', 'grade', 'new'] as const;
 export type LabAction = (typeof labActions)[number];
 
 export type CommandResult =

@@ -26,6 +26,10 @@ export interface LabAid {
   readonly calledElsewhere: string;
   /** The width of the terminal; null if there is none. */
   readonly columns: number | null;
+  /** Its height. */
+  readonly rows: number | null;
+  /** A person reads the output and types the input. */
+  readonly isInteractive: boolean;
   /** Text for people is folded to this width. */
   readonly width: number;
   /** Formats Markdown as plain text, folded to `width`. Lines of code are not folded. */

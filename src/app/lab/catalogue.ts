@@ -17,6 +17,7 @@ import { quoteWord } from '../../lib/shell-words.ts';
 import type { Lab } from './lab.ts';
 import { mistake } from './mistake.ts';
 import { readLab } from './read-lab.ts';
+import { courseLabs } from './syllabus.ts';
 
 const namePattern = /^[a-z0-9][a-z0-9-]{0,39}$/;
 
@@ -27,7 +28,7 @@ export function labNameFault(name: string): string | null {
 
 /**
  * Opens a lab by its name in `dir`, or by the path of its file. Without `dir`, looks among the labs that come with
- * replab, then in the current folder. Throws `no-such-lab`, `bad-lab`.
+ * replab, then in the current folder, and then among the numbers of the course. Throws `no-such-lab`, `bad-lab`.
  */
 export function openLab(dir: string | null, asked: string): Lab {
   if (/\.md$/i.test(asked)) return readFrom(resolve(asked), asked);
@@ -36,11 +37,15 @@ export function openLab(dir: string | null, asked: string): Lab {
   if (names.includes(asked)) return readFrom(findLabFile(folder, asked), asked);
   const near = resolve(findLabFile('', asked));
   if (dir === null && existsSync(near)) return readFrom(near, asked);
+  const isNumber = dir === null && /^\d+$/.test(asked);
+  const numbered = isNumber ? courseLabs[Number(asked) - 1] : undefined;
+  if (numbered !== undefined) return openLab(null, numbered);
   if (isLab(asked)) throw mistake(asked, 1, "The name of a lab's file ends in .md. Rename it.");
   throw new ReplabError('no-such-lab', {
     lab: asked,
     dir: fileText(folder),
     isOwn: dir === null,
+    ...(isNumber ? { detail: `The labs of the course have the numbers 1 to ${courseLabs.length}` } : {}),
     meant: names.find((name) => name === `exercise-${asked}`) ?? closestWord(asked, names),
   });
 }
@@ -84,17 +89,23 @@ export interface Opened {
 
 /**
  * Opens all labs of a folder, in the order of the chapter. Labs that show the same topic are sorted by `order`, and labs
- * that show none come last.
+ * that show none come last. The labs that come with replab have the order of the course.
  */
 export function openAll(dir: string): Opened {
   const { labs, faulty } = openEach(labNames(dir), (name) => readFrom(findLabFile(dir, name), name));
   const inOrder = labs.toSorted(
     (a, b) =>
+      (findLabNumber(a) ?? 0) - (findLabNumber(b) ?? 0) ||
       compareRefs(a.front.notes[0] ?? '99', b.front.notes[0] ?? '99') ||
       a.front.order - b.front.order ||
       (a.name < b.name ? -1 : 1),
   );
   return { labs: inOrder, faulty };
+}
+
+/** The number of a lab in the course; null for a user's own file. */
+export function findLabNumber({ name, file }: Lab): number | null {
+  return isOwnLab(file) && courseLabs.includes(name) ? courseLabs.indexOf(name) + 1 : null;
 }
 
 /** Opens the labs that `openLab` finds by name: those that come with replab, then those of the current folder. */

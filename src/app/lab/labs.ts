@@ -15,6 +15,7 @@ import { compareRuns } from './side-by-side.ts';
 import { asProcesses } from './as-processes.ts';
 import { Course, type LabSettingsOf } from './course.ts';
 import { runGradeAction } from './exercises/grade.ts';
+import { practiseTasks } from './exercises/practice.ts';
 import { solveLab } from './exercises/solve.ts';
 import { junitOf } from './junit.ts';
 import { labelOfLab, type Lab, type LabHead } from './lab.ts';
@@ -25,6 +26,7 @@ import { type LabResult, faultyResult, runLab, type LabRunOptions } from './run-
 import { describeHandout, describeLab } from './show.ts';
 import { newLab } from './skeleton.ts';
 import { noteSkippedParts, noteSkippedFiles } from './skipped.ts';
+import { reportStanding } from './standing.ts';
 import { stepLab } from './step-lab.ts';
 import { saidWithBusy } from './step-output.ts';
 import { tapOf, tapPlan, tapVersion } from './tap.ts';
@@ -53,10 +55,13 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
   const { action, dir, names, engines } = asked;
   if (dir !== null && (action === 'list' || asked.all)) warn(aid, noteSkippedFiles(dir));
   switch (action) {
+    case 'status':
+    case 'next':
+      return reportStanding(context.root, asked.tour, aid);
     case 'list':
       return asked.coverage
         ? listCoverage(dir ?? ownLabs(), aid.columns)
-        : listLabs(dir, context.root, aid.columns, engines);
+        : listLabs(asked, context.root, aid);
     case 'show': {
       const lab = requireLabOn(openLab(dir, names[0]!), engines[0]);
       warn(aid, noteSkippedParts(lab));
@@ -154,6 +159,17 @@ export async function openCourse(
     again,
     onRecorded: report?.add,
   }));
+}
+
+/** Opens the tasks of a lab for a reader who has been through its questions. Throws ReplabError. */
+export async function openLabTasks(
+  asked: LabAsked,
+  context: Context,
+  aid: LabAid,
+  onGoOn: () => void,
+): Promise<CommandResult> {
+  const lab = await prepareOne(asked, context, aid);
+  return practiseTasks(lab, exerciseSettings(asked, context, aid)(), aid, onGoOn);
 }
 
 function exerciseSettings(asked: LabAsked, context: Context, aid: LabAid): LabSettingsOf {

@@ -1,83 +1,81 @@
-import type { DocumentResult } from '../commands/command.ts';
+import type { DocumentResult, LabAsked } from '../commands/command.ts';
 import { count } from '../../lib/text.ts';
-import { firstLab, ownLabs } from '../commands/shared/lab-names.ts';
+import { ownLabs } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
-import { table, type TableCell } from '../commands/shared/table.ts';
 import { fold } from '../../lib/fold.ts';
 import { spreadOverEngines } from './choose-engines.ts';
-import { findLabOn, openAll, openNamed, wordFor, type FaultyLab } from './catalogue.ts';
+import {
+  findLabNumber,
+  findLabOn,
+  openAll,
+  openEach,
+  openLab,
+  openNamed,
+  wordFor,
+  type FaultyLab,
+} from './catalogue.ts';
 import { coverageOf, readNotes } from './coverage.ts';
-import { chaptersOf, labelOfLab, type Lab } from './lab.ts';
-import { readProgress, type LabProgress } from './progress.ts';
+import { labelOfLab } from './lab.ts';
+import type { LabAid } from './aid.ts';
+import { drawLabList, type ListedLab } from './list-table.ts';
+import { findDoneLabs } from './place.ts';
+import { isLabDone, readProgress } from './progress.ts';
+import { findCoursePart, tourLabs } from './syllabus.ts';
 import { escapeControls } from '../../lib/controls.ts';
-import { advise } from '../../lib/advice.ts';
+import { advise, type Advice } from '../../lib/advice.ts';
 
-/**
- * Lists the labs of a folder, or all that can be run by their names, with this user's progress. Titles are folded to the
- * width of the terminal, if there is one.
- */
+/** Lists the labs of a folder, or all that can be run by their names, with this user's progress. */
 export function listLabs(
-  dir: string | null,
+  { dir, engines, tour, all }: Pick<LabAsked, 'dir' | 'engines' | 'tour' | 'all'>,
   root: string,
-  columns: number | null,
-  engines: readonly string[] = [],
+  { columns, rows }: Pick<LabAid, 'columns' | 'rows'>,
 ): DocumentResult {
-  const opened = spreadOverEngines(dir === null ? openNamed() : openAll(dir), engines, findLabOn);
-  const { faulty } = opened;
-  const labs = inCourseOrder(opened.labs);
-  const progress = readProgress(root);
-  const next = labs.find((lab) => !isDone(lab, progress[labelOfLab(lab)])) ?? labs[0];
+  const opened = tour
+    ? openEach(tourLabs, (name) => openLab(null, name))
+    : dir === null
+      ? openNamed()
+      : openAll(dir);
+  const { labs, faulty } = spreadOverEngines(opened, engines, findLabOn);
+  const [saved, doneLabs] = [readProgress(root), findDoneLabs(root)];
+  const isCourse = dir === null && engines.length === 0;
+  const listed = labs.map((lab): ListedLab => {
+    const number = findLabNumber(lab);
+    const progress = saved[labelOfLab(lab)];
+    const done = isCourse && number !== null ? doneLabs.has(lab.name) : isLabDone(lab, progress);
+    return {
+      lab,
+      number,
+      part: number === null ? null : findCoursePart(lab.name),
+      done,
+      progress: progress ?? null,
+    };
+  });
+  const next = listed.find(({ done }) => !done);
+  const adviseOn = ({ lab, number }: ListedLab): Advice =>
+    isCourse && number !== null
+      ? advise('lab', null, ['next'], tour ? { tour } : {})
+      : advise('lab', null, ['run', wordFor(lab)]);
   return {
     kind: 'document',
     json: {
       schema: 'replab.labs/1',
       dir: dir ?? ownLabs(),
-      labs: labs.map((lab) => ({
+      labs: listed.map(({ lab, ...place }) => ({
         name: lab.name,
         file: lab.file,
         ...lab.front,
         tasks: lab.tasks.map(({ title }) => title),
-        progress: progress[labelOfLab(lab)] ?? null,
+        ...place,
       })),
       faulty: faulty.map(({ name, file, error }) => ({ name, file, ...error.facts })),
     } as { readonly schema: string },
     text: (style) => {
-      const listed = labs.length === 0 ? [] : [labTable(labs, progress, columns, style)];
-      return [...listed, ...faultyText(faulty, style)].join('\n\n') || 'There are no labs here.';
+      const layout = { columns, rows: all ? null : rows, hasParts: isCourse && !tour, style };
+      const drawn = labs.length === 0 ? [] : [drawLabList(listed, layout)];
+      return [...drawn, ...faultyText(faulty, style)].join('\n\n') || 'There are no labs here.';
     },
-    ...(next === undefined
-      ? {}
-      : {
-          next: [advise('lab', null, ['run', wordFor(next)]), advise('lab', null, ['show', wordFor(next)])],
-        }),
+    next: next === undefined ? [] : [adviseOn(next)],
   };
-}
-
-/** `firstLab` comes before the others, because they build on it. */
-export function inCourseOrder(labs: readonly Lab[]): readonly Lab[] {
-  return labs.toSorted((a, b) => Number(b.name === firstLab) - Number(a.name === firstLab));
-}
-
-function labTable(
-  labs: readonly Lab[],
-  progress: Readonly<Record<string, LabProgress>>,
-  columns: number | null,
-  style: Style,
-): string {
-  const head = ['LAB', 'MINUTES', 'DONE', 'SHOWS'];
-  const cells = labs.map(
-    (lab) => [lab.name, String(lab.front.minutes), doneText(lab, progress[labelOfLab(lab)])] as const,
-  );
-  const used = head
-    .slice(0, -1)
-    .map((title, i) => Math.max(title.length, ...cells.map((row) => row[i]!.length)) + 2);
-  const room = columns === null ? Infinity : columns - used.reduce((sum, one) => sum + one, 0);
-  const rows = labs.flatMap(({ front }, i): TableCell[][] => {
-    const [name, minutes, done] = cells[i]!;
-    const [first = '', ...rest] = fold(front.title, Math.max(20, room));
-    return [[{ text: name, paint: 'bold' }, minutes, done, first], ...rest.map((line) => ['', '', '', line])];
-  });
-  return table(head, rows, style, [1]);
 }
 
 /** Returns one paragraph, or none. */
@@ -87,15 +85,6 @@ function faultyText(faulty: readonly FaultyLab[], style: Style): readonly string
     escapeControls(`  ${error.facts['file']}:${error.facts['line']}  ${error.facts['detail']}`),
   );
   return [[style.bad(`${count(faulty.length, 'file')} cannot run as a lab:`), ...said].join('\n')];
-}
-
-function doneText(lab: Lab, progress: LabProgress | undefined): string {
-  if (progress === undefined) return '-';
-  return isDone(lab, progress) ? 'yes' : `${progress.chapter} of ${chaptersOf(lab).length}`;
-}
-
-function isDone(lab: Lab, progress: LabProgress | undefined): boolean {
-  return progress !== undefined && progress.chapter >= chaptersOf(lab).length;
 }
 
 export function listCoverage(dir: string, columns: number | null): DocumentResult {

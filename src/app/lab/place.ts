@@ -64,7 +64,7 @@ export function findDoneLabs(root: string): ReadonlySet<string> {
   const names = Object.entries(readProgress(root)).flatMap(([label, { chapter, done }]) => {
     const name = label.split(' ')[0]!;
     if (!courseLabs.includes(name)) return [];
-    return done === true || (name === label && chapter >= countChapters(name)) ? [name] : [];
+    return (done ?? (name === label && chapter >= countChapters(name))) ? [name] : [];
   });
   return new Set(names);
 }

@@ -13,8 +13,8 @@ export interface LabProgress {
   readonly answers: readonly (boolean | null)[];
   /** The answer that the reader has chosen in the next chapter. */
   readonly choice?: number;
-  /** The reader has reached the end once. A second reading does not take that back. */
-  readonly done?: true;
+  /** The reader has reached the end once. A second reading does not take that back. The releases lack this field. */
+  readonly done?: boolean;
 }
 
 type All = Readonly<Record<string, LabProgress>>;
@@ -45,33 +45,41 @@ function isEntry(entry: readonly [string, unknown]): entry is [string, LabProgre
 }
 
 export function isLabDone(lab: Pick<Lab, 'sections'>, progress: LabProgress | undefined): boolean {
-  return progress !== undefined && (progress.done === true || progress.chapter >= chaptersOf(lab).length);
+  return progress !== undefined && (progress.done ?? progress.chapter >= chaptersOf(lab).length);
 }
 
-/** For the ways through a lab that cannot be continued later: `lab step` and `lab solve`. */
+export function areOnlyTasksLeft(root: string, lab: Lab): boolean {
+  const { chapter, done } = readProgress(root)[labelOfLab(lab)] ?? noProgress;
+  return lab.tasks.length > 0 && done === false && chapter >= chaptersOf(lab).length;
+}
+
+/** For the end of `lab step`, of `lab solve`, and of the tasks of an exercise. */
 export function markLabDone(root: string, lab: Lab): void {
   const { answers } = readProgress(root)[labelOfLab(lab)] ?? noProgress;
-  saveProgress(root, lab, { chapter: chaptersOf(lab).length, answers });
+  saveProgress(root, lab, { chapter: chaptersOf(lab).length, answers, done: true });
 }
 
 /** Ignores write errors, because nothing else depends on the file. */
 export function saveProgress(
   root: string,
-  lab: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine' | 'sections'>>,
+  lab: Pick<Lab, 'name'> & Partial<Pick<Lab, 'engine' | 'sections' | 'tasks'>>,
   progress: LabProgress,
 ): void {
   const before = readOwnProgress(root);
   if (before === null) return;
-  const { sections } = lab;
-  const isDone =
-    sections !== undefined && [before[labelOfLab(lab)], progress].some((one) => isLabDone({ sections }, one));
-  const saved = isDone ? { ...progress, done: true } : progress;
+  const { sections, tasks = [] } = lab;
+  // The screen of an exercise ends before its tasks.
+  const done =
+    sections &&
+    (progress.done === true ||
+      isLabDone({ sections }, before[labelOfLab(lab)]) ||
+      (tasks.length === 0 && progress.chapter >= chaptersOf({ sections }).length));
   const temporary = `${path(root)}.${process.pid}`;
   try {
     makePrivateDir(root);
     writeFileSync(
       temporary,
-      `${JSON.stringify({ $schema: schema, ...before, [labelOfLab(lab)]: saved })}\n`,
+      `${JSON.stringify({ $schema: schema, ...before, [labelOfLab(lab)]: { ...progress, done } })}\n`,
       {
         mode: 0o600,
       },

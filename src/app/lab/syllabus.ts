@@ -6,12 +6,17 @@ interface CoursePart {
 /** The order of the labs that come with replab. It follows the chapter, except where a lab needs another one first. */
 export const courseParts: readonly CoursePart[] = [
   {
-    title: 'Why replicate',
-    labs: ['leader-follower', 'why-latency', 'why-availability', 'why-read-throughput'],
-  },
-  {
     title: 'Leaders and followers',
-    labs: ['sync-async', 'semi-sync-handover', 'new-follower', 'follower-catch-up'],
+    labs: [
+      'leader-follower',
+      'why-latency',
+      'why-availability',
+      'why-read-throughput',
+      'sync-async',
+      'semi-sync-handover',
+      'new-follower',
+      'follower-catch-up',
+    ],
   },
   {
     title: 'Failover',
@@ -40,11 +45,11 @@ export const courseParts: readonly CoursePart[] = [
   },
   {
     title: 'Several leaders',
+    labs: ['multi-datacenter', 'offline-client', 'conflict-detection', 'conflict-avoidance'],
+  },
+  {
+    title: 'Resolving conflicts',
     labs: [
-      'multi-datacenter',
-      'offline-client',
-      'conflict-detection',
-      'conflict-avoidance',
       'convergence-lww',
       'convergence-priority',
       'convergence-merge',

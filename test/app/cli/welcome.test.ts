@@ -19,7 +19,7 @@ describe('replab without arguments', () => {
     const text = welcomeText([], page);
     expect(text).toMatch(/^replab is a replication lab[^]*^No cluster is running\.$[^]*`replab help` lists/m);
     expect(text.match(/(?<=^ {2})replab.*?(?= {2})/gm)).toEqual([
-      'replab lab run leader-follower',
+      'replab lab next',
       'replab up',
       'replab help by-hand',
     ]);
@@ -49,7 +49,7 @@ describe('replab without arguments', () => {
       const shown = text.match(/ 3 nodes /g)!.length;
       expect(text).toContain('40 clusters running');
       expect(text).toContain(`And ${40 - shown} more.`);
-      expect(text).toContain(`  ${called} lab run leader-follower`);
+      expect(text).toContain(`  ${called} lab next`);
     },
   );
 });

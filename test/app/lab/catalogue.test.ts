@@ -65,7 +65,9 @@ describe('the catalogue', () => {
 
   test('a list that has only a faulty file names its mistake', () => {
     const dir = folder(['Not_A_Name.md']);
-    expect(listLabs(dir, dir, null).text(plain)).toMatch(/^1 file cannot run as a lab:\n.*Not_A_Name\.md:1 /);
+    expect(
+      listLabs({ dir, engines: [], tour: false, all: false }, dir, { columns: null, rows: null }).text(plain),
+    ).toMatch(/^1 file cannot run as a lab:\n.*Not_A_Name\.md:1 /);
   });
 
   test('a new lab needs a folder that exists', () => {

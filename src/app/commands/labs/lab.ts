@@ -9,8 +9,8 @@ import {
   flag,
   integerOr,
   notOneOf,
+  optional,
   parseWordOf,
-  required,
   several,
   text,
   UsageError,
@@ -23,7 +23,8 @@ const labOptions = {
     text('NAMES', `${engineNames.join(', ')}; run: several, with commas`, parseEngines),
   ),
   coverage: flag('list: show which lab explains which topic of the chapter on replication'),
-  all: flag('run: run all labs'),
+  tour: flag('status, next, list: only the short tour, which takes less than an hour'),
+  all: flag('run: run all labs; list: list all labs, even if they do not fit the terminal'),
   repeat: integerOr('run: run each lab this many times', 1, 10_000, 1),
   jobs: integerOr('run, grade: work on this many labs or files at the same time', 1, 64, 1),
   pace: span('run: wait this long between commands, as a reader does; --timeout does not count it', 0),
@@ -47,7 +48,9 @@ type Flag = keyof typeof labOptions;
 
 /** The options that only some actions accept. */
 const flagsOf: Readonly<Record<LabAction, readonly Flag[]>> = {
-  list: ['engine', 'coverage'],
+  status: ['tour'],
+  next: ['tour'],
+  list: ['engine', 'coverage', 'tour', 'all'],
   show: ['engine', 'handout'],
   run: [
     'engine',
@@ -73,7 +76,8 @@ export const labCommand = defineCommand({
   name: 'lab',
   summary: 'learn an idea of replication: predict what a cluster does, run it, and read why',
   notes: [
-    '`list` lists the labs. `run NAME` goes through a lab with you. `step NAME` runs one command each time you press Enter, and commands of your own in between. `show NAME` prints a lab to read. `new NAME` writes a file for a lab of your own.',
+    '`next` opens the first lab of the course that you have not done, and Enter at its end opens the one after it. Without a terminal, or with --json, it only names that lab. `replab lab` alone, or `status`, shows how far you are.',
+    '`list` lists the labs. `run NAME` goes through a lab with you. `step NAME` runs one command each time you press Enter, and commands of your own in between. `show NAME` prints a lab to read. `new NAME` writes a file for a lab of your own, with questions and a task.',
     'A lab first shows a problem, then solves it, and then checks that the problem is gone. It runs on its own cluster, which stops at the end.',
     'In CI, `run` prints a line for each command. Exit code 0: everything was as the lab expects. 1: something was not. 2: it cannot be told, because a fault hit no data or a load was too small. 3: a file is no valid lab. If several labs run, the worst result counts. If a lab fails, or with --keep, replab keeps its events, logs and results, and prints where they are. If the check of a task fails, the files of its cluster are in the folder `task` there.',
     'With --engine, a lab runs on a real database. `run` takes several engines, and prints the measured values side by side. `list --engine NAME` lists the labs for an engine.',
@@ -82,15 +86,20 @@ export const labCommand = defineCommand({
     'A lab is a Markdown file. `replab help labs` explains how to write one.',
   ],
   args: {
-    action: withCompletion(fixed(...labActions), required('ACTION', labActions.join(', '), actionOf)),
+    action: withCompletion(fixed(...labActions), {
+      ...optional('ACTION', labActions.join(', ')),
+      parse: ([word = 'status']: readonly string[]) => actionOf(word),
+    }),
     names: withCompletion(
       labWords,
-      several('NAME', 'names of labs, or files; grade: the files that students handed in', false),
+      several('NAME', 'names or numbers of labs, or files; grade: the files that students handed in', false),
     ),
   },
   options: labOptions,
   examples: [
-    { run: 'replab lab list', does: 'list the labs' },
+    { run: 'replab lab next', does: 'start the course, or go on with it' },
+    { run: 'replab lab next --tour', does: 'take only the main labs' },
+    { run: 'replab lab list', does: 'list the labs, with their numbers' },
     { run: 'replab lab show leader-follower', does: 'print a lab to read' },
     { run: 'replab lab run leader-follower --ci', does: 'run a lab, with a line for each command' },
     {
@@ -119,7 +128,6 @@ export const labCommand = defineCommand({
       names,
       ...options,
       engines: [...new Set(options.engine?.split(','))],
-      tour: false,
       paceMs: options.pace,
       withoutFix: options['without-fix'],
       asProcesses: options['as-processes'],
@@ -141,11 +149,13 @@ function actionOf(word: string): LabAction {
   if (action !== undefined) return action;
   const { message, words } = notOneOf(labActions);
   if (word === 'report') throw new UsageError(message, words, 'run NAME --report FILE');
-  throw new UsageError(message, words, labNames(ownLabs()).includes(word) ? `run ${word}` : null);
+  if (word === 'tour') throw new UsageError(message, words, 'next --tour');
+  const isLab = /^\d+$/.test(word) || labNames(ownLabs()).includes(word);
+  throw new UsageError(message, words, isLab ? `run ${word}` : null);
 }
 
 function checkAsked(
-  { action, names, all, engines, coverage }: LabAsked,
+  { action, names, all, engines, coverage, tour, dir }: LabAsked,
   options: Readonly<Record<Flag, unknown>>,
 ): void {
   const isGiven = (name: Flag): boolean => options[name] !== labOptions[name].parse(undefined);
@@ -156,7 +166,11 @@ function checkAsked(
   if (wrong !== undefined) throw usage(`--${wrong} is no option of \`lab ${action}\`.`);
   if (action !== 'run' && engines.length > 1) throw usage(`\`lab ${action}\` takes one engine.`);
   if (coverage && engines.length > 0) throw usage('Give --coverage or --engine, not both.');
-  if (action === 'list' && names.length > 0) throw usage('`lab list` takes no names.');
+  if (coverage && tour) throw usage('Give --coverage or --tour, not both.');
+  if (dir !== null && (tour || action === 'status' || action === 'next'))
+    throw usage('The course and the tour have only the labs that come with replab. Leave out --dir.');
+  if (['status', 'next', 'list'].includes(action) && names.length > 0)
+    throw usage(`\`lab ${action}\` takes no names.`);
   if (['show', 'step', 'solve', 'new'].includes(action) && names.length !== 1)
     throw usage(`\`lab ${action}\` takes the name of one lab.`);
   if (action === 'grade' && names.length === 0)

@@ -1,0 +1,58 @@
+import { exitCodes } from '../../cluster/control/errors/exit-codes.ts';
+import type { CommandResult, LabAsked, LabRequest } from '../commands/command.ts';
+import { openLab } from '../lab/catalogue.ts';
+import { openLabTasks, runLabAction } from '../lab/labs.ts';
+import { findCoursePlace, findStanding } from '../lab/place.ts';
+import { areOnlyTasksLeft } from '../lab/progress.ts';
+import type { Host } from './host.ts';
+import { labAid } from './lab-aid.ts';
+import type { Output } from './output.ts';
+
+interface LabOutlets {
+  readonly output: Output;
+  readonly signal: AbortSignal;
+  readonly showLab: Host['showLab'];
+  print(result: CommandResult): Promise<number>;
+}
+
+/**
+ * Runs `replab lab`, on a screen if it can, and then the next labs for as long as the reader goes on. Returns the first exit
+ * code that is not 0.
+ */
+export async function followCourse({ context, asked }: LabRequest, outlets: LabOutlets): Promise<number> {
+  const { output, signal, showLab } = outlets;
+  const { root } = context;
+  const aid = labAid(context.signal, output);
+  const printLines = async (one: LabAsked): Promise<number> =>
+    await outlets.print(await runLabAction(one, context, aid));
+  if (output.json || showLab === undefined || !aid.isInteractive) return await printLines(asked);
+
+  // An engine and a report belong to the lab that the user has named.
+  const askFor = (next: { readonly name: string } | null): LabAsked | null =>
+    next === null
+      ? null
+      : { ...asked, action: 'run', names: [next.name], dir: null, engines: [], report: null };
+  let current = asked.action === 'next' ? askFor(findStanding(root, asked.tour).next) : asked;
+  if (current === null) return await printLines(asked);
+  let exit: number = exitCodes.ok;
+  while (current !== null) {
+    const wishes = { afterScreen: false, afterTasks: false };
+    const name = current.names[0]!;
+    if (current === asked || !areOnlyTasksLeft(root, openLab(null, name))) {
+      const request = { kind: 'lab', context, asked: current } as const;
+      const shown = await showLab(request, output, signal, () => (wishes.afterScreen = true));
+      // Without a screen, as under a screen reader, the course goes on in lines.
+      if (shown === null) return await printLines(current === asked ? asked : { ...current, action: 'step' });
+      exit ||= shown;
+      if (!wishes.afterScreen) break;
+    }
+    const lab = openLab(current.dir, name);
+    if (lab.tasks.length > 0) {
+      await outlets.print(await openLabTasks(current, context, aid, () => (wishes.afterTasks = true)));
+      if (!wishes.afterTasks) break;
+    }
+    signal.throwIfAborted();
+    current = askFor(findCoursePlace(root, lab, asked.tour)?.next ?? null);
+  }
+  return exit;
+}

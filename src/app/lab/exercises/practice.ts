@@ -1,0 +1,48 @@
+import type { CommandResult } from '../../commands/command.ts';
+import type { LabAid } from '../aid.ts';
+import type { CourseSettings } from '../course.ts';
+import type { Lab } from '../lab.ts';
+import { describeCoursePlace, findCoursePlace } from '../place.ts';
+import { markLabDone } from '../progress.ts';
+import { Talk, type Talking } from './talk.ts';
+import { TaskSession } from './task-session.ts';
+
+/** Gives a reader of the course the tasks of a lab. Unlike `lab solve`, it writes no file. */
+export function practiseTasks(
+  lab: Lab,
+  settings: CourseSettings,
+  aid: LabAid,
+  onGoOn: () => void,
+): CommandResult {
+  const { called, calledElsewhere } = aid;
+  const { root, signal } = settings;
+  async function* items(): Talking {
+    const typed = aid.typed('> ');
+    try {
+      const talk = new Talk(aid, typed, signal);
+      const solved = lab.tasks.map(() => false);
+      for (const [i, task] of lab.tasks.entries()) {
+        const options = { lab, task, talk, settings, called, calledElsewhere };
+        yield* new TaskSession(
+          { ...options, keep: ({ verdict }) => (solved[i] = verdict === 'right') },
+          [],
+        ).solve();
+      }
+      if (talk.isOver && solved.includes(false)) {
+        yield talk.text(`The tasks of ${lab.name} stay open. To skip a task, type \`done\` in it.`);
+        return;
+      }
+      markLabDone(root, lab);
+      const place = findCoursePlace(root, lab);
+      if (place === null) return;
+      yield talk.output(['', ...describeCoursePlace(place, called)].join('\n'));
+      if (talk.isOver || place.next === null) return;
+      yield talk.output('Press Enter to open it, or type `quit`.', 'dim');
+      if ((await typed.next())?.trim() === '') onGoOn();
+      signal.throwIfAborted();
+    } finally {
+      typed.close();
+    }
+  }
+  return { kind: 'stream', items: items() };
+}
