@@ -9,6 +9,8 @@ import { newUser, type User, type SaidWithCode } from './advice/user.ts';
 import type { Recipe } from './advice/recipe.ts';
 import { waysOut } from './advice/ways-out.ts';
 import { takeDown } from './replab.ts';
+import { listModesFor } from '../../src/app/cli/mode-help.ts';
+import { modeNames } from '../../src/replication/modes.ts';
 
 /**
  * Every error says how to get out of it. Here each situation is created for real, the fix is taken from what is
@@ -54,6 +56,40 @@ test('where clusters come and go', { timeout: 300_000 }, async () => {
   const own = cases.filter(({ recipe }) => recipe.up !== undefined);
   const chosen = [...Map.groupBy(own, ({ recipe }) => recipe.up).values()].flat();
   expect(await tryAll(user, chosen, renew)).toBe('');
+});
+
+const modeLines = [
+  'log',
+  'lost',
+  'sink json:a',
+  'sql .tables',
+  'skip n2',
+  'checkpoint',
+  'incr i',
+  'cas c 1 --absent',
+  'edit e add a',
+  'hints',
+  'repair',
+  'conflicts',
+  'offline n1',
+  'online n1',
+  'topology',
+  'home',
+  'ring x',
+  'promote n1',
+  'switchover',
+  'failover',
+  'node rm n2',
+];
+
+test.for(modeNames)('%s refuses exactly the commands that help marks with other modes', async (mode) => {
+  const user = newUser();
+  await user.ok(`up -q --mode ${mode} --regions eu:n1,n2`);
+  const refused: string[] = [];
+  for (const line of modeLines) if ((await user.say(line)).code === 'unsupported') refused.push(line);
+  expect(refused).toEqual(
+    modeLines.filter((line) => listModesFor(line.split(' ')[0]!)?.includes(mode) === false),
+  );
 });
 
 interface Listed {

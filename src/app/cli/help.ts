@@ -1,4 +1,4 @@
-import type { Command } from '../commands/command.ts';
+import type { Command, Option } from '../commands/command.ts';
 import { commandNames, commands, groups } from '../commands/commands.ts';
 import { firstLab } from '../commands/shared/lab-names.ts';
 import type { Style } from '../commands/style.ts';
@@ -8,6 +8,7 @@ import { fold, foldLine } from '../../lib/fold.ts';
 import { typedAs } from './called-as.ts';
 import { globalsOfCommand, type GlobalOption } from './global-options.ts';
 import { usageLine } from './usage-line.ts';
+import { groupModeOptions, listModesFor } from './mode-help.ts';
 
 /** The layout of help: its style, its width, and how command lines begin (see `called-as.ts`). */
 export interface HelpLayout {
@@ -20,16 +21,10 @@ export interface HelpLayout {
 export function commandHelp(command: Command, page: HelpLayout): string {
   const { style, width, called } = page;
   const args = Object.values(command.args);
-  const options = Object.entries(command.options).map(([name, option]) => {
-    const { placeholder, summary, fallback } = option;
-    const said =
-      fallback === null || fallback === '0ms' || placeholder === null
-        ? summary
-        : `${summary} (default ${fallback})`;
-    return [labelOption(name, option), said] as const;
-  });
+  const modes = listModesFor(command.name);
   const parts = [
     `${style.bold(typedAs('replab ', called))}${usageLine(command)}\n\n${foldAt(capital(`${command.summary}.`), 0, width)}`,
+    modes === null ? '' : foldAt(`On the built-in nodes, it needs the mode ${modes.join(' or ')}.`, 0, width),
     ...(command.notes ?? []).map((note) =>
       typedAs(note, called)
         .split('\n')
@@ -41,11 +36,41 @@ export function commandHelp(command: Command, page: HelpLayout): string {
       args.map(({ placeholder, summary }) => [placeholder, summary]),
       page,
     ),
-    section('Options', options, page),
+    ...optionSections(command, page),
     globalSection(page, command),
     examplesSection(command, page),
   ];
   return parts.filter((part) => part !== '').join('\n\n');
+}
+
+function optionSections(command: Command, page: HelpLayout): readonly string[] {
+  const grouped = command.takesModeOptions ? groupModeOptions() : [];
+  const names = new Set(grouped.flatMap(({ options }) => options.map(({ name }) => name)));
+  const ofCommand = markModes(command.name);
+  const own = Object.entries(command.options)
+    .filter(([name]) => !names.has(name))
+    .map(([name, option]) => optionRow(name, option, markModes(`--${name}`).replace(ofCommand, '')));
+  return [
+    section('Options', own, page),
+    ...grouped.map(({ title, options, shared }) =>
+      section(title, [...shared, ...options.map((one) => optionRow(one.name, one))], page),
+    ),
+  ];
+}
+
+function optionRow(
+  name: string,
+  option: Omit<Option<unknown>, 'parse'>,
+  mark = '',
+): readonly [string, string] {
+  const { placeholder, summary, fallback } = option;
+  const hasDefault = fallback !== null && fallback !== '0ms' && placeholder !== null;
+  return [labelOption(name, option), `${summary}${hasDefault ? ` (default ${fallback})` : ''}${mark}`];
+}
+
+function markModes(word: string): string {
+  const modes = listModesFor(word);
+  return modes === null ? '' : ` (${modes.join(', ')})`;
 }
 
 /** The list of commands, by group. */
@@ -58,7 +83,7 @@ export async function generalHelp(page: HelpLayout): Promise<string> {
     const members = loaded.filter(({ row }) => row.group === group);
     return section(
       title,
-      members.map(({ command }) => [command.name, command.summary]),
+      members.map(({ command }) => [command.name, command.summary + markModes(command.name)]),
       page,
     );
   });
@@ -68,6 +93,7 @@ export async function generalHelp(page: HelpLayout): Promise<string> {
   return [
     foldAt(introduction, 0, width).replace('replab', style.bold('replab')),
     `Usage: ${typedAs('replab COMMAND [arguments] [options]', called)}\n       ${typedAs('replab help COMMAND', called)}\n       ${typedAs('replab help TOPIC', called)}`,
+    foldAt('Where a line ends with modes, the built-in nodes run that command only in these.', 0, width),
     ...lists,
     section(
       'Topics',

@@ -21,6 +21,8 @@ export interface Command {
   /** The arguments, in their order. Only the last one may take several words. */
   readonly args: Readonly<Record<string, Arg<unknown>>>;
   readonly options: Readonly<Record<string, Option<unknown>>>;
+  /** `options` include those of all modes and engines, which help shows in groups. */
+  readonly takesModeOptions?: true;
   /** Command lines as users type them. A test runs each of them in two shells. */
   readonly examples: readonly Example[];
   /** True if the command may never end. Then only a `--timeout` that the user gives ends it, and not the default. */

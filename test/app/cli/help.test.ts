@@ -7,6 +7,7 @@ import { readTopics } from '../../../src/app/cli/topics.ts';
 import { exitCodes } from '../../../src/cluster/control/errors/exit-codes.ts';
 import { textWidth } from '../../../src/lib/fold.ts';
 import { sourcesIn } from '../../house/sources.ts';
+import { groupModeOptions } from '../../../src/app/cli/mode-help.ts';
 
 const page: HelpLayout = { style: plain, width: 96, called: 'replab' };
 
@@ -27,7 +28,11 @@ describe('help', () => {
     }
     for (const [option, { short, summary }] of Object.entries(command.options)) {
       expect(text).toContain(`  ${short === undefined ? '' : `-${short}, `}--${option}`);
-      expect(words(text)).toContain(words(summary));
+      // A group describes the option as its own mode has it.
+      const groups = command.takesModeOptions ? groupModeOptions() : [];
+      const grouped = groups.flatMap(({ options }) => options).filter((one) => one.name === option);
+      for (const one of grouped.length > 0 ? grouped : [{ summary }])
+        expect(words(text)).toContain(words(one.summary));
     }
     for (const { run } of command.examples) expect(text).toContain(`  ${run}\n`);
     expect(text).toContain('--timeout DURATION');
@@ -65,6 +70,20 @@ describe('help', () => {
       expect(own).not.toMatch(/`replab [^`\n]*\n/);
       expect(own.split('\n').filter((line) => /^#+ [A-Z]|^```|\]\(|\*\*|^\||^<!--/.test(line))).toEqual([]);
     }
+  });
+
+  test('marks what only some modes have, and groups the options of up', async () => {
+    const wide = { ...page, width: 300 };
+    expect(await generalHelp(wide)).toMatch(/^ {2}edit .*\(multi-leader\)$/m);
+    expect(commandHelp(await commands.put.load(), wide)).toMatch(/--show-epoch .*\(single-leader\)$/m);
+    const sections = commandHelp(await commands.up.load(), wide).split('\n\n');
+    const titlesOf = (option: string) =>
+      sections.filter((one) => one.includes(`\n  ${option} `)).map((one) => one.split('\n')[0]);
+    expect(['--nodes', '--w', '--pre-vote'].flatMap(titlesOf)).toEqual([
+      'Options',
+      'Options of --mode leaderless',
+      'Options of --engine etcd',
+    ]);
   });
 
   test('every page of docs/ is a topic', () => {

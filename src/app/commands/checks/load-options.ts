@@ -63,7 +63,7 @@ export const loadOptions = {
   ),
   w: writeLevel,
   r: replicaOptions.r,
-  repair: flag('run anti-entropy before the final reads, in modes that have it'),
+  repair: flag('run anti-entropy before the final reads'),
   region: regionOption,
   guarantee: sessionOptions.guarantee,
   wait: sessionOptions.wait,

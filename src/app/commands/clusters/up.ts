@@ -71,6 +71,7 @@ export const upCommand = defineCommand({
     'If the data of a cluster were kept (`replab down --keep`), `replab up` with its name uses them again. It can change only the settings that `replab help set` lists, and `--sql-time-limit`.',
   ],
   args: {},
+  takesModeOptions: true,
   options: withModeFlags({
     nodes: orAsKept(integer('N', 'the number of nodes', 1, maxNodes), defaultNodes),
     mode: orAsKept(choice('MODE', 'the replication protocol', modeNames), modeNames[0]!),

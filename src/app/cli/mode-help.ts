@@ -1,0 +1,91 @@
+import type { CommandName } from '../commands/commands.ts';
+import { engines } from '../../engines/engines.ts';
+import type { ModeFace, OptionSpec } from '../../replication/mode.ts';
+import { replicationModes } from '../../replication/modes.ts';
+import type { Op } from '../../replication/request.ts';
+
+type Ability = (mode: ModeFace) => boolean;
+
+const runs =
+  (operation: Op['kind']): Ability =>
+  ({ accepted }) =>
+    accepted.operations.includes(operation);
+const hasSetting =
+  (setting: string): Ability =>
+  ({ options }) =>
+    options.some(({ name }) => name === setting);
+const hasOneLog: Ability = ({ leaderPer }) => leaderPer === 'shard';
+const hasFollowers: Ability = ({ leaderPer }) => leaderPer !== null;
+
+/** What a command or an option needs of a mode. `test/e2e/advice.test.ts` compares the commands with the refusals. */
+const needs: Readonly<Partial<Record<CommandName | `--${string}`, Ability>>> = {
+  log: hasOneLog,
+  lost: hasOneLog,
+  sink: hasOneLog,
+  sql: runs('sql'),
+  skip: runs('sql'),
+  checkpoint: runs('sql'),
+  incr: runs('incr'),
+  cas: runs('cas'),
+  edit: runs('edit'),
+  hints: runs('hints'),
+  repair: hasSetting('anti-entropy'),
+  conflicts: hasSetting('conflict'),
+  offline: hasSetting('offline'),
+  online: hasSetting('offline'),
+  topology: hasSetting('topology'),
+  home: hasSetting('homes'),
+  promote: hasFollowers,
+  failover: hasFollowers,
+  switchover: hasFollowers,
+  node: ({ leaderPer }) => leaderPer !== 'region',
+  '--shard': ({ hasShards }) => hasShards,
+  '--shards': ({ hasShards }) => hasShards,
+  '--preset': ({ presets }) => presets.length > 0,
+  '--show-epoch': ({ accepted }) => accepted.parts.includes('epochSeen'),
+  '--repair': hasSetting('anti-entropy'),
+  '--log': hasSetting('log'),
+};
+
+/** The modes of the built-in nodes that have this command or option; null: all have it. */
+export function listModesFor(word: string): readonly string[] | null {
+  const ability = needs[word as keyof typeof needs];
+  return ability === undefined ? null : replicationModes.filter(ability).map(({ name }) => name);
+}
+
+export interface OptionGroup {
+  readonly title: string;
+  readonly options: readonly OptionSpec[];
+  /** For each mode of an engine: the options that it shares with the built-in nodes. */
+  readonly shared: readonly (readonly [mode: string, options: string])[];
+}
+
+/** The options of `up` for each mode, and then for each real engine. */
+export function groupModeOptions(): readonly OptionGroup[] {
+  const builtIn = new Map(
+    replicationModes.flatMap(({ options }) => options.map((one) => [one.name, one] as const)),
+  );
+  const nameShared = ({ name, placeholder }: OptionSpec): string =>
+    builtIn.get(name)?.placeholder === placeholder ? `--${name}` : `--${name}=${placeholder}`;
+  const ofEngines = engines
+    .filter(({ database }) => database !== null)
+    .map((engine) => {
+      const faces = Object.values(engine.modes).map(({ face }) => face);
+      return {
+        title: `Options of --engine ${engine.name}`,
+        options: faces.flatMap(({ options }) => options).filter(({ name }) => !builtIn.has(name)),
+        shared: faces.map(({ name, options }) => {
+          const names = options.filter((one) => builtIn.has(one.name)).map(nameShared);
+          return [`--mode ${name}`, `of the options above, it takes ${names.join(', ') || 'none'}`] as const;
+        }),
+      };
+    });
+  return [
+    ...replicationModes.map(({ name, options }) => ({
+      title: `Options of --mode ${name}`,
+      options,
+      shared: [],
+    })),
+    ...ofEngines,
+  ];
+}
