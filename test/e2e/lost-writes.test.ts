@@ -128,7 +128,7 @@ test('a history without its last reads is judged by the logs, and after a reset 
 
   await ok('put', 'y', '1');
   expect(await ok('check', 'manual', '--as', 'lost-writes')).toMatch(
-    /valid +lost-writes +1 write acknowledged$/m,
+    /valid +lost-writes +no acknowledged write is lost \(1 write\)$/m,
   );
 });
 

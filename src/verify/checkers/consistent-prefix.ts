@@ -13,7 +13,7 @@ export const consistentPrefix: Checker = {
   source: 'Terry, Replicated Data Consistency Explained Through Baseball, CACM 2013; Jepsen’s causal-reverse',
   takes: ['register', 'cas-register', 'set', 'list'],
   transactions: true,
-  minimum: { count: 1, of: 'read at a named node that had shown a write with another before it' },
+  minimum: { count: 1, of: 'read at a node that has shown a second write' },
   check(subject, outOfTime) {
     if (isCollection(subject.kind)) return checkInCollections(subject, demandsOf, outOfTime);
     const rule = writesInOrder(

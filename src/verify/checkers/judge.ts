@@ -39,7 +39,9 @@ export function judgeHistory(checker: Checker, subject: Subject, outOfTime: OutO
   const figures = finding.figures === undefined ? {} : { figures: finding.figures };
   return {
     ...unknown(
-      `the history is too short: it has ${finding.seen} ${nounFor(finding.seen, of)}, and this claim needs at least ${count}`,
+      finding.seen === 0
+        ? `the history is too short: it has no ${of}`
+        : `the history is too short: it has ${finding.seen} ${nounFor(finding.seen, of)}, and this claim needs at least ${count}`,
     ),
     ...figures,
   };

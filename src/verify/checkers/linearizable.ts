@@ -24,7 +24,7 @@ export const linearizable: Checker = {
     'Herlihy and Wing 1990; Gibbons and Korach 1997 (unique values); Wing and Gong 1993, Lowe 2017 (any values)',
   takes: ['register', 'cas-register', 'counter', 'set', 'list', 'string', 'lock'],
   transactions: false,
-  minimum: { count: 1, of: 'read of a key that was written, or turn of a lock' },
+  minimum: { count: 1, of: 'read of a written key, or use of a lock' },
   check(subject, outOfTime) {
     const stray = findUnwrittenRead(subject);
     if (stray !== null) return stray;

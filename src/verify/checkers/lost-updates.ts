@@ -18,7 +18,7 @@ export const lostUpdates: Checker = {
   takes: ['register', 'cas-register', 'counter', 'list'],
   transactions: true,
   isSmall: true,
-  minimum: { count: 1, of: 'operation that read a key and changed it, or read of a counter' },
+  minimum: { count: 1, of: 'update such as cas, or read of a counter' },
   check(subject) {
     return subject.kind === 'counter'
       ? checkCounters(subject)

@@ -19,7 +19,7 @@ export const monotonicReads: Checker = {
   source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
   takes: ['register', 'cas-register', 'multi-value-register', 'set', 'list'],
   transactions: true,
-  minimum: { count: 1, of: 'read of a key after another read of it by the same session' },
+  minimum: { count: 1, of: 'read of a key that its user had read before' },
   check(subject, outOfTime) {
     const versions = new ValueVersions(subject);
     const deletions = new Deletions(subject);

@@ -13,7 +13,7 @@ export const monotonicWrites: Checker = {
   source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
   takes: ['register', 'cas-register', 'set', 'list'],
   transactions: true,
-  minimum: { count: 1, of: 'read at a named node that had shown a later write of a session' },
+  minimum: { count: 1, of: "read at a node that has shown a user's second write" },
   check(subject, outOfTime) {
     if (isCollection(subject.kind)) return checkInCollections(subject, demandsOf, outOfTime);
     const rule = writesInOrder(

@@ -17,7 +17,7 @@ export const readYourWrites: Checker = {
   source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
   takes: ['register', 'cas-register', 'multi-value-register', 'set', 'list'],
   transactions: true,
-  minimum: { count: 1, of: 'read of a key after a write of it by the same session' },
+  minimum: { count: 1, of: 'read of a key that its user had written' },
   check(subject) {
     const versions = new ValueVersions(subject);
     const deletions = new Deletions(subject);

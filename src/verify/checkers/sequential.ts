@@ -25,7 +25,7 @@ export const sequential: Checker = {
     'Lamport, How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs, 1979',
   takes: ['register', 'cas-register', 'counter', 'set', 'list', 'string', 'lock'],
   transactions: false,
-  minimum: { count: 1, of: 'read of a key that was written, or turn of a lock' },
+  minimum: { count: 1, of: 'read of a written key, or use of a lock' },
   check(subject, outOfTime) {
     const stray = findUnwrittenRead(subject);
     if (stray !== null) return stray;

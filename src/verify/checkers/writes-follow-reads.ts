@@ -15,7 +15,7 @@ export const writesFollowReads: Checker = {
   source: 'Terry et al., Session Guarantees for Weakly Consistent Replicated Data, 1994',
   takes: ['register', 'cas-register', 'set', 'list'],
   transactions: true,
-  minimum: { count: 1, of: 'read at a named node that had shown a write which followed a read' },
+  minimum: { count: 1, of: 'read at a node that has shown a write made after a read' },
   check(subject, outOfTime) {
     return isCollection(subject.kind)
       ? checkInCollections(subject, demandsOf, outOfTime)

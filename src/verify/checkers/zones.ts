@@ -138,11 +138,13 @@ function describeOverlap(a: Zone, b: Zone): Witness {
     const from = ended === null ? 'from the beginning' : `when ${describeOperation(ended)} ended`;
     return firstEnd < lastStart
       ? `${was} ${from}, and still had this value when ${describeOperation(started!)} began`
-      : `${was} at some moment after ${describeOperation(started!)} began and before ${describeOperation(ended!)} ended`;
+      : started === ended
+        ? `${was} at some moment during ${describeOperation(ended!)}`
+        : `${was} at some moment after ${describeOperation(started!)} began and before ${describeOperation(ended!)} ended`;
   };
   const inside = b.lastStart < b.firstEnd;
   const conclusion = inside
-    ? 'this moment lies between the two moments of the other value, but a key has only one value at a time'
+    ? 'so the key had both values at the same time, which a single copy cannot'
     : 'these times overlap, so each value would have to be older than the other one';
   const operations = [a, b].flatMap(({ cluster, ended, started }) => [
     cluster.initial ? null : cluster.operations[0]!,

@@ -34,6 +34,9 @@ test.for([
   const report = judged(read, isWhole, claims);
   expect(report.verdict).toBe(verdict);
   expect(checkText(report, plain)).toContain(shown);
+  expect(checkText(report, plain).split('\n').at(-1)).toMatch(
+    new RegExp(`^Verdict: ${report.verdict}\\. .+\\.$`),
+  );
 });
 
 test('rows that are allowed for one reason name it once', () => {

@@ -13,6 +13,8 @@ import { table } from '../shared/table.ts';
 import { listVisibility } from './visibility-text.ts';
 import { countCells, padCells } from '../../../lib/cells.ts';
 import { escapeControls } from '../../../lib/controls.ts';
+import { fold } from '../../../lib/fold.ts';
+import { describeFigures, describeHeld, explainVerdict } from './claim-words.ts';
 
 const paints = {
   valid: 'good',
@@ -22,7 +24,8 @@ const paints = {
   allowed: 'dim',
 } as const;
 
-export function checkText(report: CheckReport, style: Style): string {
+/** `isByHand`: the history is that of single commands, and the user has named no claims. */
+export function checkText(report: CheckReport, style: Style, columns?: number, isByHand = false): string {
   const { ok, fail, info } = report.operations;
   const how = [`${ok} ok`, ...(fail > 0 ? [`${fail} failed`] : []), ...(info > 0 ? [`${info} unknown`] : [])];
   const on = report.model === null ? 'keys of several kinds' : `${report.model}s`;
@@ -30,39 +33,10 @@ export function checkText(report: CheckReport, style: Style): string {
   const keys = `${count(report.keys, 'key')}${report.keyed ? ', from tuples' : ''}`;
   const head = `${style.bold(escapeControls(report.file))}: ${what}, ${keys}; ${how.join(', ')}`;
   const width = Math.max(0, ...report.claims.map((claim) => countCells(nameOf(claim))));
-  const claims = shortenReasons(report.claims).flatMap((claim) => claimLines(claim, width, style));
+  const claims = shortenReasons(report.claims).flatMap((claim) => claimLines(claim, width, style, columns));
   const none = ['', 'There is no claim that fits these operations.'];
   const torn = report.torn
     ? [style.caution('The last line is incomplete: the process that wrote it was killed.')]
-    : [];
-  const held = report.verdict === 'violated' ? report.heldAtFirst : null;
-  const hint =
-    held === null
-      ? []
-      : [
-          `The first reads returned ${held}, which no operation wrote. If the keys had this value before the history began, add ${style.bold(`--initial ${quoteWord(held)}`)}.`,
-        ];
-  const several =
-    report.model === 'multi-value-register'
-      ? [
-          '',
-          style.dim(
-            'A key can have several values here, so claims about one value, such as linearizable, do not apply.',
-          ),
-        ]
-      : [];
-  const isApart = report.claims.some((claim) => claim.keys !== null);
-  const apart = isApart
-    ? ['', style.dim('Keys in brackets were checked together, but not together with the other keys.')]
-    : [];
-  const isAllowed = report.claims.some(
-    (claim) => claim.verdict === 'violated' && standingOf(claim) === 'allowed',
-  );
-  const allowed = isAllowed
-    ? [
-        '',
-        `${style.dim('allowed: the claim is violated, but the cluster did not promise it.')} --as CLAIM shows the operations.`,
-      ]
     : [];
   const unjudged = report.unjudged.map(({ key, why }) =>
     style.caution(escapeControls(`not checked: ${key}: ${why}`)),
@@ -74,12 +48,30 @@ export function checkText(report: CheckReport, style: Style): string {
     ...unjudged,
     ...(report.claims.length === 0 ? none : ['', ...claims]),
     ...(report.visibleAt.length === 0 ? [] : ['', ...listVisibility(report.visibleAt, style)]),
-    ...several,
-    ...apart,
-    ...allowed,
-    ...(isUnpromised(report.claims) ? ['', unpromisedText(report)] : explainUndecided(report)),
-    ...hint,
-  ].join('\n');
+    ...listRemarks(report, isByHand).flatMap((remark) => ['', foldAfter('', 0, remark, columns)]),
+    '',
+    `${style.bold('Verdict:')} ${style[paints[report.verdict]](report.verdict)}. ${explainVerdict(report)}`,
+  ]
+    .join('\n')
+    .replaceAll('\n\n\n', '\n\n');
+}
+
+function listRemarks(report: CheckReport, isByHand: boolean): readonly string[] {
+  const { claims, heldAtFirst: held } = report;
+  const isViolated = report.verdict === 'violated';
+  return [
+    report.model === 'multi-value-register' &&
+      'A key can have several values here, so claims about one value, such as linearizable, do not apply.',
+    claims.some(({ keys }) => keys !== null) &&
+      'Keys in brackets were checked together, but not together with the other keys.',
+    claims.some((claim) => claim.verdict === 'violated' && standingOf(claim) === 'allowed') &&
+      'allowed: the claim is violated, but the cluster did not promise it. --as CLAIM shows the operations.',
+    ...(isUnpromised(claims) ? [unpromisedText(report)] : explainUndecided(report)),
+    isViolated &&
+      held !== null &&
+      `The first reads returned ${held}, which no operation wrote. If the keys had this value before the history began, add \`--initial ${quoteWord(held)}\`.`,
+    isViolated && isByHand && byHandText,
+  ].filter((remark) => remark !== false);
 }
 
 const skippedNouns = {
@@ -114,7 +106,6 @@ function explainUndecided({ claims }: CheckReport): readonly string[] {
   if (promised.length === claims.length || promised.some(({ verdict }) => verdict !== 'unknown')) return [];
   const names = promised.map(({ name }) => name).join(', ');
   return [
-    '',
     `The exit code is 2, because the cluster promised only ${names}, which the history does not decide. Exit 0 needs at least one promise that was seen to hold. To require a claim, name it with --as.`,
     ...(promised.some(({ name }) => name === 'convergence')
       ? [
@@ -134,14 +125,14 @@ function unpromisedText({ verdict, claims }: CheckReport): string {
   return `${none}. The exit code is 2, because ${why}. To require a claim, name it with --as.`;
 }
 
-/** Explains why a history of single commands ends with exit 1, although the cluster may have done nothing wrong. */
-export function byHandText({ claims }: CheckReport): string {
-  const violated = claims.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
-  return [
-    `Exit 1, because of these claims: ${[...new Set(violated)].join(', ')}.`,
-    'This can be correct: the cluster did not promise these claims for single commands, and a node that is behind',
-    'may return an old value. To check only the claims that you expect, name them with --as.',
-  ].join('\n');
+/** A history of single commands can end with exit 1, although the cluster has done nothing wrong. */
+const byHandText =
+  'This can be correct: the cluster did not promise these claims for single commands, and a node that is behind may return an old value. Name the claims that you expect, as in `--as lost-writes`.';
+
+/** Folds prose to a terminal, after the `start` of its first line. Elsewhere it stays one line. */
+function foldAfter(start: string, indent: number, text: string, columns: number | undefined): string {
+  const fits = columns === undefined || columns - indent < 30;
+  return start + (fits ? text : fold(text, columns, indent).join('\n').trimStart());
 }
 
 /** The name of a claim, with its keys if not all keys were checked together. */
@@ -151,28 +142,31 @@ function nameOf({ name, keys }: CheckedClaim): string {
   return `${name} (${escapeControls(keys.slice(0, 3).join(', '))}${more})`;
 }
 
-function claimLines(claim: CheckedClaim, width: number, style: Style): readonly string[] {
-  const { verdict, promise, reason, seen, of, witness, figures, ms } = claim;
+function claimLines(claim: CheckedClaim, width: number, style: Style, columns?: number): readonly string[] {
+  const { verdict, promise, reason, seen, witness, ms } = claim;
   const standing = verdict === 'violated' ? standingOf(claim) : verdict;
   const short =
     standing === 'allowed' || standing === 'doubtful'
       ? promise!.why
-      : (witness?.anomaly ?? reason ?? (seen === null ? '' : `${seen} ${of}`));
-  const time = ms >= 100 ? style.dim(` (${formatDuration(ms)})`) : '';
-  const first =
-    `${style[paints[standing]](standing.padEnd(8))}  ${padCells(nameOf(claim), width)}  ${escapeControls(short)}`.trimEnd();
-  const lines = [`${first}${time}`];
-  if (figures !== null) lines.push(style.dim(`          ${figuresText(figures, verdict)}`));
+      : (witness?.anomaly ?? reason ?? (seen === null ? '' : describeHeld(claim)));
+  const time = ms >= 1000 ? `; the check took ${formatDuration(ms)}` : '';
+  const start = `${style[paints[standing]](standing.padEnd(8))}  ${padCells(nameOf(claim), width)}  `;
+  const indented = (text: string): string => foldAfter(' '.repeat(10), 10, text, columns);
+  const lines = [
+    foldAfter(start, width + 12, `${escapeControls(short)}${time}`.replace(/^; /, ''), columns).trimEnd(),
+  ];
+  const figures = describeFigures(claim);
+  if (figures !== '') lines.push(style.dim(foldAfter(' '.repeat(width + 12), width + 12, figures, columns)));
   lines.push(...listLostWrites(claim, style).map((line) => `          ${line}`));
   if (witness === null || standing === 'allowed') return lines;
   const all = witness.operations.length;
   return [
     ...lines,
-    `          ${style.dim(claim.claim)}`,
-    ...(standing === 'violated' && promise !== null ? [`          This was promised: ${promise.why}.`] : []),
+    style.dim(indented(`The claim: ${claim.claim}`)),
+    ...(standing === 'violated' && promise !== null ? [indented(`This was promised: ${promise.why}.`)] : []),
     ...witness.why
       .map(escapeControls)
-      .map((sentence) => `          ${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`),
+      .map((sentence) => indented(`${sentence[0]!.toUpperCase()}${sentence.slice(1)}.`)),
     '',
     ...witness.lanes.map((lane) => `            ${lane}`),
     ...(witness.drawn < all ? ['', `            (the last ${witness.drawn} of ${all})`] : []),
@@ -199,18 +193,4 @@ function listLostWrites({ lost }: CheckedClaim, style: Style): readonly string[]
     ...table(['LOST KEY', 'VALUE', 'CLIENT', 'TIME', 'POSITION'], rows, style).split('\n'),
     ...(rest === 0 ? [] : [`and ${rest} more; --json lists all`]),
   ];
-}
-
-/** Writes `neverRead` as `never read`. Without a verdict, `lost 0` is not known. */
-function figuresText(
-  figures: NonNullable<CheckedClaim['figures']>,
-  verdict: CheckedClaim['verdict'],
-): string {
-  return Object.entries(figures)
-    .filter(([name, value]) => value !== null && !(verdict === 'unknown' && name === 'lost' && value === 0))
-    .map(
-      ([name, value]) =>
-        `${name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)} ${Math.round(value!)}`,
-    )
-    .join(', ');
 }

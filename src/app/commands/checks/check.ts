@@ -13,14 +13,13 @@ import { historyFormats, readHeader } from '../../../verify/history/read-history
 import type { Value } from '../../../verify/history/value.ts';
 import { closestWord } from '../../../lib/closest-word.ts';
 import type { CheckReport } from '../../../verify/checkers/check-report.ts';
-import { byHandText, checkText } from './check-text.ts';
+import { checkText } from './check-text.ts';
 import { checkInThread } from '../shared/check-thread.ts';
 import { defineCommand, type Context } from '../command.ts';
 import { listOf } from '../shared/completes.ts';
 import { historyFile, historyWords } from '../shared/histories.ts';
 import { nameInput, readInput, warnOfRepeatedField } from '../shared/input.ts';
 import { withCompletion, duration, oneOf, optional, text, UsageError } from '../params.ts';
-import { advise } from '../../../lib/advice.ts';
 import { withCluster } from '../shared/with-cluster.ts';
 import { readLogRecords } from '../../../cluster/client/log-records.ts';
 import { logLine } from '../../../verify/history/logs.ts';
@@ -37,11 +36,11 @@ export const checkCommand = defineCommand({
   summary:
     'check a recorded history for properties such as linearizability: exit 0 valid, 1 violated, 2 not decided',
   notes: [
-    'A history is the list of operations that clients ran, with their results. replab reads the operation maps of Jepsen: JSON lines, a JSON array, EDN, or lines of its log; also compressed by gzip. A claim is a property that the history should have. If a claim is violated, the report shows the few operations that contradict it.',
+    'A history is the list of operations that clients ran, with their results. replab reads the operation maps of Jepsen: JSON lines, a JSON array, EDN, or lines of its log; also compressed by gzip. A claim is a property that the history should have. If a claim is violated, the report shows the few operations that contradict it. The last line gives the verdict, which decides the exit code.',
     `Claims: ${checkers.map(({ name }) => name).join(', ')}.`,
     'The cluster keeps the history of each load under its id, such as l1, and the history of single commands (`put`, `get` and so on) under the name `manual`. To check a file called l1, write ./l1.',
     'Without --as, a load is checked for the claims that the cluster promised: they depend on --sync, --failover and --read-level, on where the clients read, on their guarantees, and on the faults during the load. Exit 1 means that a promise was broken. Violations of other claims are reported as "allowed", with the reason.',
-    'If the cluster promised nothing, as with `--versions lww`, the exit code is 0 if the load violates no claim, and 2 if it violates one. The last line of the report says so.',
+    'If the cluster promised nothing, as with `--versions lww`, the exit code is 0 if the load violates no claim, and 2 if it violates one.',
     'Other histories, such as `manual`, have no promises: replab checks all claims that fit the operations, and a stale read on purpose violates some of them. Name the claims that you expect with --as. If a history is too short for a claim, the claim does not count for the exit code, unless --as names it.',
     '`--json`: `claims[].promise` has `state` (promised, allowed, unknown) and `why`. It is null if --as names the claims, or if nothing was promised.',
     'If `lost-writes` is violated, the report lists each lost write; `--json` has them in `claims[].lost`.',
@@ -105,16 +104,11 @@ export const checkCommand = defineCommand({
     });
     if (options.export !== null) await writeOut(options.export, exported!);
     const isByHand = basename(file, '.ndjson') === manualHistory && options.as === null;
-    const hint = isByHand && report.verdict === 'violated' ? byHandText(report) : null;
     return {
       kind: 'document',
       json: { schema: 'replab.check/1', ...report, exported: options.export },
       exit: verdictExits[report.verdict],
-      text: (style) =>
-        hint === null ? checkText(report, style) : `${checkText(report, style).trimEnd()}\n\n${hint}`,
-      ...(hint === null
-        ? {}
-        : { next: [advise('check', context.cluster, [manualHistory], { as: 'lost-writes' })] }),
+      text: (style, columns) => checkText(report, style, columns, isByHand),
     };
   },
 });

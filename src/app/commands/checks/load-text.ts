@@ -27,6 +27,7 @@ export function loadText({ rules }: ClientKind, report: LoadReport, style: Style
     `${style.bold(id)}: ${workload}, ${count(plan.clients, 'client')}, ${formatDuration(tookMs)}: ${[`${ok} ok`, ...bad].join(', ')}; ${Math.round(okPerS)}/s`,
     sideLine('reads', report.reads, at),
     sideLine('writes', report.writes, ''),
+    ...explainQueue(report).map((line) => style.dim(line)),
     // Without a log, a session asks more replicas instead. That shows in the latency of reads.
     ...(rules.hasCommonLog ? costLines(report) : []),
     ...errors.map(({ code, outcome, count: times }) => `  ${times} ${outcome}: ${code}`),
@@ -56,6 +57,17 @@ export function afterLoad(
 function sideLine(name: string, { ok, latencyMs: { p50, p90, p99, max } }: Side, more: string): string {
   const times = [`p50 ${msText(p50)}`, `p90 ${msText(p90)}`, `p99 ${msText(p99)}`, `max ${msText(max)}`];
   return `  ${name.padEnd(6)} ${String(ok).padStart(6)}  ${times.join('  ')}${more}`;
+}
+
+/** With a rate, an outage also delays the operations that become due during it. A page plots the time of answers only. */
+function explainQueue({
+  plan: { ratePerS, clients, pipeline },
+  reads,
+  writes,
+}: LoadReport): readonly string[] {
+  const slowestMs = Math.max(reads.latencyMs.p99 ?? 0, writes.latencyMs.p99 ?? 0);
+  if (ratePerS === null || slowestMs < 1000 * Math.max(1, (clients * pipeline) / ratePerS)) return [];
+  return ['  these times include the wait for a free client, which `report` leaves out'];
 }
 
 /** The cost of the guarantees: waits, changes to another replica, and losses. */

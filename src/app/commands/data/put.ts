@@ -50,7 +50,7 @@ export const putCommand = defineCommand({
   ],
   async run(context, { args, options }) {
     const value = await valueFor(context, args, options.file);
-    const { json, receipt, answered, isOverruled } = await writeKeys(
+    const { json, receipt, legend, answered, isOverruled } = await writeKeys(
       context,
       { kind: 'put', key: args.key, value },
       { f: 'write', key: args.key, value: historyValue(value) },
@@ -65,7 +65,9 @@ export const putCommand = defineCommand({
     return {
       kind: 'document',
       json: { schema: 'replab.put/1', key: args.key, ...json, ...(values === null ? {} : { values }) },
-      text: (style) => `${writtenText(receipt, style)}${others}`,
+      // Only a terminal gets the legend, because scripts read this text.
+      text: (style, columns) =>
+        `${writtenText(receipt, style)}${others}${columns === undefined || legend === null ? '' : `\n${style.dim(legend)}`}`,
       note: () => lostNote(json.lost) || warnOfHints(json),
     };
   },

@@ -32,6 +32,7 @@ import type { Style } from '../style.ts';
 import { openClusterOf } from './with-cluster.ts';
 import { wordOf } from '../../../cluster/control/errors/error-row.ts';
 import { replicationModes } from '../../../replication/modes.ts';
+import { explainPosition } from './position-words.ts';
 
 /** `--region`, an option of all commands on keys. */
 export const regionOption = withCompletion(
@@ -174,6 +175,8 @@ export interface Written {
    * `nothing changed`.
    */
   readonly receipt: string;
+  /** A line that explains the position in the receipt to a new user. */
+  readonly legend: string | null;
   /** Whether a deletion left values that its user had not read; null in a mode where that cannot happen. */
   readonly hasOthers: boolean | null;
   /** The key keeps a newer value than this write, so the write is already lost. */
@@ -249,6 +252,7 @@ export async function writeKeys(
         samePosition(answered.at, zeroPosition)
           ? 'nothing changed'
           : `${nameWrite(cluster, answered)}, ${hasLeader ? 'on' : 'confirmed by'} ${copies} of ${count(of, hasLeader ? 'node' : 'replica')}${describeHolders(holders)}${where}${why}`,
+      legend: explainPosition(cluster.kind, position),
       hasOthers: rules.leavesValues?.(op, answered) ?? null,
       isOverruled: rules.isOverruled(cluster.spec, op, answered),
     };

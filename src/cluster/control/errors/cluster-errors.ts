@@ -62,13 +62,13 @@ export const clusterErrors = {
       f.detail
         ? `${JSON.stringify(f.value)} is not a valid value for ${f.name}.`
         : f.advice
-          ? `${f.name} cannot change on a running cluster.`
+          ? `\`set\` cannot change the ${f.name} of a cluster.`
           : f.onlyIn
             ? `The setting ${f.name} belongs to ${f.onlyIn}, and ${f.cluster} does not have it.`
             : `There is no setting ${f.name}.${didYouMean(f.meant ?? null)}`,
     (f) =>
       f.advice
-        ? 'Only `up` chooses it.'
+        ? 'It is an option of `up`, and no setting.'
         : detail(
             f,
             f.names === ''
