@@ -13,7 +13,7 @@ export interface PageData {
 
 export type Tone = 'good' | 'warn' | 'bad' | 'plain';
 
-/** What happened, in a sentence or two, with the worst news first. */
+/** The outcome in a sentence or two, with the worst news first. */
 export interface PageResult {
   readonly text: string;
   readonly tone: Tone;

@@ -15,7 +15,7 @@ export interface Witnessed extends Omit<Contradiction, 'operations'> {
 
 type Findings = Pick<JudgedHistory, 'claims' | 'byLine' | 'stale'>;
 
-/** What a violation of each claim means. It follows the story of the operations. */
+/** The meaning of a violation of each claim. It follows the story of the operations. */
 const conclusions: Readonly<Record<ClaimName, string>> = {
   linearizable: 'A single copy of the data could not have answered like this.',
   sequential: 'No single order of the operations fits what each client saw.',
@@ -86,7 +86,7 @@ function tellBriefly(
   return null;
 }
 
-/** Of many operations it tells the last ones, because those show the contradiction. */
+/** Tells only the last of many operations, because those show the contradiction. */
 function tellInOrder(operations: readonly Operation[]): string {
   const told = operations.slice(-mostTold);
   const left = operations.length - told.length;

@@ -1,5 +1,5 @@
 import { faultKinds } from '../../faults/faults.ts';
-import { describeEventFields } from '../../model/event-words.ts';
+import { describeEvent } from '../../model/event-sentences/describe-event.ts';
 import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { PageEvent, TimeRange, Timeline } from '../page/page-data.ts';
 
@@ -20,7 +20,7 @@ const kindByName = new Map(
   ),
 );
 
-/** A label in the diagram has little room. Other events get their name and all their fields. */
+/** A label in the diagram has little room. Other events get their whole sentence. */
 const labels: Readonly<Record<string, (fields: ClusterEvent['fields']) => string>> = {
   promoted: ({ epoch }) => `takes over as ${epoch}`,
   'stepped-down': ({ why }) => (why === undefined ? 'steps down' : `steps down: ${why}`),
@@ -40,9 +40,7 @@ export function describePageEvent(event: ClusterEvent): Omit<PageEvent, 'lane'> 
   const { name, tMs, fields } = event;
   const { key, text } = fields;
   const kind = kindByName.get(name) ?? 'detail';
-  const label = Object.hasOwn(labels, name)
-    ? labels[name]!(fields)
-    : `${name} ${describeEventFields(event)}`.trim();
+  const label = Object.hasOwn(labels, name) ? labels[name]!(fields) : describeEvent(event);
   return {
     atMs: tMs,
     kind,

@@ -45,7 +45,9 @@ export function describeSetupLine(
     count(nodes.length, 'node'),
     ...(spec.shards > 1 ? [count(spec.shards, 'shard')] : []),
     ...(face.fields.briefOptions?.(options) ??
-      Object.keys(spec.options).map((name) => `${name} ${options[name] ?? spec.options[name]}`)),
+      face.options.flatMap(({ name, fallback }) =>
+        (options[name] ?? fallback) === fallback ? [] : `${name} ${options[name]}`,
+      )),
   ]);
   const lasting = first!.filter(
     (part) => !part.endsWith('?') && others.every((parts) => parts.includes(part)),

@@ -2,16 +2,16 @@ import { manualHistory } from '../../cluster/control/state-dir.ts';
 import type { RecordedMessage } from '../../cluster/recording/recording.ts';
 import { precedes } from '../../verify/history/operation.ts';
 import { formatValue, registerValue, valuesIn } from '../../verify/history/value.ts';
-import { shortenForNote } from '../../replication/message-notes.ts';
+import { shortenForNote, type MessageGist } from '../../replication/message-notes.ts';
 import type { MessageLabel } from '../page/page-data.ts';
 import type { TimedOperation } from './operations.ts';
-import { namePerson, sayKey, sayTime, sayValue, sayWrite } from './plain-words.ts';
+import { namePerson, sayKey, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
 import { showsWrite } from './stale-reads.ts';
 
 /** A message that explains the run. `news` is a sentence about it, for the result. */
 export interface TellingMessage {
   readonly label: MessageLabel;
-  readonly news?: { readonly topic: 'repair' | 'hint' | 'overtaking' | 'waiting'; readonly text: string };
+  readonly news?: { readonly topic: MessageGist['kind'] | 'overtaking' | 'waiting'; readonly text: string };
 }
 
 type Told = readonly [RecordedMessage, TellingMessage];
@@ -64,9 +64,12 @@ function labelErrands(own: readonly RecordedMessage[]): readonly Told[] {
     if (gist === undefined || gist.kind === 'answer' || arrivedMs === null) return [];
     const isHint = gist.kind === 'hint';
     const text = `${isHint ? `hint for ${gist.home}` : gist.kind}: ${gist.what}`;
-    const news = isHint
-      ? { topic: 'hint' as const, text: `${to} got ${gist.what} as a hint for ${gist.home}` }
-      : { topic: 'repair' as const, text: `${gist.kind} brought ${gist.what} from ${from} to ${to}` };
+    const news = {
+      topic: gist.kind,
+      text: isHint
+        ? `${to} got ${gist.what} as a hint for ${gist.home}`
+        : `${gist.kind} brought ${gist.what} from ${from} to ${to}`,
+    };
     return [[message, { label: { text, tone: 'good', at: 'end' }, news }]];
   });
 }
@@ -92,7 +95,8 @@ function labelMissing(
     const [first, arrivedMs] = [copies[0]!, findArrival(copies)];
     const wasMissed = reads.some((read) => read.operation.node === to && read.fromMs < arrivedMs);
     if (!wasMissed || first.fate === 'unknown') return [];
-    const how = arrivedMs === Infinity ? 'does not reach' : `takes ${sayTime(arrivedMs - first.sentMs)} to`;
+    const how =
+      arrivedMs === Infinity ? 'does not reach' : `takes ${sayElapsed(arrivedMs - first.sentMs)} to`;
     return [[first, { label: { text: `${sayKey(operation)} ${how} ${to}`, tone: 'warn', at: 'start' } }]];
   });
 }

@@ -15,7 +15,7 @@ export function namePerson({ session, process, final }: Operation): string | nul
 
 /** Names such as `n1` and `u3` keep their case. */
 export function beginSentence(text: string): string {
-  return text.replace(/^\p{Ll}(?=\p{Ll}*(?: |$))/u, (letter) => letter.toUpperCase());
+  return text.replace(/^\p{Ll}(?=\p{Ll}*(?:-\p{Ll}+)?(?: |$))/u, (letter) => letter.toUpperCase());
 }
 
 export function sayValue(value: Value): string {
@@ -35,7 +35,7 @@ export function sayKey({ key }: { readonly key: string | null }): string {
 }
 
 /** `740 ms`, `1.5 s` or `45 min`. */
-export function sayTime(ms: number): string {
+export function sayElapsed(ms: number): string {
   if (ms < 1) return 'less than 1 ms';
   return formatDuration(ms).replaceAll(/(?<=\d)[a-z]+/g, (unit) => (unit === 'm' ? ' min' : ` ${unit}`));
 }

@@ -13,12 +13,12 @@ import {
   sayDeed,
   sayKey,
   sayRead,
-  sayTime,
+  sayElapsed,
   sayValue,
   sayWrite,
 } from './plain-words.ts';
 import type { NamedRange, Outage } from './spans.ts';
-import { sayStaleRead, staleLabels } from './stale-reads.ts';
+import { sayStaleRead, showsWrite, staleLabels } from './stale-reads.ts';
 
 /** All that a result can speak of. */
 export interface RunEvidence {
@@ -52,31 +52,9 @@ export function chooseWorstResult(results: readonly PageResult[]): PageResult | 
 
 /** Says what happened in a time, the worst news first. */
 export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
-  const part = narrowEvidence(whole, range);
-  const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
-  const isNoticed = stale?.[0] === 'bad';
-  const waiting = tellMessages(part, 'waiting', 'good');
-  const findings = [
-    loss,
-    tellViolation(part, true),
-    tellOutages(part),
-    isNoticed ? stale : null,
-    loss === null ? tellSplitBrains(part) : null,
-    tellFailures(part),
-    loss === null && part.outages.length > 0 ? tellSafety(part) : null,
-    tellMessages(part, 'overtaking', 'warn'),
-    waiting,
-    loss === null ? tellConflict(part) : null,
-    tellMessages(part, 'repair', 'good'),
-    isNoticed || loss !== null ? null : stale,
-    tellMessages(part, 'hint', 'plain'),
-    loss === null && stale === null ? tellViolation(part, false) : null,
-  ].filter((one) => one !== null);
-  const calm = [
-    findings.length === 0 ? tellTraffic(part) : null,
-    loss === null && part.outages.length === 0 ? tellSafety(part) : null,
-  ].filter((one) => one !== null);
-  const news = [...findings, ...calm].map(([tone, text]) => ({ tone, text: `${beginSentence(text)}.` }));
+  const news = listNews(narrowEvidence(whole, range), whole)
+    .filter((one) => one !== null)
+    .map(([tone, text]) => ({ tone, text: `${beginSentence(text)}.` }));
   let text = '';
   for (const sentence of new Set(news.map((one) => one.text))) {
     // A shorter sentence must not take the place of worse news.
@@ -84,6 +62,28 @@ export function tellResult(whole: RunEvidence, range: TimeRange): PageResult {
     text = `${text} ${sentence}`.trim();
   }
   return { text, tone: chooseWorstResult(news)!.tone };
+}
+
+function listNews(part: RunEvidence, whole: RunEvidence): readonly News[] {
+  const [loss, stale] = [tellLosses(part, whole), tellStaleReads(part)];
+  const worst = [loss, tellViolation(part, true), stale?.[0] === 'bad' ? stale : null, tellOutages(part)];
+  // Refusals and stale reads are side effects then, and would hide the loss.
+  if (loss !== null) return worst;
+  const failures = tellFailures(part);
+  const hadTrouble = part.outages.length > 0 || failures !== null;
+  const findings = [
+    ...worst,
+    hadTrouble ? tellSafety(part) : null,
+    failures ?? tellSplitBrains(part),
+    tellMessages(part, 'overtaking', 'warn'),
+    tellConflict(part) ?? tellOverwritten(part),
+    tellMessages(part, 'waiting', 'plain') ?? stale ?? tellViolation(part, false),
+    tellMessages(part, 'hint', 'plain'),
+    ...(['read repair', 'hinted handoff', 'anti-entropy'] as const).map((topic) =>
+      tellMessages(part, topic, 'good'),
+    ),
+  ];
+  return findings.some((one) => one !== null) ? findings : [tellTraffic(part), tellSafety(part)];
 }
 
 function narrowEvidence(whole: RunEvidence, { fromMs, toMs }: TimeRange): RunEvidence {
@@ -194,13 +194,16 @@ function tellOutages({ outages }: RunEvidence): News {
   const who = shard === null ? 'the cluster' : `shard ${shard}`;
   const until = next === null ? '' : `, until ${next} took over`;
   const among = outages.length > 1 ? ` (the longest of ${outages.length} such times)` : '';
-  return ['warn', `${who} had no leader for ${sayTime(toMs - fromMs)}${until}${among}`];
+  return ['warn', `${who} had no leader for ${sayElapsed(toMs - fromMs)}${until}${among}`];
 }
 
 function tellSplitBrains({ splitBrains }: RunEvidence): News {
   const longest = findLongest(splitBrains);
   if (longest === undefined) return null;
-  return ['warn', `more than one node had the role of leader for ${sayTime(longest.toMs - longest.fromMs)}`];
+  return [
+    'warn',
+    `more than one node had the role of leader for ${sayElapsed(longest.toMs - longest.fromMs)}`,
+  ];
 }
 
 function tellStaleReads({ operations }: RunEvidence): News {
@@ -212,6 +215,12 @@ function tellStaleReads({ operations }: RunEvidence): News {
   if (worst === undefined) return null;
   const tone = worst.kind === 'plain' ? 'warn' : 'bad';
   if (all.every(isTyped)) return [tone, sayStaleRead(worst)];
+  const [loads, affected] = [operations, all].map(
+    (list) => new Set(list.filter((one) => !isTyped(one)).map(({ history }) => history)).size,
+  );
+  // A lab compares settings with one load for each, and their sum would say nothing.
+  if (loads! > 1)
+    return [tone, `${sayStaleRead(worst)}. The check found stale reads in ${affected} of ${loads} loads`];
   const reads = operations.filter(({ kind, operation }) => kind === 'read' && operation.outcome === 'ok');
   const share = `${printAmount(all.length)} of ${printCount(reads.length, 'read')}`;
   return [tone, `${sayStaleRead(worst)}. The check found ${share} stale`];
@@ -238,17 +247,47 @@ function tellFailures(part: RunEvidence): News {
 }
 
 function tellConflict({ operations }: RunEvidence): News {
-  const write = operations.find(({ conflict }) => conflict?.rival);
+  const write = operations.find(
+    ({ conflict }) => conflict && operations.some((one) => one.operation === conflict.rival),
+  );
   if (write !== undefined) {
     const { rival, resolution } = write.conflict!;
     return ['plain', `${sayWrite(write.operation)} was in conflict with ${sayWrite(rival!)}: ${resolution}`];
   }
-  const read = operations.find((one) => isTyped(one) && isSiblings(one.operation.output))?.operation;
+  const read = operations.findLast((one) => isTyped(one) && isSiblings(one.operation.output))?.operation;
   if (read === undefined) return null;
   return [
     'plain',
     `${sayRead(read)} returned concurrent values of ${sayKey(read)}: ${sayValue(read.output)}`,
   ];
+}
+
+/** People who wrote a key at different nodes without reading it, of whose values a read then showed one. */
+function tellOverwritten({ operations }: RunEvidence): News {
+  const byKey = Map.groupBy(
+    operations.filter(isTyped),
+    ({ history, operation }) => `${history} ${operation.key}`,
+  );
+  for (const own of byKey.values()) {
+    const at = own.findIndex(({ kind }) => kind === 'read');
+    const read = own[at];
+    if (read === undefined || read.isStale || typeof read.operation.output !== 'string') continue;
+    const writes = own
+      .slice(0, at)
+      .filter(isConfirmed)
+      .map(({ operation }) => operation);
+    const people = [...new Set(writes.flatMap((one) => namePerson(one) ?? []))];
+    const shown = writes.filter((one) => showsWrite(read.operation, one));
+    if (people.length < 2 || shown.length !== 1 || writes.every(({ node }) => node === shown[0]!.node))
+      continue;
+    const who =
+      people.length > 4
+        ? `${people.length} people`
+        : `${people.slice(0, -1).join(', ')} and ${people.at(-1)}`;
+    const then = `${sayRead(read.operation)} then returned only ${sayValue(read.operation.output)}`;
+    return ['plain', `${who} were each told "ok" for ${sayKey(read.operation)}; ${then}`];
+  }
+  return null;
 }
 
 function tellMessages(

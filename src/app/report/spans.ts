@@ -4,7 +4,7 @@ import { processEndings, type ClusterEvent } from '../../model/event.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import type { ModePage } from '../../replication/mode-page.ts';
 import type { LaneSpan, TimeRange } from '../page/page-data.ts';
-import { sayTime } from './plain-words.ts';
+import { sayElapsed } from './plain-words.ts';
 
 export type NamedRange = TimeRange & { readonly text: string };
 
@@ -165,7 +165,7 @@ export function listOutages(
       const next = own.find(({ toMs }) => toMs > fromMs);
       const toMs = Math.min(next?.fromMs ?? endMs, breaks.find(({ tMs }) => tMs >= fromMs)?.tMs ?? endMs);
       if (toMs <= fromMs) return [];
-      const text = `no leader${shards > 1 ? ` of shard ${shard}` : ''} for ${sayTime(toMs - fromMs)}`;
+      const text = `no leader${shards > 1 ? ` of shard ${shard}` : ''} for ${sayElapsed(toMs - fromMs)}`;
       return [
         {
           fromMs,

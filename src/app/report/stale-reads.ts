@@ -1,7 +1,7 @@
 import { precedes, type Operation } from '../../verify/history/operation.ts';
 import { formatValue, isList, valuesIn } from '../../verify/history/value.ts';
 import { findBoundary } from '../../lib/sorted.ts';
-import { namePerson, sayDeed, sayKey, sayRead, sayTime, sayValue, sayWrite } from './plain-words.ts';
+import { namePerson, sayDeed, sayKey, sayRead, sayElapsed, sayValue, sayWrite } from './plain-words.ts';
 
 /** The label of each kind of stale read, the worst first. A client can notice all but the last by itself. */
 export const staleLabels = {
@@ -73,5 +73,5 @@ export function sayStaleRead({ kind, read, missed, before }: StaleRead): string 
 /** `740 ms later`, from the end of `a` to the start of `b`, which did not start before `a`. */
 export function sayGap(a: Operation, b: Operation): string {
   if (!precedes(a, b)) return a.outcome === 'info' ? 'then' : 'meanwhile';
-  return a.endMs === null || b.startMs === null ? 'later' : `${sayTime(b.startMs - a.endMs)} later`;
+  return a.endMs === null || b.startMs === null ? 'later' : `${sayElapsed(b.startMs - a.endMs)} later`;
 }

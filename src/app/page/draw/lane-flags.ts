@@ -54,7 +54,8 @@ export function collectFlags(view: FigureView, viewport: Viewport, visible: Visi
     } as const;
     // In a crowd, labels would cover the bars of a client. So a lost write has its label at its node.
     if (visible.operations.crowd.length === 0 || isFollowed || visible.isOnQuietLane(index)) add(lane, flag);
-    else if (loss !== null && node !== null) add(node, { ...flag, x: findTurn(operation, viewport)[0] });
+    else if (loss !== null && node !== null)
+      add(node, { ...flag, x: findTurn(operation, viewport)[0], remark: ` ${loss}` });
   }
 
   for (const [lane, flag] of listMessageFlags(view, viewport, visible)) add(lane, flag);
