@@ -284,6 +284,8 @@ export interface LabAsked {
   readonly junit: string | null;
   /** The file for the page of the run. */
   readonly report: string | null;
+  /** The number of the scene, if `report` is a picture. */
+  readonly scene: number | null;
   readonly handout: boolean;
   readonly student: string | null;
   /** The file with the lines that the student would type. */

@@ -91,7 +91,7 @@ export async function runLabAction(asked: LabAsked, context: Context, aid: LabAi
       await requireLabEngines(checked.labs);
       // Fails before the labs run, and not after them, if the report cannot be written.
       if (asked.junit !== null) writeReport(asked.junit, '');
-      const report = await openLabReport(asked.report, context);
+      const report = await openLabReport(asked.report, context, asked.scene);
       await removeAbandonedRuns(context.root);
       return runResult(checked, report, asked, context, aid);
     }

@@ -1,6 +1,8 @@
 import { Pen, type PenMark } from './draw/pen.ts';
+import { buildViewport, type FigureView } from './draw/view.ts';
+import { chooseVisible } from './draw/visible.ts';
 import { tag, type Markup } from './markup.ts';
-import type { Timeline } from './page-data.ts';
+import type { TimeRange } from './page-data.ts';
 
 type Sample = (pen: Pen) => void;
 
@@ -16,6 +18,12 @@ const band =
   (style: string): Sample =>
   (pen) =>
     pen.box(`band ${style}`, [1, 4], 28, 12);
+const bars =
+  (style: string): Sample =>
+  (pen) => {
+    for (const [i, height] of [8, 14, 11].entries())
+      pen.box(`crowd ${style}`, [8 + i * 5, 17 - height], 4, height);
+  };
 const stub =
   (fate: string, shape: PenMark): Sample =>
   (pen) => {
@@ -23,13 +31,37 @@ const stub =
     pen.mark(`message ${fate} end`, shape, [24, 10]);
   };
 
-/** Explains the signs that this timeline uses. */
-export function writeLegend(timeline: Timeline): Markup {
-  const { operations, messages, states, events } = timeline;
+export function writeLegend(view: FigureView): Markup {
+  const items = listSigns(view).map(({ name, sample }) =>
+    tag('li', {}, tag('svg', { viewBox: '0 0 30 20', 'aria-hidden': 'true' }, sample), name),
+  );
+  return tag('ul', { class: 'legend', 'aria-label': 'Legend' }, items);
+}
+
+/** The signs that this view uses. A sample is 30 by 20 pixels. */
+export function listSigns(view: FigureView): { name: string; sample: Markup[] }[] {
+  const { timeline } = view;
+  const viewport = buildViewport(view);
+  const visible = chooseVisible(view, viewport);
+  const isInView = ({ fromMs, toMs }: TimeRange): boolean => fromMs < viewport.toMs && toMs > viewport.fromMs;
+  const operations = visible.operations.single.map((i) => timeline.operations[i]!);
+  const messages = visible.messages.single.map((i) => timeline.messages[i]!);
+  const events = visible.events.single.filter((i) => timeline.events[i]!.kind !== 'detail');
+  const states = timeline.states.filter(isInView);
+  const counted = visible.operations.crowd.map((i) => timeline.operations[i]!);
+  const fates = new Set(visible.messages.crowd.map((i) => timeline.messages[i]!.fate));
   const has = (fate: string, arrives: boolean): boolean =>
     messages.some((message) => message.fate === fate && (message.arrivedMs !== null) === arrives);
   const ends = (outcome: string): boolean => operations.some((operation) => operation.outcome === outcome);
   const entries: readonly (readonly [boolean, string, Sample])[] = [
+    [counted.length > 0, 'operations (count)', bars('write')],
+    [fates.size > 0, 'messages (count)', bars('delivered')],
+    [
+      counted.some(({ outcome }) => outcome !== 'ok') || fates.has('held') || fates.has('delayed'),
+      'refused, unknown or late',
+      bars('unknown'),
+    ],
+    [counted.some(({ loss }) => loss !== null) || fates.has('lost'), 'lost', bars('gone')],
     [operations.some(({ kind }) => kind === 'write'), 'write', mark('mark write', 'square')],
     [operations.some(({ kind }) => kind === 'read'), 'read', mark('mark read', 'dot')],
     [operations.some(({ loss }) => loss !== null), 'lost write', mark('mark gone', 'bigCross')],
@@ -45,7 +77,11 @@ export function writeLegend(timeline: Timeline): Markup {
     ],
     [ends('refused'), 'refused', mark('mark refused', 'square')],
     [ends('unknown'), 'outcome unknown', mark('mark unknown', 'square')],
-    [operations.length > 0, 'request or reply (timed at the client)', arrow('request write')],
+    [
+      operations.length > 0 && counted.length === 0,
+      'request or reply (timed at the client)',
+      arrow('request write'),
+    ],
     [has('delivered', true), 'message', arrow('message delivered')],
     [has('delayed', true), 'delayed', arrow('message delayed')],
     [has('held', true), 'held, then delivered', arrow('message held')],
@@ -56,19 +92,19 @@ export function writeLegend(timeline: Timeline): Markup {
     ...(['leads', 'paused', 'down'] as const).map(
       (kind) => [states.some((state) => state.kind === kind), kind, band(kind)] as const,
     ),
-    [timeline.faults.length > 0, 'fault', band('faults')],
-    [timeline.alarms.length > 0, '! alarm', band('alarms')],
+    [timeline.faults.some(isInView), 'fault', band('faults')],
+    [timeline.alarms.some(isInView), '! alarm', band('alarms')],
     [
-      timeline.contradictions.some(({ isQuiet }) => isQuiet !== true),
+      visible.operations.single.some((i) => visible.contradicting.has(i)),
       '# contradiction',
       mark('contradiction', 'ring'),
     ],
   ];
-  const items = entries.map(([isUsed, name, draw]) => {
-    const pen = new Pen({ left: 0, right: 30 });
-    draw(pen);
-    const sample = tag('svg', { viewBox: '0 0 30 20', 'aria-hidden': 'true' }, pen.finish());
-    return isUsed && tag('li', {}, sample, name);
-  });
-  return tag('ul', { class: 'legend', 'aria-label': 'Legend' }, items);
+  return entries
+    .filter(([isUsed]) => isUsed)
+    .map(([, name, draw]) => {
+      const pen = new Pen({ left: 0, right: 30 });
+      draw(pen);
+      return { name, sample: pen.finish() };
+    });
 }

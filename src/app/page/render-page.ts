@@ -11,10 +11,22 @@ import { drawFigure } from './draw/figure.ts';
 import { buildFirstView } from './draw/view.ts';
 import { buildStretchedAxis } from './draw/time-axis.ts';
 import { writeLegend } from './legend.ts';
+import { linkScenes, writeResult } from './scene-head.ts';
+import {
+  findOpeningScene,
+  findScene,
+  listScenes,
+  nameSceneId,
+  placeScenes,
+  showsLoad,
+  wholeRun,
+  type ScenePlace,
+} from './scenes.ts';
+import { drawSlide } from './slide/draw-slide.ts';
 import { packTimeline } from './packing.ts';
 
 const staticWidth = 1200;
-/** A run with more scenes is drawn as a whole for readers without scripts. */
+/** Readers without scripts find the later scenes only in the figure of the whole run. */
 const staticScenesMax = 8;
 /** A reader without scripts cannot zoom in, so more lines would only hide each other and enlarge the file. */
 const staticSingleMax = { operations: 120, messages: 300, events: 100 };
@@ -55,11 +67,22 @@ export async function renderPage(data: PageData): Promise<string> {
       'main',
       {},
       runs.length > 1 && writeContents(title, runs),
-      runs.map((run, i) => writeRun(run, `run-${i + 1}`)),
+      runs.map((run, i) => writeRun(run, `run-${i + 1}`, runs.length > 1)),
     ),
     tag('script', { type: 'module' }, { markup: script }),
   );
   return `<!doctype html>\n${tag('html', { lang: 'en' }, head, body).markup}\n`;
+}
+
+/** Returns one scene as an SVG document. `timeline` and `scene` are indexes. */
+export async function renderSlide(run: PageRun, timeline: number, scene: number): Promise<string> {
+  const clean = cleanStrings(run, lengthMax.elsewhere) as PageRun;
+  return drawSlide(
+    clean.timelines[timeline]!,
+    placeScenes(clean)[timeline]!,
+    scene,
+    await readBuilt('page.css'),
+  );
 }
 
 /** A browser cannot run the source, so these files come from dist/ even if replab runs from its source. */
@@ -89,19 +112,48 @@ function writeVerdict({ verdict }: PageRun): Markup | false {
 
 function writeContents(title: string, runs: readonly PageRun[]): Markup {
   const items = runs.map((run, i) =>
-    tag('li', {}, tag('a', { href: `#run-${i + 1}` }, run.title), ' ', writeVerdict(run)),
+    tag(
+      'li',
+      {},
+      tag('a', { href: `#run-${i + 1}` }, run.title),
+      ' ',
+      writeVerdict(run),
+      ' ',
+      run.result?.text ?? null,
+    ),
   );
   return tag('nav', {}, tag('h1', {}, title), tag('ol', {}, items));
 }
 
-function writeRun(run: PageRun, id: string): Markup {
-  const { title, facts, again, timelines, story } = run;
-  const script = tag('pre', {}, again.join('\n'));
+function writeRun(run: PageRun, id: string, isOneOfSeveral: boolean): Markup {
+  const { title, verdict, again, timelines, story } = run;
   const nameFigure = (i: number): string => `${id}-figure-${i + 1}`;
+  const places = placeScenes(run, isOneOfSeveral ? `${id}-` : '');
+  const about = writeAbout(run, id, nameFigure);
   return tag(
     'article',
     { id },
-    tag('h1', {}, title, ' ', writeVerdict(run)),
+    // A green "passed" above a lost write would read as good news.
+    tag('h1', {}, title, ' ', verdict?.tone !== 'good' && writeVerdict(run)),
+    timelines.length === 0 && about,
+    timelines.map((timeline, i) =>
+      writeTimeline(timeline, nameFigure(i), places[i]!, i > 0, i === 0 && about),
+    ),
+    again.length > 1 &&
+      tag('details', { open: true }, tag('summary', {}, 'Run it again'), tag('pre', {}, again.join('\n'))),
+    story.length > 0 &&
+      tag(
+        'section',
+        { class: 'story', id: `${id}-story` },
+        tag('h2', {}, storyTitle),
+        writeStory(story, nameFigure),
+      ),
+  );
+}
+
+function writeAbout(run: PageRun, id: string, nameFigure: (timeline: number) => string): MarkupChild {
+  const { verdict, facts, again, timelines, story } = run;
+  return [
     writeIdea(story),
     tag(
       'nav',
@@ -114,57 +166,66 @@ function writeRun(run: PageRun, id: string): Markup {
     tag(
       'div',
       { class: 'about' },
+      verdict?.tone === 'good' && writeVerdict(run),
       writeFacts('facts', facts),
-      again.length === 1 && tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), script),
+      again.length === 1 &&
+        tag('div', { class: 'again' }, tag('span', {}, 'Run it again'), tag('pre', {}, again)),
     ),
-    timelines.map((timeline, i) => writeTimeline(timeline, nameFigure(i), timelines.length > 1)),
-    again.length > 1 && tag('details', { open: true }, tag('summary', {}, 'Run it again'), script),
-    story.length > 0 &&
-      tag(
-        'section',
-        { class: 'story', id: `${id}-story` },
-        tag('h2', {}, storyTitle),
-        writeStory(story, nameFigure),
-      ),
-  );
+  ];
 }
 
-function writeTimeline(timeline: Timeline, id: string, hasTitle: boolean): Markup {
+function writeTimeline(
+  timeline: Timeline,
+  id: string,
+  place: ScenePlace,
+  hasTitle: boolean,
+  about: MarkupChild,
+): Markup {
   const packed = deflateSync(JSON.stringify(packTimeline(timeline))).toString('base64');
+  const totals = writeFacts('totals', timeline.totals);
+  const isLoad = showsLoad(timeline, timeline);
   return tag(
     'section',
-    { class: 'timeline' },
+    { class: 'timeline', 'data-place': JSON.stringify(place) },
     hasTitle && tag('h2', {}, timeline.title),
-    hasTitle && tag('nav', { class: 'sections', 'aria-label': timeline.title }, linkSections(timeline, id)),
-    writeFacts('totals', timeline.totals),
+    tag('div', { class: 'viewer', id }, tag('div', { class: 'still' }, drawStills(timeline, place))),
     timeline.notes.map((note) => tag('p', { class: 'note' }, note)),
-    tag(
-      'div',
-      { class: 'viewer', id },
-      writeLegend(timeline),
-      tag('div', { class: 'still' }, drawStills(timeline)),
-    ),
+    isLoad && totals,
+    about,
     writeTables(timeline, id),
+    !isLoad && totals && tag('details', {}, tag('summary', {}, 'Counters'), totals),
     tag('script', { type: 'text/plain' }, packed),
   );
 }
 
-function drawStills(timeline: Timeline): MarkupChild {
-  const { scenes } = timeline;
-  const hasScenes = scenes.length > 1 && scenes.length <= staticScenesMax;
-  const showAll = timeline.operations.every(({ fromMs }) =>
-    scenes.some((scene) => scene.fromMs <= fromMs && fromMs <= scene.toMs),
-  );
-  const whole = { ...timeline, title: 'Whole run' };
-  return (hasScenes ? [...scenes, ...(showAll ? [] : [whole])] : [whole]).map((range) => {
-    const view = buildFirstView(timeline, buildStretchedAxis(timeline, range), staticWidth);
-    const { sheets, caption } = drawFigure({ ...view, singleMax: staticSingleMax });
+/** The figures for readers without scripts. The style shows the one that the URL names. */
+function drawStills(timeline: Timeline, place: ScenePlace): MarkupChild {
+  const all = listScenes(timeline);
+  const drawn = [...new Set([...all.slice(0, staticScenesMax), wholeRun])];
+  const first = findOpeningScene(timeline);
+  const opening = drawn.includes(first) ? first : wholeRun;
+  return drawn.map((scene) => {
+    const range = findScene(timeline, scene);
+    const axis = buildStretchedAxis(timeline, range);
+    const view = { ...buildFirstView(timeline, axis, staticWidth), singleMax: staticSingleMax };
+    // The whole run has all plots, so a small scene needs none.
+    const isLoad = showsLoad(timeline, range);
+    const { sheets, caption } = drawFigure(view, undefined, (plots) => [
+      writeLegend(view),
+      isLoad
+        ? plots
+        : scene === wholeRun && plots.length > 0 && tag('details', {}, tag('summary', {}, 'Plots'), plots),
+    ]);
+    const named = [scene, ...(scene === wholeRun ? all.slice(staticScenesMax) : [])];
     return tag(
       'figure',
-      {},
-      hasScenes && tag('h3', {}, range.title),
-      tag('figcaption', {}, caption),
+      { class: scene === opening ? 'opening' : null },
+      named.map((one) => tag('div', { class: 'anchor', id: nameSceneId(timeline, place, one) })),
+      tag('div', { class: 'setup' }, range.setup ?? null),
+      tag('div', { class: 'bar' }, linkScenes(timeline, place, drawn, scene)),
+      writeResult(range.result),
       tag('div', { class: 'scrolls' }, sheets),
+      tag('figcaption', {}, caption),
     );
   });
 }

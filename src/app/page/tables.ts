@@ -63,11 +63,10 @@ function listMeanings({ messageClasses }: Timeline): PageFact[] {
   return messageClasses.flatMap(({ name, means }) => (means === undefined ? [] : { name, value: means }));
 }
 
-/** Links to the figure with this `id`, and to the lists that explain it. */
+/** Links to the lists that explain the figure with this `id`. */
 export function linkSections(timeline: Timeline, id: string): Markup[] {
   const { operations, contradictions } = timeline;
   const links = [
-    [true, id, 'Diagram'],
     [operations.some(({ loss }) => loss !== null), `${id}-lost-writes`, 'Lost writes'],
     [contradictions.length > 0, `${id}-contradictions`, 'Contradictions'],
     [listMeanings(timeline).length > 0, `${id}-classes`, 'Kinds of messages'],
@@ -124,9 +123,10 @@ function listContradictions(timeline: Timeline, id: string): Markup {
       tag(
         'li',
         {},
+        why.slice(0, 1).map((line) => tag('p', { class: 'sentence' }, line)),
         linkSubject(id, { list: 'contradictions', index }, `#${index + 1} violates: ${claim}`),
         standing !== '' && tag('small', {}, ` ${standing}`),
-        why.slice(0, 12).map((line) => tag('p', {}, line)),
+        why.slice(1, 12).map((line) => tag('p', {}, line)),
         operations.length > 0 && tabulateOperations(timeline, id, operations.slice(0, contradictionSizeMax)),
         operations.length > contradictionSizeMax &&
           tag(

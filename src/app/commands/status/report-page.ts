@@ -1,13 +1,11 @@
-import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import packageJson from '../../../../package.json' with { type: 'json' };
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
 import { readCommandLog } from '../../../cluster/control/command-log.ts';
-import { ReplabError, usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
+import { ReplabError, usageError } from '../../../cluster/control/errors/errors.ts';
 import { readTextOrNull } from '../../../cluster/recording/files.ts';
 import { hasRecording } from '../../../cluster/recording/read-recording.ts';
 import { formatDuration } from '../../../lib/duration.ts';
 import type { PageRun, TimeRange } from '../../page/page-data.ts';
-import { renderPage } from '../../page/render-page.ts';
 import { describeClusterRun } from '../../report/cluster-run.ts';
 import type { CheckRecorded } from '../../report/judge-histories.ts';
 import { addLabPage, labPageFile, parseLabPage } from '../../report/lab-page.ts';
@@ -15,9 +13,6 @@ import { buildTimeline, type CountedTimeline } from '../../report/timeline.ts';
 import { checkInThread } from '../shared/check-thread.ts';
 import type { Context } from '../command.ts';
 import { openRun, type FoundRun, type OpenRun } from './find-run.ts';
-import { describeBytes } from '../../../lib/size.ts';
-import { replaceUserFile } from './user-file.ts';
-import { escapeControls } from '../../../lib/controls.ts';
 
 type Working = Pick<Context, 'progress' | 'signal'> & Partial<Pick<Context, 'announce'>>;
 
@@ -90,34 +85,4 @@ async function buildTimelines(
   const timelines: CountedTimeline[] = [];
   for (const one of clusters) timelines.push(await buildTimeline({ ...one, check, most }));
   return timelines;
-}
-
-/** Throws before the work, and not after it, if the file cannot be written. It leaves an existing file as it is. */
-export function requireWritable(command: string, file: string): void {
-  if (existsSync(file) && statSync(file).isDirectory())
-    throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
-  // A slip such as `-o notes.md` must not replace another kind of file.
-  if (!/\.html?$/i.test(file))
-    throw usageError(command, `The name of a page ends in .html, and ${file} does not.`);
-  try {
-    accessSync(dirname(file), constants.W_OK);
-  } catch (error) {
-    throw userFileError(command, file, error);
-  }
-}
-
-/** Returns the size of the page in bytes. */
-export async function writePageFile(
-  command: string,
-  file: string,
-  runs: readonly PageRun[],
-): Promise<number> {
-  const title = runs.length === 1 ? runs[0]!.title : `${runs.length} runs`;
-  const page = await renderPage({ title, version: packageJson.version, runs });
-  replaceUserFile(command, file, page);
-  return Buffer.byteLength(page);
-}
-
-export function describePageFile(file: string, bytes: number): string {
-  return `wrote ${escapeControls(file)} (${describeBytes(bytes)}): open it in a browser`;
 }

@@ -1,7 +1,6 @@
 import { parseSubject } from '../draw/view.ts';
 import { joinMarkup, tag, type Markup, type MarkupChild } from '../markup.ts';
 import type { Timeline } from '../page-data.ts';
-import { clipText } from '../wording.ts';
 import { pressViewerKey, viewerKeys } from './keys.ts';
 import type { Viewer } from './viewer.ts';
 
@@ -13,16 +12,13 @@ export function connectControls(viewer: Viewer): void {
   const { root, timeline } = viewer;
   const keys = [...new Set(timeline.operations.flatMap((operation) => operation.keys))].toSorted();
   root.insertAdjacentHTML('afterbegin', joinMarkup(writeControls(timeline, keys, `${root.id}-keys`)));
-  root.querySelector('.legend')!.insertAdjacentHTML('beforebegin', writeKeyList(timeline).markup);
+  root.insertAdjacentHTML('beforeend', writeKeyList(timeline).markup);
 
-  viewer.onDrawn = () => {
-    for (const button of root.querySelectorAll<HTMLElement>('[data-scene]'))
-      button.ariaPressed = String(Number(button.dataset['scene']) === viewer.scene);
+  viewer.onDrawn.push(() => {
     root.querySelector('[data-key=t]')!.ariaPressed = String(!viewer.view.axis.isStretched);
-  };
+  });
   root.addEventListener('click', ({ target }) => {
-    const { key, scene } = (target as Element).closest('button')?.dataset ?? {};
-    if (scene !== undefined) viewer.showScene(Number(scene));
+    const { key } = (target as Element).closest('button')?.dataset ?? {};
     if (key !== undefined) pressViewerKey(viewer, key);
     // The button that closes the panel is gone now, and the focus must not be lost with it.
     if (key === 'Escape') viewer.surface.focus({ preventScroll: true });
@@ -41,7 +37,7 @@ export function connectControls(viewer: Viewer): void {
 
 function followLink(viewer: Viewer, event: MouseEvent): void {
   const link = (event.target as Element).closest('a');
-  if (link === null) return;
+  if (link === null || link.matches('.tabs a')) return;
   const section = document.getElementById(link.hash.slice(1));
   if (section instanceof HTMLDetailsElement) {
     section.open = true;
@@ -62,16 +58,13 @@ function followLink(viewer: Viewer, event: MouseEvent): void {
 }
 
 function writeControls(timeline: Timeline, keys: readonly string[], listId: string): MarkupChild {
-  const { scenes, messageClasses } = timeline;
+  const { messageClasses } = timeline;
   const writeButton = (key: string, text: string, name: string): Markup =>
     tag(
       'button',
       { 'data-key': key, 'aria-label': name, title: `${name} (key ${keyNames[key] ?? key})` },
       text,
     );
-  const sceneButtons = [{ title: 'Whole run' }, ...scenes].map(({ title }, i) =>
-    tag('button', { 'data-scene': i - 1, title }, clipText(title, 44)),
-  );
   const boxes = messageClasses.map(({ name, means, isRoutine }, value) =>
     tag(
       'label',
@@ -81,29 +74,25 @@ function writeControls(timeline: Timeline, keys: readonly string[], listId: stri
     ),
   );
   const suggestions = keys.slice(0, suggestionsMax).map((value) => tag('option', { value }));
-  return [
-    scenes.length > 1 &&
-      tag('div', { class: 'controls', role: 'group', 'aria-label': 'Scenes' }, sceneButtons),
-    tag(
-      'div',
-      { class: 'controls' },
-      writeButton('+', '+', 'Zoom in'),
-      writeButton('-', '−', 'Zoom out'),
-      writeButton('ArrowLeft', '←', 'Earlier'),
-      writeButton('ArrowRight', '→', 'Later'),
-      writeButton('0', 'Fit', 'Fit'),
-      writeButton('t', 'Time to scale', 'Time to scale'),
-      tag('input', {
-        type: 'search',
-        list: listId,
-        placeholder: 'Filter by key',
-        'aria-label': 'Filter by key',
-      }),
-      tag('datalist', { id: listId }, suggestions),
-      boxes.length > 0 && tag('span', {}, 'Messages:'),
-      boxes,
-    ),
-  ];
+  return tag(
+    'div',
+    { class: 'controls' },
+    writeButton('+', '+', 'Zoom in'),
+    writeButton('-', '−', 'Zoom out'),
+    writeButton('ArrowLeft', '←', 'Earlier'),
+    writeButton('ArrowRight', '→', 'Later'),
+    writeButton('0', 'Fit', 'Fit'),
+    writeButton('t', 'Time to scale', 'Time to scale'),
+    tag('input', {
+      type: 'search',
+      list: listId,
+      placeholder: 'Filter by key',
+      'aria-label': 'Filter by key',
+    }),
+    tag('datalist', { id: listId }, suggestions),
+    boxes.length > 0 && tag('span', {}, 'Messages:'),
+    boxes,
+  );
 }
 
 function writeKeyList(timeline: Timeline): Markup {

@@ -30,7 +30,7 @@ export function describeSubject(timeline: Timeline, { list, index }: PageSubject
     }
     case 'contradictions': {
       const { claim, standing, why } = timeline.contradictions[index]!;
-      return [`#${index + 1} violates: ${claim}`, standing, ...why];
+      return [`#${index + 1} ${why[0] ?? ''}`, `This violates: ${claim}`, standing, ...why.slice(1)];
     }
     default: {
       const { text, fromMs, toMs } = timeline[list][index]!;

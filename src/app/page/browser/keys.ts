@@ -45,7 +45,7 @@ export const viewerKeys: readonly KeyRow[] = [
   { does: 'zoom to the selection', keys: { z: zoomToSelection } },
   {
     does: 'next scene',
-    keys: { s: (viewer) => viewer.showScene(((viewer.scene + 2) % (viewer.timeline.scenes.length + 1)) - 1) },
+    keys: { s: (viewer) => viewer.openScene(((viewer.scene + 2) % (viewer.timeline.scenes.length + 1)) - 1) },
     applies: ({ scenes }) => scenes.length > 1,
   },
   { does: 'time to scale', hasButton: true, keys: { t: (viewer) => viewer.toggleStretch() } },

@@ -1,8 +1,10 @@
 import { unpackTimeline, type PackedTimeline } from '../packing.ts';
 import type { Timeline } from '../page-data.ts';
+import type { ScenePlace } from '../scenes.ts';
 import { connectControls } from './controls.ts';
 import { listenForKeys } from './keys.ts';
 import { connectPointer } from './pointer.ts';
+import { connectScenes } from './scene-bar.ts';
 import { Viewer } from './viewer.ts';
 
 addThemeSwitch();
@@ -12,10 +14,13 @@ listenForKeys(viewers);
 for (const section of document.querySelectorAll<HTMLElement>('.timeline')) {
   const viewer = new Viewer(section.querySelector('.viewer')!, await readTimeline(section));
   connectControls(viewer);
+  connectScenes(viewer, JSON.parse(section.dataset['place']!) as ScenePlace);
   connectPointer(viewer);
   viewer.start();
   viewers.push(viewer);
 }
+// The figures have replaced the element to which the browser had scrolled.
+document.getElementById(location.hash.slice(1))?.scrollIntoView();
 
 async function readTimeline(section: HTMLElement): Promise<Timeline> {
   const text = atob(section.querySelector('script')!.textContent);

@@ -6,6 +6,8 @@ import type { DiagramRows } from '../draw/lane-heights.ts';
 import type { PointerTarget } from '../draw/pen.ts';
 import { buildFirstView, buildViewport, type FigureView, type PageSubject } from '../draw/view.ts';
 import { buildEvenAxis, buildStretchedAxis } from '../draw/time-axis.ts';
+import { writeLegend } from '../legend.ts';
+import { wholeRun } from '../scenes.ts';
 import { joinMarkup, tag } from '../markup.ts';
 import type { TimeRange, Timeline } from '../page-data.ts';
 import { findSubjectRange, writeDetails } from './details.ts';
@@ -19,10 +21,10 @@ export class Viewer {
   readonly surface: HTMLElement;
   view: FigureView;
   targets: readonly PointerTarget[] = [];
-  /** An index into the scenes; -1 for the whole timeline. */
-  scene = -1;
+  /** An index into the scenes, or `wholeRun`. */
+  scene = wholeRun;
   wantsStretch = true;
-  onDrawn = (): void => {};
+  readonly onDrawn: (() => void)[] = [];
 
   readonly #zoom = zoom<HTMLElement, unknown>();
   #rows: DiagramRows | null = null;
@@ -34,9 +36,9 @@ export class Viewer {
     this.timeline = timeline;
     this.view = buildFirstView(timeline, buildEvenAxis(timeline), root.clientWidth);
     this.figure.innerHTML = joinMarkup([
-      tag('figcaption'),
       tag('div', { class: 'surface', tabindex: 0, role: 'application', 'aria-label': 'Diagram and plots' }),
       tag('aside', { class: 'details', 'aria-live': 'polite' }),
+      tag('figcaption'),
     ]);
     this.surface = this.figure.querySelector('.surface')!;
     this.#zoom
@@ -55,7 +57,7 @@ export class Viewer {
   start(): void {
     this.root.querySelector('.still')!.replaceWith(this.figure);
     select(this.surface).call(this.#zoom).on('dblclick.zoom', null);
-    this.showScene(chooseFirstScene(this.view));
+    this.showScene(this.scene);
     this.#draw();
     new ResizeObserver(() => {
       const width = this.root.clientWidth;
@@ -63,6 +65,12 @@ export class Viewer {
       this.filter({ width });
       this.#showShares(...this.view.shares);
     }).observe(this.root);
+  }
+
+  /** A selection of another scene would dim all of this one, so it ends here. */
+  openScene(scene: number): void {
+    this.choose(null);
+    this.showScene(scene);
   }
 
   showScene(scene: number): void {
@@ -159,12 +167,15 @@ export class Viewer {
       const whole: FigureView = { ...this.view, shares: [0, 1], selected: null };
       this.#rows = drawDiagram(whole, buildViewport(whole)).rows;
     }
-    const { sheets, caption, targets } = drawFigure(this.view, this.#rows);
+    const { sheets, caption, targets } = drawFigure(this.view, this.#rows, (plots) => [
+      writeLegend(this.view),
+      plots,
+    ]);
     this.surface.innerHTML = sheets.markup;
     this.surface.ariaBusy = 'false';
     this.figure.querySelector('figcaption')!.textContent = caption;
     this.targets = targets;
-    this.onDrawn();
+    for (const listener of this.onDrawn) listener();
     if (this.#hasNewSelection) this.#uncoverLanes();
     this.#hasNewSelection = false;
   }
@@ -179,12 +190,6 @@ export class Viewer {
     const labelTop = measure('.flag.followed')?.top ?? Infinity;
     scrollBy(0, Math.ceil(Math.min(distance, labelTop - ruler.height - 4)));
   }
-}
-
-/** A short run fits into one view. A longer one opens with its first scene that has operations. */
-function chooseFirstScene({ timeline: { scenes, operations }, width }: FigureView): number {
-  if (operations.length <= Math.max(8, width / 55) || scenes.length < 2) return -1;
-  return scenes.findIndex(({ toMs }) => operations[0]!.fromMs < toMs);
 }
 
 /** A plain wheel and a single finger scroll the page. */

@@ -37,8 +37,7 @@ export function tintTroubles(timeline: Timeline, viewport: Viewport, top: number
     for (const { left, width } of findBands(timeline, list, viewport))
       pen.box(`tint ${list}`, [left, top], width, bottom - top);
   }
-  for (const { fromMs } of timeline.scenes.slice(1, bandsMax))
-    pen.line('divider', [viewport.toX(fromMs), top], [viewport.toX(fromMs), bottom]);
+  for (const x of viewport.dividers.slice(0, bandsMax)) pen.line('divider', [x, top], [x, bottom]);
   return pen.finish();
 }
 
@@ -48,9 +47,11 @@ export function drawTroubles(timeline: Timeline, viewport: Viewport): { bars: Ma
   const bands = [...findBands(timeline, 'faults', viewport), ...findBands(timeline, 'alarms', viewport)];
   const bars = bands.map((band) => {
     const sign = band.subject.list === 'alarms' ? '! ' : '';
-    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(300, viewport.right - 16)));
+    const [left, sceneEnd] = viewport.findRoom(band.left);
+    const right = Math.max(sceneEnd, band.left + band.width);
+    const text = fitLabel(sign + band.text, Math.max(band.width - 8, Math.min(300, right - left - 16)));
     const textWidth = measureLabel(text) + 8;
-    const textLeft = Math.min(band.left, viewport.right - textWidth);
+    const textLeft = Math.min(band.left, right - textWidth);
     const end = Math.max(band.left + band.width, textLeft + textWidth);
     let row = 0;
     while (row < rowsMax && rows[row]?.some(([from, to]) => textLeft < to - 0.5 && from < end - 0.5))

@@ -29,6 +29,9 @@ import {
 export interface DrawnDiagram {
   readonly svg: Markup;
   readonly rows: DiagramRows;
+  readonly height: number;
+  /** The number of labels without room. */
+  readonly unlabelled: number;
   readonly targets: readonly PointerTarget[];
   /** Sentences that say what is in view, and what is not drawn one by one. */
   readonly caption: string;
@@ -41,7 +44,7 @@ export function drawDiagram(view: FigureView, viewport: Viewport, keptRows?: Dia
   const troubles = drawTroubles(timeline, viewport);
   const rows = keptRows
     ? { ...keptRows, troubles: Math.max(troubles.rows, keptRows.troubles) }
-    : fitRows(timeline, troubles.rows, countRows(view, viewport, visible, wanted));
+    : fitRows(view, troubles.rows, countRows(view, viewport, visible, wanted));
   const flags = wanted.map((ofLane, lane) => placeFlags(ofLane, viewport, rows.lanes[lane]!));
   const { laneYs, flagYs, height } = stackLanes(timeline, rows);
 
@@ -77,7 +80,8 @@ export function drawDiagram(view: FigureView, viewport: Viewport, keptRows?: Dia
     (all) => all.flat().filter(({ priority }) => priority > flagPriorities.filler).length,
   );
   const targets = [...easel.frontPen.targets, ...easel.pen.targets];
-  return { svg, rows, targets, caption: writeCaption(view, visible, asked! - placed!) };
+  const unlabelled = asked! - placed!;
+  return { svg, rows, height, unlabelled, targets, caption: writeCaption(view, visible, unlabelled) };
 }
 
 /** Returns the rows that each lane would take. A crowd has few labels, but its nodes need rows for them after a zoom. */
@@ -88,11 +92,20 @@ function countRows(
   flags: readonly LaneFlag[][],
 ): number[] {
   const isCrowded = visible.operations.crowd.length > 0;
+  const used = new Set([
+    ...timeline.operations.filter(({ fromMs, toMs }) => viewport.shows(fromMs, toMs)).map(({ lane }) => lane),
+    ...timeline.messages
+      .filter(({ sentMs, arrivedMs }) => viewport.shows(sentMs, arrivedMs))
+      .flatMap(({ from, to }) => [from, to]),
+    ...visible.events.single.map((i) => timeline.events[i]!.lane ?? timeline.lanes.length),
+  ]);
   return flags.map((ofLane, lane) =>
-    Math.max(
-      isCrowded && timeline.lanes[lane]?.kind === 'node' ? 2 : 1,
-      ...placeFlags(ofLane, viewport, isCrowded ? 2 : laneRowsMax).map(({ row }) => row + 1),
-    ),
+    timeline.lanes[lane]?.kind !== 'node' && !used.has(lane)
+      ? 0
+      : Math.max(
+          isCrowded && timeline.lanes[lane]?.kind === 'node' ? 2 : 1,
+          ...placeFlags(ofLane, viewport, isCrowded ? 2 : laneRowsMax).map(({ row }) => row + 1),
+        ),
   );
 }
 

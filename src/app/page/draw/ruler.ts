@@ -21,7 +21,7 @@ export function drawSheet(
 export function drawSceneTitles(view: FigureView, viewport: Viewport): Markup | null {
   const { axis, timeline } = view;
   const scenes = timeline.scenes.filter(
-    ({ fromMs, toMs }) => toMs > axis.toMs(0) + 1 && fromMs < axis.toMs(1) - 1,
+    ({ fromMs, toMs }) => toMs > axis.toMs(0) + 2 && fromMs < axis.toMs(1) - 2,
   );
   if (scenes.length < 2) return null;
   const pen = new Pen(viewport);
@@ -53,7 +53,7 @@ export function drawRuler(view: FigureView, viewport: Viewport): Markup {
 export function explainRuler({ axis }: FigureView, { fromMs, toMs }: Viewport): string {
   if (!axis.isStretched) return '';
   const step = printElapsed(tickStep(fromMs, toMs, markCount));
-  return `Time is not to scale: the marks of the axis are ${step} apart, and crowd where quiet time is compressed.`;
+  return `Time is not to scale: the marks of the axis are ${step} apart, and spread where operations need room.`;
 }
 
 /** Round times get a label first. On a stretched axis, finer ones fill the wide gaps. */

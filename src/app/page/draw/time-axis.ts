@@ -1,5 +1,5 @@
 import { bisectRight, pairs, sum } from 'd3-array';
-import type { TimeRange, Timeline } from '../page-data.ts';
+import { finalReadsLane, type TimeRange, type Timeline } from '../page-data.ts';
 
 /** Maps a range of time to shares from 0 to 1, in straight pieces. */
 export interface TimeAxis {
@@ -27,15 +27,15 @@ export function buildStretchedAxis(timeline: Timeline, range: TimeRange): TimeAx
   const single = new Set(inside.length <= operationsMax ? inside : dropLoads(timeline, inside));
   if (single.size === 0 || single.size > operationsMax) return buildEvenAxis(range);
 
+  const hasLoad = single.size < inside.length;
+  // Within a load, the width of an outage has to show how long it lasted.
+  const spans = hasLoad ? [] : [...timeline.states, ...timeline.faults, ...timeline.alarms];
   const moments = [
     ...[...single].flatMap((i) => [timeline.operations[i]!.fromMs, timeline.operations[i]!.toMs]),
     ...timeline.messages
       .filter(({ operations }) => operations.some((i) => single.has(i)))
       .flatMap(({ sentMs, arrivedMs }) => [sentMs, arrivedMs]),
-    ...[...timeline.states, ...timeline.faults, ...timeline.alarms].flatMap(({ fromMs, toMs }) => [
-      fromMs,
-      toMs,
-    ]),
+    ...spans.flatMap(({ fromMs, toMs }) => [fromMs, toMs]),
   ];
   const times = [...new Set([range.fromMs, ...moments.filter(isInside), range.toMs])].toSorted(
     (a, b) => a - b,
@@ -44,20 +44,26 @@ export function buildStretchedAxis(timeline: Timeline, range: TimeRange): TimeAx
   const weights = gaps.map((gap) => Math.log1p(gap / 0.5));
   const [weightTotal, msTotal] = [sum(weights), sum(gaps)];
   // A load has no moments of its own here, so it needs its width from the time that it took.
-  const evenPart = single.size < inside.length ? 0.6 : 0.12;
+  const evenPart = hasLoad ? 0.6 : 0.12;
   const shares = [0];
   for (const [i, gap] of gaps.entries())
     shares.push(shares[i]! + (evenPart * gap) / msTotal + ((1 - evenPart) * weights[i]!) / weightTotal);
   return joinPieces(times, shares, true);
 }
 
-function dropLoads({ operations }: Timeline, indexes: readonly number[]): number[] {
+function dropLoads({ operations, lanes }: Timeline, indexes: readonly number[]): number[] {
   const inLoad = new Uint8Array(indexes.length);
   for (let i = 0; i + crowd <= indexes.length; i += 1) {
     const spanMs = operations[indexes[i + crowd - 1]!]!.fromMs - operations[indexes[i]!]!.fromMs;
     if (spanMs < 1000) inLoad.fill(1, i, i + crowd);
   }
-  return indexes.filter((_, i) => inLoad[i] === 0);
+  // The clients of a load make few operations during an outage, and those still belong to the load.
+  const byLane = Map.groupBy(indexes.keys(), (i) => operations[indexes[i]!]!.lane);
+  return [...byLane]
+    .filter(
+      ([lane, own]) => lanes[lane]?.name !== finalReadsLane && sum(own, (i) => inLoad[i]) <= own.length / 2,
+    )
+    .flatMap(([, own]) => own.filter((i) => inLoad[i] === 0).map((i) => indexes[i]!));
 }
 
 function joinPieces(times: readonly number[], shares: readonly number[], isStretched: boolean): TimeAxis {

@@ -14,6 +14,8 @@ export interface FigureView {
   /** The visible part of the axis, as shares from 0 to 1. */
   readonly shares: readonly [number, number];
   readonly width: number;
+  /** The height that the diagram should fill. Without it, the diagram takes what it needs, up to a screen. */
+  readonly height?: number;
   /** Null: all keys. */
   readonly keys: ReadonlySet<string> | null;
   readonly hiddenClasses: ReadonlySet<number>;
@@ -26,9 +28,13 @@ export interface FigureView {
 export interface Viewport extends TimeRange {
   readonly left: number;
   readonly right: number;
+  /** The x of each border between two scenes. */
+  readonly dividers: readonly number[];
   toX(ms: number): number;
   toTime(x: number): number;
   shows(fromMs: number, toMs: number | null): boolean;
+  /** The edges of the scene around `x`, which a label must not cross. */
+  findRoom(x: number): readonly [left: number, right: number];
 }
 
 export function buildFirstView(timeline: Timeline, axis: TimeAxis, width: number): FigureView {
@@ -44,12 +50,21 @@ export function buildViewport({ timeline, axis, shares: [from, to], width }: Fig
   const right = width - 10;
   const scale = (right - left) / (to - from);
   const [fromMs, toMs] = [axis.toMs(from), axis.toMs(to)];
+  const toX = (ms: number): number => left + (axis.toShare(ms) - from) * scale;
+  // The times of a lab's scenes are whole milliseconds, so a scene can end just after the next one begins.
+  const dividers = timeline.scenes
+    .slice(1)
+    .filter((scene) => scene.fromMs > axis.toMs(0) + 2 && scene.fromMs < axis.toMs(1) - 2)
+    .map((scene) => toX(scene.fromMs))
+    .filter((x) => x > left && x < right);
   return {
     left,
     right,
     fromMs,
     toMs,
-    toX: (ms) => left + (axis.toShare(ms) - from) * scale,
+    toX,
+    dividers,
+    findRoom: (x) => [dividers.findLast((one) => one <= x) ?? 0, dividers.find((one) => one > x) ?? right],
     toTime: (x) => axis.toMs(from + (x - left) / scale),
     shows: (startMs, endMs) => startMs <= toMs + 1e-6 && (endMs ?? startMs) >= fromMs - 1e-6,
   };

@@ -1,0 +1,113 @@
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import packageJson from '../../../../package.json' with { type: 'json' };
+import { usageError, userFileError } from '../../../cluster/control/errors/errors.ts';
+import { escapeControls } from '../../../lib/controls.ts';
+import { describeBytes } from '../../../lib/size.ts';
+import { count } from '../../../lib/text.ts';
+import type { PageRun } from '../../page/page-data.ts';
+import { renderPage, renderSlide } from '../../page/render-page.ts';
+import { findOpeningScene, findScene, listScenes } from '../../page/scenes.ts';
+import { replaceUserFile } from './user-file.ts';
+
+interface WrittenReport {
+  readonly bytes: number;
+  /** Null: the file is a page, which has all scenes. */
+  readonly scene: { readonly number: number; readonly total: number; readonly title: string } | null;
+  /** Tells a person what was written. */
+  readonly line: string;
+}
+
+export function isSlideFile(file: string): boolean {
+  return /\.svg$/i.test(file);
+}
+
+/** Throws before the work, and not after it, if the file cannot be written. It leaves an existing file as it is. */
+export function requireReportFile(
+  command: 'report' | 'lab',
+  file: string | null,
+  scene: number | null,
+): void {
+  if (scene !== null && !isSlideFile(file ?? '')) {
+    const option = command === 'lab' ? '--report' : '-o';
+    throw usageError(command, `--scene needs a picture: \`${option} slide.svg\`. A page has all scenes.`);
+  }
+  if (file === null) return;
+  if (existsSync(file) && statSync(file).isDirectory())
+    throw usageError(command, `${file} is a folder. Name a file, such as ${join(file, 'run.html')}.`);
+  // A slip such as `-o notes.md` must not replace another kind of file.
+  if (!/\.html?$/i.test(file) && !isSlideFile(file)) {
+    const advice = /\.(png|pdf)$/i.test(file)
+      ? ' A tool such as rsvg-convert turns an SVG into PNG or PDF.'
+      : '';
+    throw usageError(
+      command,
+      `The name of a page ends in .html, and that of a picture in .svg. ${file} does neither.${advice}`,
+    );
+  }
+  try {
+    accessSync(dirname(file), constants.W_OK);
+  } catch (error) {
+    throw userFileError(command, file, error);
+  }
+}
+
+/** Writes a page of all runs, or a slide of the first. Throws `usage` if that has no such scene. */
+export async function writeReportFile(
+  command: string,
+  file: string,
+  runs: readonly PageRun[],
+  sceneNumber: number | null,
+): Promise<WrittenReport> {
+  const save = (text: string, scene: WrittenReport['scene'], remark: string): WrittenReport => {
+    replaceUserFile(command, file, text);
+    const bytes = Buffer.byteLength(text);
+    return { bytes, scene, line: escapeControls(`wrote ${file} (${describeBytes(bytes)}): ${remark}`) };
+  };
+  const run = runs[0]!;
+  if (!isSlideFile(file)) {
+    const title = runs.length === 1 ? run.title : `${runs.length} runs`;
+    return save(
+      await renderPage({ title, version: packageJson.version, runs }),
+      null,
+      'open it in a browser',
+    );
+  }
+  const { timeline, index, ...scene } = chooseScene(command, run, sceneNumber);
+  const others = sceneNumber === null ? '; --scene N chooses another' : '';
+  const remark =
+    scene.total === 1
+      ? 'the only scene'
+      : `scene ${scene.number} of ${scene.total}, "${scene.title}"${others}`;
+  return save(await renderSlide(run, timeline, index), scene, remark);
+}
+
+function chooseScene(
+  command: string,
+  { timelines }: PageRun,
+  asked: number | null,
+): NonNullable<WrittenReport['scene']> & { readonly timeline: number; readonly index: number } {
+  const all = timelines.flatMap((one, timeline) =>
+    listScenes(one).map((index) => ({ timeline, index, title: findScene(one, index).title })),
+  );
+  if (all.length === 0)
+    throw usageError(
+      command,
+      'This run recorded no cluster, so it has no picture. A page (.html) has its text.',
+    );
+  const busy = Math.max(
+    0,
+    timelines.findIndex(({ operations }) => operations.length > 0),
+  );
+  const opening = findOpeningScene(timelines[busy]!);
+  const number = asked ?? all.findIndex(({ timeline, index }) => timeline === busy && index === opening) + 1;
+  if (number <= all.length) return { ...all[number - 1]!, number, total: all.length };
+  const titles =
+    all.length > 1 && all.length <= 12
+      ? `: ${all.map(({ title }, i) => `${i + 1} "${title}"`).join(', ')}`
+      : '';
+  throw usageError(
+    command,
+    `There is no scene ${number}. This run has ${count(all.length, 'scene')}${titles}.`,
+  );
+}

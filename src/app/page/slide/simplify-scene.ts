@@ -1,0 +1,40 @@
+import { finalReadsLane, type TimeRange, type Timeline } from '../page-data.ts';
+import { showsLoad } from '../scenes.ts';
+
+/** Leaves out what only a reader of the page can use, so that the rest can be large. */
+export function simplifyScene(timeline: Timeline, range: TimeRange): Timeline {
+  const isInside = (ms: number): boolean => range.fromMs <= ms && ms <= range.toMs;
+  // The bands of the leaders show how an election ended. Its many messages would cross those of the writes.
+  const hasElection = timeline.events.some(({ kind, atMs }) => kind === 'election' && isInside(atMs));
+  const telling = timeline.messages.filter(
+    ({ operations, label }) => operations.length > 0 || Boolean(label),
+  );
+  const isThinned = hasElection && telling.some(({ sentMs }) => isInside(sentMs));
+  return {
+    ...(showsLoad(timeline, range) ? joinLoadLanes(timeline, isInside) : timeline),
+    messages: isThinned ? telling : timeline.messages,
+    notes: [...(isThinned ? ['Messages that carry no operation are left out.'] : []), ...timeline.notes],
+    events: timeline.events.filter(({ kind }) => kind === 'crash' || kind === 'loss'),
+    // Their numbers refer to a list of the page.
+    contradictions: [],
+  };
+}
+
+/** The clients of a load all do the same, so they share one lane. A person beside them keeps a lane. */
+function joinLoadLanes(timeline: Timeline, isInside: (ms: number) => boolean): Timeline {
+  const { lanes, operations } = timeline;
+  const byLane = Map.groupBy(
+    operations.filter(({ fromMs }) => isInside(fromMs)),
+    ({ lane }) => lane,
+  );
+  byLane.delete(lanes.findIndex(({ name }) => name === finalReadsLane));
+  const most = Math.max(...[...byLane.values()].map(({ length }) => length));
+  const busy = new Set([...byLane].filter(([, own]) => own.length > most / 5).map(([lane]) => lane));
+  if (busy.size < 3) return timeline;
+  const lane = Math.max(...busy);
+  return {
+    ...timeline,
+    lanes: lanes.with(lane, { name: `${busy.size} clients`, kind: 'client' }),
+    operations: operations.map((one) => (busy.has(one.lane) ? { ...one, lane } : one)),
+  };
+}
